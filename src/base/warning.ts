@@ -64,6 +64,8 @@ export const ACCEPTABLE = [
   "sequential-code",
   // A function depends on one object being in two places.
   "shared-object",
+  // A matcher searches a model, but leaves out its declared runs.
+  "skipped-runs",
   // A saved failure guards nothing, usually because of a rename.
   "stale-trace",
   // The timeout budget stops what may be a sleep in a service.

@@ -5,13 +5,14 @@ import { costOf, type Sheet, sheetsOf, witnessesOf } from "../costs/costs.ts";
 import { MOST_SIZES } from "../define/costs.ts";
 import { requireFixed } from "../define/instances.ts";
 import { SynodError } from "../errors.ts";
+import { build, type Entry } from "../job/chosen.ts";
 import { costPage, sheetText } from "../report/costs.ts";
 import { documentText } from "../report/json.ts";
 import { writeWhole } from "../trace/trace-file.ts";
 import { awaitSignal, EXIT, exitBy } from "./shared/cli/exit.ts";
 import type { Options } from "./shared/cli/options.ts";
 import { layoutOf, type Terminal } from "./shared/cli/terminal.ts";
-import { build, type Entry, entriesFor, modelsIn } from "./shared/loading/selection.ts";
+import { entriesFor, modelsIn } from "./shared/loading/selection.ts";
 
 const PAGE = "costs.md";
 

@@ -2,6 +2,7 @@
 
 import { sum } from "../base/numbers.ts";
 import { errorFrom, SynodError } from "../errors.ts";
+import type { Chosen } from "../job/chosen.ts";
 import { present } from "../report/parts/layout.ts";
 import { type Answer, statusOf } from "../report/run.ts";
 import { readShard, type ShardOutcome, thrownFrom } from "../report/shard.ts";
@@ -10,7 +11,6 @@ import type { SimulationResult } from "../simulate/results/result.ts";
 import type { Retried } from "../trace/saved.ts";
 import type { Options } from "./shared/cli/options.ts";
 import type { Terminal } from "./shared/cli/terminal.ts";
-import type { Chosen } from "./shared/loading/selection.ts";
 import { runSession } from "./shared/session/session.ts";
 import { missingAmong, requireRelated, requireSameModel, requireWhole, type ShardOf } from "./shared/session/shards.ts";
 

@@ -10,6 +10,7 @@ import type { Checkable } from "../define/model.ts";
 import { isEvaluable } from "../define/property.ts";
 import { ignoringCutOffs } from "../define/undecided.ts";
 import { SynodError } from "../errors.ts";
+import { settingsText } from "../job/chosen.ts";
 import { explanationOf } from "../report/explanation.ts";
 import { replayJson } from "../report/json.ts";
 import { type Confirmation, type Replayed, replayText, undecidedText } from "../report/parts/failure.ts";
@@ -25,7 +26,7 @@ import { layoutOf, type Terminal } from "./shared/cli/terminal.ts";
 import { additionsIn, withAdditions } from "./shared/loading/additions.ts";
 import { loadModels, modelNamed } from "./shared/loading/models.ts";
 import { recheckLine } from "./shared/loading/recheck.ts";
-import { requireModelOf, settingsText } from "./shared/loading/selection.ts";
+import { requireModelOf } from "./shared/loading/selection.ts";
 import { Comparison } from "./shared/revision/comparison.ts";
 
 export async function replayCommand(terminal: Terminal, options: Options): Promise<number> {

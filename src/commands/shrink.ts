@@ -10,6 +10,7 @@ import { check } from "../check/check.ts";
 import { instanceOf, setToIn } from "../define/instances.ts";
 import { withFinalProperties } from "../define/property-list.ts";
 import { reasonOf } from "../errors.ts";
+import { drawingOfTrace } from "../job/drawn-traces.ts";
 import { replayJson } from "../report/json.ts";
 import { shrinkingErrorText, wordsOf } from "../report/parts/failure.ts";
 import { printable } from "../report/parts/layout.ts";
@@ -27,7 +28,6 @@ import { compared, type NamedTrace, traceNamed } from "./replay.ts";
 import { awaitSignal, EXIT, exitBy } from "./shared/cli/exit.ts";
 import type { Options } from "./shared/cli/options.ts";
 import { layoutOf, type Terminal } from "./shared/cli/terminal.ts";
-import { drawingOfTrace } from "./shared/loading/drawn-traces.ts";
 import { hasBetterTrace } from "./shared/session/better-trace.ts";
 import { pictureOfTrace, savePage } from "./shared/session/traces.ts";
 

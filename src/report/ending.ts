@@ -3,7 +3,7 @@
 import { stripVTControlCharacters } from "node:util";
 import { count, plural, seconds, sum, withSeparators } from "../base/numbers.ts";
 import { beyondAllText } from "./external.ts";
-import { RESTRICTED, SIMULATE_ONLY } from "./page/survey.ts";
+import { RESTRICTED } from "./page/survey.ts";
 import { columnsOf, flowed, indented, type Layout, padded, present, printable, wrapped } from "./parts/layout.ts";
 import {
   type AnyOutcome,
@@ -17,13 +17,20 @@ import {
   statusOf,
 } from "./run.ts";
 
-export interface Ending extends Pick<CommandRun, "command" | "seconds" | "outcomes" | "simulateOnly"> {
+export interface Ending extends Pick<CommandRun, "command" | "seconds" | "outcomes"> {
   /** The number of configurations skipped because of an interruption. */
   readonly left: number;
   /** Whether the output was an overview, with one line per model and only a count of its bugs. */
   readonly isOverview?: boolean;
-  /** What it takes to check the `simulateOnly` configurations too. A merge does not know that. */
-  readonly howToInclude?: string | undefined;
+  readonly skips?: readonly Skip[] | undefined;
+}
+
+/** Configurations that were skipped for the same reason, and how to include them. */
+export interface Skip {
+  readonly names: readonly string[];
+  readonly reason: string;
+  readonly hint?: string;
+  readonly command?: string;
 }
 
 /** The groups of outcomes that need attention, with their colours. */
@@ -55,8 +62,7 @@ function tallyOf(outcomes: readonly AnyOutcome[]) {
 }
 
 export function endingText(ending: Ending, { style, width }: Layout): string {
-  const { command = "check", outcomes, left, simulateOnly = [] } = ending;
-  const { howToInclude = "declare `runs`, or leave out --engine" } = ending;
+  const { command = "check", outcomes, left } = ending;
   const { held, partial, sampled, caught, replayed, troubled } = tallyOf(outcomes);
   const searches = resultsIn(outcomes).flatMap((result) => (isOfRuns(result) ? [] : [result]));
   const counts = present(
@@ -70,15 +76,22 @@ export function endingText(ending: Ending, { style, width }: Layout): string {
   const troubles = troubled.flatMap(({ label, names, colour }) =>
     wrapped(`${count(names.length)} ${label}: ${printable(names.join(", "), 2000)}`, width).map(style[colour]),
   );
-  const skipped = `${count(simulateOnly.length)} skipped (${SIMULATE_ONLY}): ${printable(simulateOnly.join(", "), 2000)}`;
-  const hint = indented([`to include the random runs, ${howToInclude}`], width);
-  const skips = simulateOnly.length === 0 ? [] : [...wrapped(skipped, width), ...hint].map(style.dim);
+  const skips = (ending.skips ?? []).flatMap((skip) => skipLines(skip, width)).map(style.dim);
   const [first = "", ...rest] = present(...flowed(counts, ",", width), ...troubles, ...skips);
   const figures = figuresOf(ending);
   const isBeside = columnsOf(stripVTControlCharacters(first)) + 3 + columnsOf(figures) <= width;
   return isBeside
     ? [`${first}   ${style.dim(figures)}`, ...rest].join("\n")
     : [first, ...rest, style.dim(figures)].join("\n");
+}
+
+function skipLines({ names, reason, hint = "", command }: Skip, width: number): string[] {
+  return [
+    ...wrapped(`${count(names.length)} skipped (${reason}): ${printable(names.join(", "), 2000)}`, width),
+    ...indented([hint], width),
+    // A command stays on one line, so that it can be copied.
+    ...(command === undefined ? [] : [`${INDENT}${printable(command, 2000)}`]),
+  ];
 }
 
 function figuresOf({ outcomes, seconds: elapsed, isOverview = false }: Ending): string {

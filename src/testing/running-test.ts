@@ -1,5 +1,7 @@
 /** Integration with the test that a matcher runs in: its timeout, its attachments and its unawaited promises. */
 
+import { SynodError } from "../errors.ts";
+
 /** The subset of Vitest's task type that Synod uses. The fields are optional because they vary between versions. */
 export interface RunningTest {
   readonly name?: string;
@@ -104,4 +106,20 @@ function inTest<T>(assertion: Promise<T>, test: RunningTest | undefined): Promis
     if (test?.result?.state !== "run" && unawaited.delete(tracked)) throw failure;
   });
   return tracked;
+}
+
+/** Returns an error with the stack of an earlier call, so that Vitest shows that line of the test. */
+export function errorAt(called: Error, name: string, message: string): Error {
+  const error = new Error(message);
+  const frames = (called.stack ?? "").split("\n").filter((line) => /^\s+at /.test(line));
+  error.name = name;
+  error.stack = [`${name}: ${message}`, ...frames].join("\n");
+  return error;
+}
+
+/** Vitest prints neither the code nor the hint of a SynodError, so this moves them into the message. */
+export function thrownAt(called: Error, thrown: unknown): unknown {
+  if (!(thrown instanceof SynodError)) return thrown;
+  const { name, code, message, hint } = thrown;
+  return errorAt(called, name, `${code}: ${message}${hint === undefined ? "" : `\n${hint}`}`);
 }

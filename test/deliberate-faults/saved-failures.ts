@@ -38,7 +38,7 @@ export const savedFailureFaults: readonly CaughtByTest[] = [
   },
   {
     what: "--property left out a failure that was saved under the old name",
-    file: "src/commands/shared/session/saved-failures.ts",
+    file: "src/job/saved-failures.ts",
     right: 'outcome === "fails" || selected',
     wrong: "selected",
     test,

@@ -4,21 +4,24 @@
  */
 
 import { SECOND } from "../../engine/costs.ts";
+import { type Chosen, hasRuns } from "../../job/chosen.ts";
+import { type CheckRequest, checkBriefly, checkOne, type Hooks } from "../../job/configuration.ts";
+import { runsFirst } from "../../job/job.ts";
+import type { OnProgress } from "../../job/progress.ts";
+import { type ShrinkHooks, shrunkFailures } from "../../job/shrink-failures.ts";
 import { accountOf } from "../../report/account.ts";
 import { type Answer, type ShownResult, statusOf } from "../../report/run.ts";
 import { baseOf } from "../../trace/saved.ts";
 import type { Terminal } from "../shared/cli/terminal.ts";
-import { type Chosen, hasRuns } from "../shared/loading/selection.ts";
 import type { Previews } from "../shared/session/previews.ts";
-import { workersFor } from "../shared/session/runs.ts";
+import { type CommandRequest, workersFor } from "../shared/session/runs.ts";
 import type { Source } from "../shared/session/session.ts";
-import { type ShrinkHooks, shrunkFailures } from "../shared/session/shrink-failures.ts";
 import { inParallel } from "../shared/threads/parallel.ts";
-import type { OnProgress } from "../shared/threads/progress.ts";
-import { type CheckRequest, checkBriefly, checkOne, type Hooks } from "./configuration.ts";
+
+type Request = CheckRequest & CommandRequest;
 
 /** What a worker thread needs in order to select the same configurations. */
-export interface CheckInput extends CheckRequest {
+export interface CheckInput extends Request {
   readonly names: readonly Pick<Chosen, "name" | "file">[];
 }
 
@@ -29,7 +32,7 @@ export class CheckSource implements Source {
   readonly first: readonly Chosen[];
   readonly order: readonly Chosen[];
   private readonly terminal: Terminal;
-  private readonly request: CheckRequest;
+  private readonly request: Request;
   private readonly previews: Previews;
   /** The configurations that the threads share. It no longer changes once they have started. */
   private open: readonly Chosen[];
@@ -39,14 +42,13 @@ export class CheckSource implements Source {
   private readonly bail = new AbortController();
   private readonly signal: AbortSignal;
 
-  constructor(terminal: Terminal, request: CheckRequest, chosen: readonly Chosen[], previews: Previews) {
+  constructor(terminal: Terminal, request: Request, chosen: readonly Chosen[], previews: Previews) {
     const { previous } = terminal;
     this.terminal = terminal;
     this.request = request;
     this.previews = previews;
     this.signal = AbortSignal.any([terminal.signal, this.bail.signal]);
-    // Random runs find the most bugs, and take the longest.
-    this.order = [...chosen.filter(hasRuns), ...chosen.filter((each) => !hasRuns(each))];
+    this.order = runsFirst(chosen);
     const withRuns = chosen.filter(hasRuns).map(({ name }) => baseOf(name));
     const first = this.order.filter(({ name }) => withRuns.includes(baseOf(name)));
     this.first = [...first.filter(({ replays }) => replays), ...first.filter(({ replays }) => !replays)];

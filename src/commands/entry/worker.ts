@@ -3,11 +3,11 @@
  * runs.
  */
 import { startHeartbeat } from "../../base/running.ts";
+import { checkOne } from "../../job/configuration.ts";
 import { type Mutant, madeRow } from "../../mutants/seeded/seeded.ts";
 import { joinRounds, type RoundsInput } from "../../simulate/driver.ts";
 import { givenData } from "../../threads/thread.ts";
 import { joinPool } from "../../threads/worker-pool.ts";
-import { checkOne } from "../check/configuration.ts";
 import type { CheckInput } from "../check/source.ts";
 import { mutantsFor, type SeededInput } from "../mutants/seeded.ts";
 import type { SourceInput } from "../mutants/source.ts";

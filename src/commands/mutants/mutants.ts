@@ -1,10 +1,11 @@
 /** `synod mutants`: tests a model's check against its seeded bugs, and against changes to its source. */
 import { SynodError } from "../../errors.ts";
+import type { Entry } from "../../job/chosen.ts";
 import type { MutantsRun } from "../../report/mutants/run.ts";
 import type { Options } from "../shared/cli/options.ts";
 import type { Terminal } from "../shared/cli/terminal.ts";
 import { usesBundledModels } from "../shared/loading/manifest.ts";
-import { type Entry, entriesFor } from "../shared/loading/selection.ts";
+import { entriesFor } from "../shared/loading/selection.ts";
 import { conclude, indicesOfShard, printSeededEnding, removeStaleReports } from "./conclusion.ts";
 import { checkSeeded, mutantsFor } from "./seeded.ts";
 

@@ -2,7 +2,8 @@
 import { describe, expect, test } from "vitest";
 import { helpFor } from "../../../src/commands/commands.ts";
 import { COMMAND_NAMES, readOptions } from "../../../src/commands/shared/cli/options.ts";
-import { build, entriesFor } from "../../../src/commands/shared/loading/selection.ts";
+import { entriesFor } from "../../../src/commands/shared/loading/selection.ts";
+import { build } from "../../../src/job/chosen.ts";
 import { temporaryFolder } from "../../folder.ts";
 import { run } from "../../run-cli.ts";
 

@@ -8,10 +8,13 @@ export type Word = { readonly file?: string | undefined; readonly name?: string 
 /** Whether an argument is a file path, judging by its extension or its prefix. */
 export const isFile = (word: string): boolean => /\.[mc]?[jt]s$|^\.{0,2}[\\/]|^\.{1,2}$|^[a-z]:[\\/]/i.test(word);
 
-/** Splits an argument into a file and a name. `lease.ts/forgets` contains both, unless that path exists on disk. */
+/**
+ * Splits an argument into a file and a name. `lease.ts/forgets` contains both, unless that path exists on disk, and
+ * `lease.ts/` has the empty name.
+ */
 export function partsOf(folder: string, word: string): Word {
-  const [, file = "", name = ""] = /^(.+\.[mc]?[jt]s)[\\/](.+)$/i.exec(word) ?? [];
-  const isInFile = file !== "" && !existsSync(resolve(folder, word));
+  const [, file = "", name = ""] = /^(.+\.[mc]?[jt]s)[\\/](.*)$/i.exec(word) ?? [];
+  const isInFile = file !== "" && (name === "" || !existsSync(resolve(folder, word)));
   if (isInFile && statSync(resolve(folder, file), { throwIfNoEntry: false })?.isFile()) return { file, name };
   return isFile(word) ? { file: word } : { name: word };
 }

@@ -4,9 +4,9 @@
  */
 
 import { count, megabytes, rough, seconds } from "../../../base/numbers.ts";
+import type { Covered } from "../../../job/progress.ts";
 import { growthTexts } from "../../../report/account.ts";
 import { fitted } from "../../../report/parts/layout.ts";
-import type { Covered } from "../threads/progress.ts";
 import type { Terminal } from "./terminal.ts";
 
 const REDRAW_SECONDS = 0.1;

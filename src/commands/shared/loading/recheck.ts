@@ -2,15 +2,20 @@
  * Builds the command that checks a fix again. A plain `synod check` would not do, since it skips some configurations,
  * and knows nothing of the `--set` and `--draw` with which a trace was found.
  */
+
 import { quoted, withText } from "../../../base/shell.ts";
 import { SEED } from "../../../check/random-runs.ts";
-import type { Configuration, Model } from "../../../define/model.ts";
+import type { Configuration } from "../../../define/configuration.ts";
+import type { Model } from "../../../define/model.ts";
+import type { ParameterValue } from "../../../define/parameters.ts";
+import { drawText, selectorOf, settingsText } from "../../../job/chosen.ts";
+import { configurationOfTrace, drawingOfTrace } from "../../../job/drawn-traces.ts";
+import { keepsJob } from "../../../job/job.ts";
+import { PLAIN } from "../../../job/options.ts";
 import { isAbout } from "../../../trace/saved.ts";
 import type { Trace } from "../../../trace/trace-file.ts";
 import type { Options } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";
-import { configurationOfTrace, drawingOfTrace } from "./drawn-traces.ts";
-import { drawText, selectorOf, settingsText } from "./selection.ts";
 
 interface Subject {
   readonly model: Model;
@@ -30,8 +35,7 @@ export function recheckLine({ model, file, trace }: Subject, terminal: Terminal,
   const fixed = Object.entries(values).filter(([name]) => !drawn.includes(name));
   const changed = fixed.filter(([name, value]) => drawable.includes(name) || !isUsual(model, own, name, value));
   const overrides = draw.filter(([name]) => drawn.includes(name));
-  // Without any setting, the name of a model would select its configurations instead of its defaults.
-  const set = own === undefined && changed.length + overrides.length === 0 ? fixed.slice(0, 1) : changed;
+  const set = own === undefined && overrides.length === 0 ? fromDefaults(model, changed, fixed) : changed;
 
   const isRandom = drawable.length > 0 ? drawn.length > 0 : own?.simulateOnly || own?.runs !== undefined;
   const isDeclared = own?.runs !== undefined && overrides.length === 0;
@@ -40,6 +44,14 @@ export function recheckLine({ model, file, trace }: Subject, terminal: Terminal,
   const settings = settingsText(Object.fromEntries(set)) + drawText(Object.fromEntries(overrides));
   const runs = isRandom && isDeclared ? runsText(trace, own.runs) : "";
   return `${command} ${quoted(selector)}${settings}${runs}${withText(options.with)}`;
+}
+
+type Assignments = readonly (readonly [string, ParameterValue])[];
+
+/** Adds a setting if the name of the model would otherwise select its configurations instead of its defaults. */
+function fromDefaults(model: Model, changed: Assignments, all: Assignments): Assignments {
+  const isOneCheck = (set: Assignments) => !keepsJob(model, { ...PLAIN, set: Object.fromEntries(set) }, "check");
+  return [changed, ...all.map((each) => [...changed, each])].find(isOneCheck) ?? changed;
 }
 
 function configurationFor(model: Model, trace: Trace, values: Options["set"]): Configuration | undefined {

@@ -1,93 +1,31 @@
 /** Selects configurations according to the command-line arguments and options. */
 
-import { relative, resolve } from "node:path";
-import { quoted, withText } from "../../../base/shell.ts";
-import { drawing } from "../../../define/draws.ts";
-import { addedTo, type Checkable, type Model, withWarnings } from "../../../define/model.ts";
+import { resolve } from "node:path";
+import { withText } from "../../../base/shell.ts";
+import { addedTo, type Model } from "../../../define/model.ts";
 import { suggestion } from "../../../define/names.ts";
-import { ineffectiveAmong } from "../../../define/needs.ts";
 import { resolveParameters, type Settings } from "../../../define/parameters.ts";
 import { SynodError } from "../../../errors.ts";
-import { sampledInstancesOf } from "../../../simulate/draws/sequence.ts";
-import { baseOf, type SavedFailure } from "../../../trace/saved.ts";
+import {
+  type Chosen,
+  chosenFrom,
+  configurationOf,
+  drawText,
+  type Entry,
+  nameAmong,
+  nameOf,
+  placeOf,
+  settingsText,
+} from "../../../job/chosen.ts";
+import { drawFor, drawingOf, drawingOfTrace, drawnOriginOf } from "../../../job/drawn-traces.ts";
+import { asksForSearch, hasSettings, jobOf, type Purpose } from "../../../job/job.ts";
+import { withOnly } from "../../../job/only-properties.ts";
+import { baseOf } from "../../../trace/saved.ts";
 import { readTrace, type Trace } from "../../../trace/trace-file.ts";
-import { partsOf, type Word } from "../cli/model-argument.ts";
+import { partsOf } from "../cli/model-argument.ts";
 import type { Options } from "../cli/options.ts";
 import { additionsIn, leftOutOf, nothingAdded, withAdditions } from "./additions.ts";
-import { drawFor, drawingOf, drawingOfTrace, drawnOriginOf, valuesOfOwnTrace } from "./drawn-traces.ts";
 import { loadModels, modelNamed } from "./models.ts";
-import { settingThatAdds } from "./other-settings.ts";
-
-export interface Chosen {
-  readonly name: string;
-  /** Builds the model. Errors thrown by its definition propagate. */
-  readonly build: () => Checkable;
-  /** Builds the model with all of its properties. Set only if `build` keeps a subset. */
-  readonly whole?: () => Checkable;
-  /**
-   * Metadata that is available without rebuilding the model. Absent if the definition throws; the search reports that
-   * error.
-   */
-  readonly outline?: Pick<Checkable, "name" | "parameters" | "definedAt" | "addedAt" | "draws">;
-  /** The model's file, if it was given on the command line. */
-  readonly file: string | undefined;
-  /** The files whose properties were added with `--with`, if any. */
-  readonly with?: readonly string[] | undefined;
-  /** The descriptions of the model and of the configuration. */
-  readonly about?: readonly [model: string, configuration: string];
-  /** The command-line arguments that select only this configuration. */
-  readonly words?: string;
-  /** Returns a change of one parameter that adds a missing property, if there is one. */
-  readonly settingFor?: (property: string) => Options["set"] | undefined;
-  /** Set if this is not a configuration to search, but a saved failure to replay. */
-  readonly replays?: SavedFailure;
-  /** Set if `synod check` makes so many random runs instead of a search. */
-  readonly runs?: number | undefined;
-  /** What its traces record about its draws. */
-  readonly drawn?: Trace["drawn"];
-  /** Builds the model with the given values of all parameters, and with all of its properties. */
-  readonly buildWith?: (values: Settings) => Checkable;
-  /** If a trace was found in its draws, returns the function that builds the model in which to replay it. */
-  readonly builderOfOwn?: (trace: Trace) => (() => Checkable) | undefined;
-  /** If it has the parameters of a trace that was drawn, builds the model that makes such draws. */
-  readonly buildDraws?: () => Checkable | undefined;
-}
-
-/**
- * A model and, optionally, one of its configurations. Omitting the configuration means all of them, or the user's own
- * parameters.
- */
-export interface Entry extends Pick<Word, "file"> {
-  readonly model: Model;
-  readonly configuration?: string;
-  /** The warnings about the files of `--with`. */
-  readonly warnings?: readonly string[];
-}
-
-export const nameOf = ({ model, configuration = "" }: Entry): string =>
-  configuration === "" ? model.modelName : `${model.modelName}/${configuration}`;
-
-/** Returns the command-line argument that selects only this entry. */
-export function selectorOf(entry: Entry): string {
-  const own = entry.configuration === "" ? `${entry.model.modelName}/` : nameOf(entry);
-  return entry.file === undefined ? own : `${entry.file}/${own}`;
-}
-
-export const build = ({ model, configuration, warnings = [] }: Entry, set: Options["set"]): Checkable =>
-  withWarnings(configuration === undefined ? model(set) : model.configured(configuration, set), warnings);
-
-/** Like `build`, but also draws the parameters of `--draw`. They replace what the configuration has for them. */
-function buildDrawing(entry: Entry, set: Options["set"], draw: Options["draw"]): Checkable {
-  if (Object.keys(draw).length === 0) return build(entry, set);
-  const pinned = Object.keys(draw).find((name) => Object.hasOwn(set, name));
-  if (pinned !== undefined) throw new SynodError("badParameter", `${pinned} is given to both --set and --draw`);
-  const own = configurationOf(entry);
-  const configuration = { ...own, draw: { ...own?.draw, ...draw } };
-  return drawing(nameOf(entry), entry.model.parameters, configuration, set, (values) => build(entry, values));
-}
-
-const configurationOf = ({ model, configuration }: Entry) =>
-  model.configurations.find(({ name }) => name === configuration);
 
 /** Resolves the command-line arguments, defaulting to all models. Throws SYN001 or SYN005. */
 export async function entriesFor(
@@ -114,6 +52,8 @@ async function entriesNamed(folder: string, words: readonly string[]): Promise<r
   for (const { file, name } of words.length === 0 ? [{}] : words.map((word) => partsOf(folder, word))) {
     const models = await loadModels(folder, { file, name });
     if (name === undefined) found.push(...models.map((model) => ({ model, file })));
+    else if (name === "" && file !== undefined)
+      found.push(...models.map(({ modelName }) => entryNamed(models, folder, file, `${modelName}/`)));
     else found.push(entryNamed(models, folder, file, file === undefined ? name : wholeName(models, name)));
   }
   return found;
@@ -145,56 +85,26 @@ function wholeName([first, other]: readonly Model[], part: string): string {
   return other !== undefined || baseOf(part) === first?.modelName ? part : `${first?.modelName}/${part}`;
 }
 
-/**
- * What configurations are selected for. Unless they are named explicitly, `search` skips those that are for simulation
- * only, `check` does so unless they declare their runs, and `simulate` skips seeded bugs.
- */
-export type Purpose = "search" | "check" | "simulate";
-
-export const hasRuns = ({ runs }: Chosen): boolean => runs !== undefined;
-
 /** Returns the selected configurations. Throws SYN001 to SYN005. */
 export async function choose(folder: string, options: Options, purpose: Purpose) {
   return (await selectionOf(folder, options, purpose)).chosen;
 }
 
-/** Like `choose`, but also returns the models that are selected as a whole, and their `simulateOnly` configurations. */
+/** Like `choose`, but also returns the models that are selected as a whole, and the skipped configurations. */
 export async function selectionOf(folder: string, options: Options, purpose: Purpose) {
-  const { words, set, draw, full, properties } = options;
+  const { words, properties } = options;
   if (options.near !== undefined)
-    return { chosen: await chosenNear(folder, options, options.near), simulateOnly: [], models: [] };
-  const hasSettings = Object.keys({ ...set, ...draw }).length > 0;
+    return { chosen: await chosenNear(folder, options, options.near), skipped: [], models: [] };
   const named = await entriesFor(folder, options);
-  if (words.length === 0 && hasSettings && named.length > 1) throw modelNeededFor(options, named);
-  const isWholeModel = ({ configuration }: Entry) => configuration === undefined && !hasSettings;
-  const makesRuns = purpose === "check" && !asksForSearch(options);
-  const all = named.flatMap((entry): Entry[] => {
-    if (!isWholeModel(entry)) return [entry];
-    const { modelName, configurations } = entry.model;
-    const isNamed = (name: string) => words.includes(`${modelName}/${name}`) || (!name && words.includes(modelName));
-    return configurations
-      .filter((each) => full || !each.full)
-      .filter(({ name, expect, simulateOnly, runs }) =>
-        purpose === "simulate"
-          ? expect === undefined || isNamed(name)
-          : !simulateOnly || (makesRuns && runs !== undefined),
-      )
-      .map(({ name }) => ({ ...entry, configuration: name }));
-  });
-  const entries = all.filter((each, at) => all.findIndex((other) => isSameEntry(each, other)) === at);
-  const chosen = entries.map((each) => ({
-    ...chosenFrom(each, nameAmong(entries, each, folder), options),
-    runs: makesRuns ? runsOf(each, options) : undefined,
-  }));
-  const skipped = simulateOnlyIn(named.filter(isWholeModel), entries);
-  const simulateOnly = [...new Set(skipped.map((each) => nameAmong(entries, each, folder)))];
+  if (words.length === 0 && hasSettings(options) && named.length > 1) throw modelNeededFor(options, named);
+  const entries = purpose === "simulate" ? named.flatMap((entry) => withUnnamedBug(entry, options)) : named;
+  const { chosen, skipped } = jobOf(entries, options, purpose, folder);
   if (options.with.length > 0 && chosen.length > 0 && chosen.every(addsNothing)) throw nothingAdded();
   if (chosen.length > 0)
     return {
       chosen: properties.length === 0 ? chosen : withOnly(chosen, properties),
-      simulateOnly,
-      howToInclude: howToInclude(skipped, options),
-      models: named.filter(isWholeModel),
+      skipped,
+      models: named.filter(({ configuration }) => configuration === undefined),
     };
   const problem =
     purpose !== "simulate"
@@ -206,16 +116,12 @@ export async function selectionOf(folder: string, options: Options, purpose: Pur
   });
 }
 
-/** Returns whether the options ask for a particular kind of search, which declared runs are not. */
-const asksForSearch = ({ limits, external }: Options): boolean => (limits.engine ?? external) !== undefined;
-
-/** A configuration whose draws are all pinned with `--set` is searched, unless an option is about its runs. */
-function runsOf(entry: Entry, { set, limits }: Options): number | undefined {
-  const { runs, draw = {} } = configurationOf(entry) ?? {};
-  const drawn = Object.keys(draw);
-  const isPinned = drawn.length > 0 && drawn.every((name) => Object.hasOwn(set, name));
-  const isSearched = isPinned && (limits.runs ?? limits.seed ?? limits.depth) === undefined;
-  return runs === undefined || isSearched ? undefined : (limits.runs ?? runs);
+/** A simulation includes a seeded bug that is named, and the unnamed configuration has the name of its model. */
+function withUnnamedBug(entry: Entry, options: Options): Entry[] {
+  const unnamed = { ...entry, configuration: "" };
+  const { expect, full } = configurationOf(unnamed) ?? {};
+  const isNamed = entry.configuration === undefined && options.words.includes(entry.model.modelName);
+  return isNamed && expect && !hasSettings(options) && (options.full || !full) ? [unnamed, entry] : [entry];
 }
 
 /**
@@ -280,107 +186,14 @@ function modelNeededFor({ set, draw }: Options, entries: readonly Entry[]): Syno
   });
 }
 
-export const drawText = (draw: Options["draw"]): string =>
-  Object.entries(draw)
-    .map(
-      ([name, values = []]) =>
-        ` --draw ${quoted(`${name}=${"min" in values ? `${values.min}..${values.max}` : values}`)}`,
-    )
-    .join("");
-
-export const settingsText = (set: Options["set"]): string =>
-  Object.entries(set)
-    .map(([parameter, value]) => ` --set ${quoted(`${parameter}=${value}`)}`)
-    .join("");
-
 /** A configuration whose definition throws has no outline, and reports that error later. */
 const addsNothing = ({ outline, build }: Chosen): boolean => outline !== undefined && addedTo(build()).length === 0;
-
-const isSameEntry = (a: Entry, b: Entry): boolean => a.model === b.model && a.configuration === b.configuration;
-
-/** Returns the models' `simulateOnly` configurations that are not among the selected ones. */
-function simulateOnlyIn(models: readonly Entry[], selected: readonly Entry[]): readonly Entry[] {
-  const marked = models.flatMap((entry) =>
-    entry.model.configurations
-      .filter((each) => each.simulateOnly)
-      .map(({ name }) => ({ ...entry, configuration: name })),
-  );
-  return marked.filter((each) => !selected.some((other) => isSameEntry(each, other)));
-}
-
-function howToInclude(skipped: readonly Entry[], { full, limits, external }: Options): string {
-  const configurations = skipped.map(configurationOf);
-  const changes = [
-    configurations.some((each) => each?.runs === undefined) && "declare `runs` in the configuration",
-    configurations.some((each) => each?.full) && !full && "add --full",
-    limits.engine !== undefined && "leave out --engine",
-    external !== undefined && "leave out --external",
-  ];
-  return changes.filter((each) => each !== false).join(" and ");
-}
 
 /** Finds the configuration that another thread selected. */
 export function sameAmong(chosen: readonly Chosen[], wanted: Pick<Chosen, "name" | "file"> | undefined): Chosen {
   const found = chosen.find(({ name, file }) => name === wanted?.name && file === wanted.file);
   if (found === undefined) throw new Error("this thread selected different configurations from the command thread");
   return found;
-}
-
-/**
- * Builds the model once up front to catch invalid parameters. Each search rebuilds it, because a model retains its
- * caches. `ofTrace` has values that the user has not chosen, which get no warning.
- */
-function chosenFrom(entry: Entry, name: string, options: Options, ofTrace: Settings = {}): Chosen {
-  const { model, file } = entry;
-  const { draw } = options;
-  const set = { ...ofTrace, ...options.set };
-  const about = [model.about, configurationOf(entry)?.about ?? ""] as const;
-  const words = `${selectorOf(entry)}${settingsText(set)}${drawText(draw)}${withText(options.with)}`;
-  const added = options.with.length > 0 && { with: options.with };
-  const settingFor = (property: string) =>
-    settingThatAdds(property, model.parameters, (change) => build(entry, { ...set, ...change }));
-  const buildWith = (values: Settings) => ({ ...build(entry, values), name });
-  const chosen = {
-    name,
-    file,
-    ...added,
-    about,
-    words,
-    settingFor,
-    buildWith,
-    builderOfOwn(trace: Trace) {
-      const values = valuesOfOwnTrace(model, configurationOf(entry), set, trace);
-      return values && (() => buildWith(values));
-    },
-    build() {
-      const built = { ...buildDrawing(entry, set, draw), name };
-      return withWarnings(built, ineffectiveAmong({ ...options.set, ...draw }, model.parameters, built));
-    },
-  };
-  try {
-    const built = chosen.build();
-    const { parameters, definedAt, addedAt, draws } = built;
-    const outline = { name, parameters, definedAt, addedAt, ...(draws && { draws }) };
-    return { ...chosen, outline, drawn: drawnOriginOf(model, built, draw) };
-  } catch (failure) {
-    if (failure instanceof SynodError && (failure.kind === "badParameter" || failure.kind === "unknownOption"))
-      throw failure;
-    return chosen;
-  }
-}
-
-/**
- * Returns the entry's name, qualified by its file (`counter/left.ts`) if another file has a model with the same name.
- */
-function nameAmong(entries: readonly Entry[], entry: Entry, folder: string): string {
-  const { model, file } = entry;
-  const isAmbiguous = entries.some((each) => each.model !== model && each.model.modelName === model.modelName);
-  return isAmbiguous && file !== undefined ? `${nameOf(entry)}/${placeOf(folder, file)}` : nameOf(entry);
-}
-
-/** Returns a file's path relative to the project folder, with forward slashes. */
-export function placeOf(folder: string, file: string): string {
-  return relative(folder, resolve(folder, file)).replaceAll("\\", "/");
 }
 
 /** Groups configurations by model. Models with the same name are qualified by their files. */
@@ -393,49 +206,4 @@ export function groupsOf(chosen: readonly Chosen[], folder: string) {
     const place = isAmbiguous && first.file !== undefined ? `/${placeOf(folder, first.file)}` : "";
     return { model: model + place, members: chosen.filter((each) => isSame(each, first)) };
   });
-}
-
-/** Keeps the named properties and all witnesses, which guard against vacuity. Throws SYN002 for an unknown name. */
-function withOnly(chosen: readonly Chosen[], names: readonly string[]): Chosen[] {
-  const hasSearch = !chosen.every(hasRuns);
-  // Random runs cannot check a `possible` property, so it is left to the searches.
-  const checkedBy = (each: Chosen) =>
-    propertiesOf(each.build()).filter(({ kind }) => kind !== "possible" || !hasRuns(each) || !hasSearch);
-  const all = chosen.map((each) => checkedBy(each).map(({ name }) => name));
-  const known = [...new Set(all.flat())];
-  const unknown = names.find((name) => !known.includes(name));
-  if (unknown !== undefined)
-    throw new SynodError("unknownProperty", `the selected models have no property ${unknown}`, {
-      hint: settingHint(chosen, unknown) ?? suggestion(unknown, known),
-    });
-  return chosen
-    .filter((_, at) => all[at]?.some((name) => names.includes(name)))
-    .map((each) => ({ ...each, build: () => narrowed(each.build(), names), whole: each.build }));
-}
-
-/** With drawn parameters, returns the properties of several instances, since they may differ. */
-function propertiesOf(model: Checkable): Checkable["properties"] {
-  if (model.draws === undefined) return model.properties;
-  return sampledInstancesOf(model).flatMap(({ properties }) => properties);
-}
-
-/** Tries only the first configuration, because a model is built once for each value of each parameter. */
-function settingHint([first]: readonly Chosen[], property: string): string | undefined {
-  const setting = first?.settingFor?.(property);
-  return first && setting && `${first.name} has it with${settingsText(setting)}.`;
-}
-
-/** Keeps the named properties, and drops the expected violation if its property is not among them. */
-export function narrowed({ expect, ...model }: Checkable, names: readonly string[]): Checkable {
-  const properties = model.properties.filter(({ name, kind }) => names.includes(name) || kind === "sometimes");
-  const { draws } = model;
-  // Another draw may have further properties.
-  const ofDraws = draws && {
-    draws: {
-      ...draws,
-      required: propertiesOf(model).filter(({ name }) => names.includes(name)),
-      build: (values: Options["set"]) => narrowed(draws.build(values), names),
-    },
-  };
-  return { ...model, ...ofDraws, properties, ...(expect && names.includes(expect.violates) && { expect }) };
 }

@@ -5,12 +5,12 @@
 import { dirname, resolve } from "node:path";
 import { filesAbove } from "../../../base/files-above.ts";
 import { isAuthored } from "../../../base/site.ts";
+import type { Chosen } from "../../../job/chosen.ts";
 import type { Options } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";
 import type { Watched } from "../threads/changes.ts";
 import { type Imports, recordImports } from "./imports.ts";
 import { filesOfModels } from "./models.ts";
-import type { Chosen } from "./selection.ts";
 import { tsconfigOf } from "./tsconfig.ts";
 
 export type OnChosen = (chosen: readonly Chosen[]) => Promise<void>;

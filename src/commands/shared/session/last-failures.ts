@@ -9,6 +9,8 @@ import type { Counterexample } from "../../../analysis/result.ts";
 import { printable } from "../../../base/printable.ts";
 import { lookingAt } from "../../../base/running.ts";
 import { setToIn } from "../../../define/instances.ts";
+import type { Chosen } from "../../../job/chosen.ts";
+import { retriedFor } from "../../../job/saved-failures.ts";
 import { accountOf } from "../../../report/account.ts";
 import { replayText } from "../../../report/parts/failure.ts";
 import { type Answer, errorData, type Result } from "../../../report/run.ts";
@@ -19,8 +21,6 @@ import type { Retried } from "../../../trace/saved.ts";
 import { type Trace, writeTrace } from "../../../trace/trace-file.ts";
 import type { Options } from "../cli/options.ts";
 import { exceptionTrace, layoutOf, type Terminal } from "../cli/terminal.ts";
-import type { Chosen } from "../loading/selection.ts";
-import { retriedFor } from "./saved-failures.ts";
 import { originOf } from "./traces.ts";
 
 type Failure = Extract<Retried, { outcome: "fails" }> | ModelError;

@@ -3,6 +3,8 @@
 import { performance } from "node:perf_hooks";
 import { count, plural, seconds, sum } from "../../../base/numbers.ts";
 import { triaged, warningsIn } from "../../../define/accepted-warnings.ts";
+import { type Chosen, hasRuns } from "../../../job/chosen.ts";
+import type { Covered } from "../../../job/progress.ts";
 import { type Ending, endingText, modelLine } from "../../../report/ending.ts";
 import { skipsLiveness } from "../../../report/external.ts";
 import { exceptionText, goneText } from "../../../report/parts/failure.ts";
@@ -18,8 +20,7 @@ import { isFile } from "../cli/model-argument.ts";
 import type { Options } from "../cli/options.ts";
 import { StatusLine } from "../cli/status-line.ts";
 import { isContinued, layoutOf, printError, type Terminal } from "../cli/terminal.ts";
-import { type Chosen, groupsOf, hasRuns } from "../loading/selection.ts";
-import type { Covered } from "../threads/progress.ts";
+import { groupsOf } from "../loading/selection.ts";
 import { Previews } from "./previews.ts";
 
 /** The maximum width of a column of names. */
@@ -195,7 +196,7 @@ export function printerFor(
     ending(ending: Ending): void {
       const results = resultsIn(ending.outcomes);
       status.clear();
-      const configurations = chosen.length + (ending.simulateOnly?.length ?? 0);
+      const configurations = chosen.length + (ending.skips?.length ?? 0);
       // Silence would suggest that every property has held.
       const hasCaveat =
         quiet && results.some((each) => !isOfRuns(each) && each.verdict === "held" && skipsLiveness(each));

@@ -6,7 +6,8 @@
 import { performance } from "node:perf_hooks";
 import type { Counterexample } from "../../../analysis/result.ts";
 import { printable } from "../../../base/printable.ts";
-import type { Checkable } from "../../../define/model.ts";
+import { type Chosen, hasRuns } from "../../../job/chosen.ts";
+import type { Request } from "../../../job/configuration.ts";
 import { draftText } from "../../../report/parts/failure.ts";
 import { indented, wrapped } from "../../../report/parts/layout.ts";
 import type { Screen } from "../../../report/parts/trace-text.ts";
@@ -15,11 +16,11 @@ import { shortestFailureTexts } from "../../../report/shortest-failures.ts";
 import { baseOf } from "../../../trace/saved.ts";
 import type { Options } from "../cli/options.ts";
 import type { StatusLine } from "../cli/status-line.ts";
-import { type Chosen, hasRuns } from "../loading/selection.ts";
 
-/** Returns whether a model's violation is worth a preview. A seeded bug among other configurations gets one line. */
-export function isPreviewed({ expect }: Checkable, { isText, verbose }: Options, configurations: number): boolean {
-  return isText && (expect === undefined || configurations === 1 || verbose);
+/** Returns which violations are worth a preview. A seeded bug among other configurations gets one line. */
+export function previewedAmong(configurations: number, { isText, verbose }: Options): Request["previewed"] {
+  if (!isText) return "none";
+  return configurations === 1 || verbose ? "all" : "unexpected";
 }
 
 const SHRINKING = "looking for a shorter trace; Ctrl-C ends that and shows the best one";

@@ -3,12 +3,17 @@
  * saves and prints its failures, and finally passes all results to the reporters. An error in one configuration does
  * not stop the others.
  */
+
 import { performance } from "node:perf_hooks";
 import { setImmediate } from "node:timers";
 import { count } from "../../../base/numbers.ts";
 import { requireNoWarnings } from "../../../define/accepted-warnings.ts";
 import { emittedWarnings } from "../../../define/fields.ts";
 import { errorFrom, SynodError } from "../../../errors.ts";
+import { type Chosen, hasRuns } from "../../../job/chosen.ts";
+import type { OnProgress } from "../../../job/progress.ts";
+import { type ShrinkHooks, shownRuns, shrunkError, withShrinkingError } from "../../../job/shrink-failures.ts";
+import type { Skip } from "../../../report/ending.ts";
 import { printable, wrapped } from "../../../report/parts/layout.ts";
 import {
   type Answer,
@@ -32,16 +37,13 @@ import { awaitSignal, EXIT, exitBy } from "../cli/exit.ts";
 import type { Options } from "../cli/options.ts";
 import { isContinued, layoutOf, type Terminal } from "../cli/terminal.ts";
 import { hasModels } from "../loading/manifest.ts";
-import { type Chosen, hasRuns } from "../loading/selection.ts";
-import type { OnProgress } from "../threads/progress.ts";
 import { LastFailures } from "./last-failures.ts";
 import { printerFor } from "./output.ts";
 import type { Previews } from "./previews.ts";
 import { deliver, type NamedReporter, reportersFor, WITH_VERDICT } from "./reporters.ts";
-import { unreplayedAmong } from "./saved-failures.ts";
 import { shardReporter } from "./shards.ts";
-import { type ShrinkHooks, shownRuns, shrunkError, withShrinkingError } from "./shrink-failures.ts";
 import { TraceSaver } from "./trace-saver.ts";
+import { unreplayedAmong } from "./unreplayed.ts";
 
 /** Where results come from: searches, random runs, or shard files. */
 export interface Source {
@@ -70,7 +72,7 @@ export interface Job {
   readonly chosen?: readonly Chosen[];
   /** The names of the configurations that a check skips because they are marked `simulateOnly`. */
   readonly simulateOnly?: readonly string[];
-  readonly howToInclude?: string | undefined;
+  readonly skips?: readonly Skip[];
   readonly sourceFor: (saved: readonly SavedFailure[], previews: Previews) => Source;
   /** Set when merging shards, which already replayed the saved failures. Configurations in `left` have no result. */
   readonly merged?: {
@@ -130,7 +132,7 @@ class Session {
 
   async run(reporters: readonly NamedReporter[]): Promise<number> {
     const { job, chosen, outcomes, printer } = this;
-    const { command, terminal, merged, simulateOnly, howToInclude } = job;
+    const { command, terminal, merged, skips } = job;
     const startedAt = performance.now();
     const saved = merged === undefined ? savedFailures(job, (thrown) => this.fail(thrown)) : [];
     for (const { thrown, where } of merged?.errors ?? []) this.fail(thrown, where);
@@ -145,7 +147,7 @@ class Session {
     if (job.options.strict) this.failOn(emittedWarnings());
     const seconds = merged?.seconds ?? (performance.now() - startedAt) / 1000;
     const left = chosen.map(({ name }) => name).filter((name) => !outcomes.some((outcome) => outcome.name === name));
-    printer.ending({ outcomes, left: left.length, simulateOnly, howToInclude, command, seconds });
+    printer.ending({ outcomes, left: left.length, skips, command, seconds });
     await this.deliverAll(reporters, seconds, left);
     return this.exitCode();
   }

@@ -4,13 +4,13 @@ import { isDeepStrictEqual } from "node:util";
 import { plural } from "../../../base/numbers.ts";
 import { jsonIn } from "../../../base/text-in.ts";
 import { SynodError } from "../../../errors.ts";
+import type { Chosen } from "../../../job/chosen.ts";
 import type { CommandRun } from "../../../report/run.ts";
 import { type MutantsShardFile, type ShardFile, shardFileName, shardText } from "../../../report/shard.ts";
 import type { Shard, SimulationResult } from "../../../simulate/results/result.ts";
 import { canonicalText, isObject } from "../../../values/value.ts";
 import type { Options } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";
-import type { Chosen } from "../loading/selection.ts";
 import type { NamedReporter } from "./reporters.ts";
 
 /** Returns the reporter that writes a shard's results for `synod merge`, or an empty array without `--shard`. */

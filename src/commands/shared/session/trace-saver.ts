@@ -3,6 +3,7 @@
 import { existsSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import type { Counterexample } from "../../../analysis/result.ts";
+import type { Chosen } from "../../../job/chosen.ts";
 import { accountOf, shortestText, undecidedRunsIn } from "../../../report/account.ts";
 import type { Explanation, Picture } from "../../../report/page/picture.ts";
 import { present } from "../../../report/parts/layout.ts";
@@ -30,7 +31,6 @@ import { type Trace, writeTrace } from "../../../trace/trace-file.ts";
 import { sameValue } from "../../../values/value.ts";
 import type { Options } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";
-import type { Chosen } from "../loading/selection.ts";
 import type { Comparison } from "../revision/comparison.ts";
 import { modelOfTrace, originOf, pictureOfTrace, savePage } from "./traces.ts";
 

@@ -1,20 +1,18 @@
 /** Helpers for the trace files and HTML pages of failures in the `--out` folder. */
 
-import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { replayBehind } from "../../../analysis/counterexample.ts";
 import { instanceOf } from "../../../define/instances.ts";
 import type { Checkable } from "../../../define/model.ts";
+import { type Chosen, placeOf } from "../../../job/chosen.ts";
 import { pageOf } from "../../../report/page/page.ts";
 import type { Picture } from "../../../report/page/picture.ts";
 import { pictureOf } from "../../../report/page/picture-of.ts";
 import { subjectOf } from "../../../trace/exception.ts";
 import { type ReplayedStep, replay } from "../../../trace/replay.ts";
-import type { SavedFailure } from "../../../trace/saved.ts";
 import { withoutExceptions } from "../../../trace/throwing.ts";
 import { type Files, type Trace, writeWhole } from "../../../trace/trace-file.ts";
 import { sameValue } from "../../../values/value.ts";
-import { type Chosen, placeOf } from "../loading/selection.ts";
 
 /** Returns the files of the model and of its added properties, and its draws, as traces record them. */
 export const originOf = (folder: string, chosen: Chosen): Files & Pick<Trace, "drawn"> => ({
@@ -27,18 +25,6 @@ export const originOf = (folder: string, chosen: Chosen): Files & Pick<Trace, "d
 export function modelOfTrace({ build, whole = build, buildWith }: Chosen, { parameters }: Trace): Checkable {
   const model = instanceOf(whole(), parameters);
   return buildWith === undefined || sameValue(model.parameters, parameters) ? model : buildWith(parameters);
-}
-
-/**
- * Filters out the failures of models in other files, which may have the same name. A failure whose file no longer
- * exists is kept, since the model may have moved.
- */
-export function savedOf(saved: readonly SavedFailure[], folder: string, { file }: Pick<Chosen, "file">) {
-  if (file === undefined) return saved;
-  const place = placeOf(folder, file);
-  return saved.filter(
-    ({ trace: { file: other } }) => other === undefined || other === place || !existsSync(resolve(folder, other)),
-  );
 }
 
 /**

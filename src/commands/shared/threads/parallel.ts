@@ -5,9 +5,9 @@
 import { availableParallelism } from "node:os";
 import { clearTimeout, setTimeout } from "node:timers";
 import type { Counterexample } from "../../../analysis/result.ts";
+import type { OnProgress } from "../../../job/progress.ts";
 import { threadFile } from "../../../threads/thread.ts";
 import { WorkerPool } from "../../../threads/worker-pool.ts";
-import type { OnProgress } from "./progress.ts";
 
 /**
  * Without `--workers`, threads are started only after this many seconds, since they need almost a second to load the

@@ -1,25 +1,31 @@
 /** The confined searches of `synod check`: the one that its options ask for, and those around saved failures. */
 import { resolve } from "node:path";
 import { performance } from "node:perf_hooks";
-import { hasLostTrace, isSafety } from "../../../analysis/conclusion.ts";
-import { knowsViolationWithoutTrace } from "../../../analysis/findings.ts";
-import type { CheckResult } from "../../../analysis/result.ts";
-import { uncoveredBy } from "../../../analysis/stale-traces.ts";
-import { lookingAt } from "../../../base/running.ts";
-import { Allowance } from "../../../check/allowance.ts";
-import { checkWithin } from "../../../check/check.ts";
-import { requireDecided, type Scope, scopeFrom, scopeOf, withOtherDraws } from "../../../check/confined/scope.ts";
-import type { CheckOptions } from "../../../check/options.ts";
-import type { Checkable } from "../../../define/model.ts";
-import { needsNoContinuation } from "../../../define/property.ts";
-import { SECOND } from "../../../engine/costs.ts";
-import type { Checked } from "../../../report/run.ts";
-import type { SavedFailure, Surroundings } from "../../../trace/saved.ts";
-import type { Options } from "../cli/options.ts";
-import { type Chosen, narrowed } from "../loading/selection.ts";
+import { hasLostTrace, isSafety } from "../analysis/conclusion.ts";
+import { knowsViolationWithoutTrace } from "../analysis/findings.ts";
+import type { CheckResult } from "../analysis/result.ts";
+import { uncoveredBy } from "../analysis/stale-traces.ts";
+import { lookingAt } from "../base/running.ts";
+import { Allowance } from "../check/allowance.ts";
+import { checkWithin } from "../check/check.ts";
+import { requireDecided, type Scope, scopeFrom, scopeOf, withOtherDraws } from "../check/confined/scope.ts";
+import type { CheckOptions } from "../check/options.ts";
+import type { Checkable } from "../define/model.ts";
+import { needsNoContinuation } from "../define/property.ts";
+import { SECOND } from "../engine/costs.ts";
+import type { Checked } from "../report/run.ts";
+import type { SavedFailure, Surroundings } from "../trace/saved.ts";
+import type { Chosen } from "./chosen.ts";
+import { narrowed } from "./only-properties.ts";
+import type { JobOptions } from "./options.ts";
 
 /** Resolves `--near` and `--external`. Throws SYN002 and SYN006 if the search could not answer what is asked. */
-export function requestedScope(options: Options, folder: string, model: Checkable, chosen: Chosen): Scope | undefined {
+export function requestedScope(
+  options: JobOptions,
+  folder: string,
+  model: Checkable,
+  chosen: Chosen,
+): Scope | undefined {
   const scope = scopeFrom({ ...options, ...options.limits }, chosen.whole?.() ?? model, folder);
   const named = model.properties.filter(({ name }) => options.properties.includes(name));
   if (scope === undefined) return undefined;

@@ -6,30 +6,24 @@
 
 import { performance } from "node:perf_hooks";
 import { clearInterval, setInterval } from "node:timers";
-import type { Counterexample } from "../../../analysis/result.ts";
-import { lookingAt } from "../../../base/running.ts";
-import type { Checkable } from "../../../define/model.ts";
-import { failingIfUndecided } from "../../../define/undecided.ts";
-import { reasonOf } from "../../../errors.ts";
-import { accountOf } from "../../../report/account.ts";
-import type { ShownFailure, ShownResult, ShrunkFailure } from "../../../report/run.ts";
-import { shrinkWithParameters } from "../../../shrink/drawn.ts";
-import { shrinkException } from "../../../shrink/exception.ts";
-import {
-  counterexampleIn,
-  type InternalOptions,
-  QUICK_EFFORT,
-  type ShrinkOptions,
-  TIME,
-} from "../../../shrink/shrink.ts";
-import { skip } from "../../../shrink/stages.ts";
-import type { SimulationResult } from "../../../simulate/results/result.ts";
-import { ModelError } from "../../../trace/exception.ts";
-import type { Options } from "../cli/options.ts";
-import type { Chosen } from "../loading/selection.ts";
+import type { Counterexample } from "../analysis/result.ts";
+import { lookingAt } from "../base/running.ts";
+import type { Checkable } from "../define/model.ts";
+import { failingIfUndecided } from "../define/undecided.ts";
+import { reasonOf } from "../errors.ts";
+import { accountOf } from "../report/account.ts";
+import type { ShownFailure, ShownResult, ShrunkFailure } from "../report/run.ts";
+import { shrinkWithParameters } from "../shrink/drawn.ts";
+import { shrinkException } from "../shrink/exception.ts";
+import { counterexampleIn, type InternalOptions, QUICK_EFFORT, type ShrinkOptions, TIME } from "../shrink/shrink.ts";
+import { skip } from "../shrink/stages.ts";
+import type { SimulationResult } from "../simulate/results/result.ts";
+import { ModelError } from "../trace/exception.ts";
+import type { Chosen } from "./chosen.ts";
+import type { JobOptions } from "./options.ts";
 
 /** Returns the runs that are to be shrunk. A saved failure is shown as it is. */
-export function shownRuns(result: SimulationResult, { verbose, shrinkTime }: Options): readonly Counterexample[] {
+export function shownRuns(result: SimulationResult, { verbose, shrinkTime }: JobOptions): readonly Counterexample[] {
   if (shrinkTime === 0 || result.verdict !== "violated") return [];
   const { failures } = accountOf(result);
   const shown = verbose ? failures : failures.slice(0, 1);
@@ -44,7 +38,7 @@ export interface ShrinkHooks extends Pick<InternalOptions, "onDraft"> {
 export async function shrunkFailures(
   { name, build }: Chosen,
   result: SimulationResult,
-  options: Options,
+  options: JobOptions,
   signal: AbortSignal,
   { onProgress, onDraft }: ShrinkHooks,
 ): Promise<readonly ShownFailure[]> {
@@ -81,7 +75,7 @@ export async function shrunkFailures(
 }
 
 /** Returns the result with its runs as they were found, and with the error that has ended their shrinking. */
-export function withShrinkingError(result: ShownResult, options: Options, error: string): ShownResult {
+export function withShrinkingError(result: ShownResult, options: JobOptions, error: string): ShownResult {
   const shown = shownRuns(result, options);
   const failures = result.failures.map((failure) => {
     const { counterexample } = failure;
@@ -95,7 +89,7 @@ export function withShrinkingError(result: ShownResult, options: Options, error:
 export async function shrunkError(
   { name, build }: Chosen,
   { error, elapsed }: { readonly error: ModelError; readonly elapsed: number },
-  options: Options,
+  options: JobOptions,
   signal: AbortSignal,
   onProgress: (seconds: number) => void,
 ): Promise<ModelError> {
@@ -117,7 +111,7 @@ class Budget {
   private readonly otherLimits: ShrinkOptions;
   private readonly startedAt = performance.now();
 
-  constructor({ shrinkTime = TIME, limits }: Options, secondsOfRuns: number, signal: AbortSignal) {
+  constructor({ shrinkTime = TIME, limits }: JobOptions, secondsOfRuns: number, signal: AbortSignal) {
     const { time = Number.POSITIVE_INFINITY, maxMemory } = limits;
     this.seconds = Math.min(shrinkTime, Math.max(0, time - secondsOfRuns));
     this.timeOption = this.seconds < shrinkTime ? "--time" : "--shrink-time";

@@ -2,13 +2,15 @@
  * Relates a trace to the draws in which it was found. A shrunk trace has the lowest values that its bug needs, so its
  * parameters alone say little about the configuration that has failed.
  */
-import { type Draw, drawing, listedValues } from "../../../define/draws.ts";
-import type { Checkable, Configuration, Model } from "../../../define/model.ts";
-import { resolveParameters, type Settings } from "../../../define/parameters.ts";
-import { SynodError } from "../../../errors.ts";
-import { renamedParameters } from "../../../trace/renamed.ts";
-import { baseOf } from "../../../trace/saved.ts";
-import type { DrawnOrigin, Trace } from "../../../trace/trace-file.ts";
+
+import type { Configuration } from "../define/configuration.ts";
+import { type Draw, drawing, listedValues } from "../define/draws.ts";
+import type { Checkable, Model } from "../define/model.ts";
+import { resolveParameters, type Settings } from "../define/parameters.ts";
+import { SynodError } from "../errors.ts";
+import { renamedParameters } from "../trace/renamed.ts";
+import { baseOf } from "../trace/saved.ts";
+import type { DrawnOrigin, Trace } from "../trace/trace-file.ts";
 
 /** Returns what the traces of a selected configuration record about its draws. `draw` is from the command line. */
 export function drawnOriginOf(model: Model, built: Checkable, draw: Draw): DrawnOrigin | undefined {

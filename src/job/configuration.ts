@@ -1,26 +1,38 @@
 /** Checks one configuration, in any thread: by a search, or by the random runs that it declares. */
 
-import { withSaved } from "../../analysis/conclusion.ts";
-import { settledBy, uncoveredBy, withStaleTraces } from "../../analysis/stale-traces.ts";
-import { lookingAt } from "../../base/running.ts";
-import { Allowance } from "../../check/allowance.ts";
-import { checkWithin } from "../../check/check.ts";
-import type { CheckOptions } from "../../check/options.ts";
-import { SEED } from "../../check/random-runs.ts";
-import type { Answer } from "../../report/run.ts";
-import { OPENING, ROUND } from "../../simulate/runner.ts";
-import type { WorkerOptions } from "../../threads/worker-options.ts";
-import type { Options } from "../shared/cli/options.ts";
-import type { Chosen } from "../shared/loading/selection.ts";
-import { requestedScope, withoutSavedFailure, withSurroundings } from "../shared/session/near.ts";
-import { isPreviewed } from "../shared/session/previews.ts";
-import { needsStatistics } from "../shared/session/reporters.ts";
-import { type Request, simulateOne } from "../shared/session/runs.ts";
-import { replayed, retriedFor } from "../shared/session/saved-failures.ts";
-import { savedOf } from "../shared/session/traces.ts";
-import type { OnProgress } from "../shared/threads/progress.ts";
+import { withSaved } from "../analysis/conclusion.ts";
+import { settledBy, uncoveredBy, withStaleTraces } from "../analysis/stale-traces.ts";
+import { lookingAt } from "../base/running.ts";
+import { Allowance } from "../check/allowance.ts";
+import { checkWithin } from "../check/check.ts";
+import type { CheckOptions } from "../check/options.ts";
+import { SEED } from "../check/random-runs.ts";
+import type { Checkable } from "../define/model.ts";
+import type { Answer, Simulated } from "../report/run.ts";
+import { withSavedRuns } from "../simulate/results/conclusion.ts";
+import { OPENING, ROUND } from "../simulate/runner.ts";
+import { type SimulateOptions, simulate } from "../simulate/simulate.ts";
+import type { WorkerOptions } from "../threads/worker-options.ts";
+import type { SavedFailure } from "../trace/saved.ts";
+import type { Chosen } from "./chosen.ts";
+import { requestedScope, withoutSavedFailure, withSurroundings } from "./near.ts";
+import type { JobOptions } from "./options.ts";
+import type { OnProgress } from "./progress.ts";
+import { replayed, retriedFor, retriedForRuns, savedOf } from "./saved-failures.ts";
+import { withShortUndecidedRuns } from "./shrink-failures.ts";
+
+/** What the configurations of one job have in common. It can be sent to another thread. */
+export interface Request {
+  readonly folder: string;
+  readonly options: JobOptions;
+  readonly saved: readonly SavedFailure[];
+  /** The violations that are passed to `onViolation` before their result is ready. */
+  readonly previewed: "all" | "unexpected" | "none";
+}
 
 export interface CheckRequest extends Request {
+  /** Whether a search waits for the statistics that only some reports show. */
+  readonly statistics: boolean;
   /** The paths of the saved failures that have results of their own. */
   readonly replayedApart: readonly string[];
 }
@@ -91,18 +103,36 @@ function makeRuns(chosen: Chosen, runs: number, request: CheckRequest, { workers
   );
 }
 
-const limitsOfSearch = ({ limits: { runs, seed, depth, ...limits } }: Options) => limits;
+/** Replays the saved failures of a configuration, and makes its runs. The caller shrinks those that fail. */
+export async function simulateOne(
+  chosen: Chosen,
+  { folder, options, saved, previewed }: Request,
+  { onViolation, ...settings }: SimulateOptions,
+): Promise<Pick<Simulated, "result" | "retried">> {
+  lookingAt(chosen.name, settings.time);
+  const model = chosen.build();
+  const retried = retriedForRuns(chosen, model, savedOf(saved, folder, chosen), options);
+  const isShown = isPreviewed(model, previewed);
+  const found = await simulate(model, { ...settings, ...(isShown && { onViolation }) });
+  const result = await withShortUndecidedRuns(model, found, settings);
+  return { result: withStaleTraces(withSavedRuns(result, retried), model, retried, saved), retried };
+}
+
+const isPreviewed = ({ expect }: Checkable, previewed: Request["previewed"]): boolean =>
+  previewed === "all" || (previewed === "unexpected" && expect === undefined);
+
+const limitsOfSearch = ({ limits: { runs, seed, depth, ...limits } }: JobOptions) => limits;
 
 /** Saved failures that still fail are added to the result, and the rest are returned as `gone`. */
-async function search(chosen: Chosen, request: Request, { onViolation, ...hooks }: Hooks, allowance?: Allowance) {
-  const { folder, options, saved, configurations } = request;
+async function search(chosen: Chosen, request: CheckRequest, { onViolation, ...hooks }: Hooks, allowance?: Allowance) {
+  const { folder, options, saved, previewed } = request;
   lookingAt(chosen.name, options.limits.time);
   const model = chosen.build();
   const own = savedOf(saved, folder, chosen);
   const retried = retriedFor(chosen, model, own, options);
   const scope = requestedScope(options, folder, model, chosen);
-  const statistics = scope === undefined && needsStatistics(options);
-  const isShown = isPreviewed(model, options, configurations);
+  const statistics = scope === undefined && request.statistics;
+  const isShown = isPreviewed(model, previewed);
   const wanted = { ...limitsOfSearch(options), ...hooks, ...(isShown && { onViolation }) };
   const found = await checkWithin(model, { statistics, ...wanted }, scope, allowance);
   const gone = settledBy(found, model, retried, own).filter(({ outcome }) => outcome !== "fails");

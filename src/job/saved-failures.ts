@@ -3,29 +3,43 @@
  * configuration that a check skips. Each is replayed with the parameters that it records, and is a result of its own.
  */
 
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
 import { performance } from "node:perf_hooks";
-import { resultOfSaved } from "../../../analysis/conclusion.ts";
-import { withStaleTraces } from "../../../analysis/stale-traces.ts";
-import { Abandoned, pollingWith } from "../../../base/long-work.ts";
-import { isAskedToEnd } from "../../../base/running.ts";
-import type { CheckOptions } from "../../../check/options.ts";
-import { isEvaluating } from "../../../define/evaluate.ts";
-import { setToIn } from "../../../define/instances.ts";
-import type { Checkable, Model } from "../../../define/model.ts";
-import { exceededSince, type Limits, limitsFrom } from "../../../engine/limits.ts";
-import { reasonOf, SynodError } from "../../../errors.ts";
-import type { Answer, Checked } from "../../../report/run.ts";
-import { namesOnlyIn, renamedParameters } from "../../../trace/renamed.ts";
-import { baseOf, isAbout, KEPT, type Retried, retriedOn, type SavedFailure, savedIn } from "../../../trace/saved.ts";
-import { partsOf, type Word } from "../cli/model-argument.ts";
-import type { Options } from "../cli/options.ts";
-import { drawingOfTrace } from "../loading/drawn-traces.ts";
-import { type Chosen, type Entry, narrowed, placeOf } from "../loading/selection.ts";
+import { resultOfSaved } from "../analysis/conclusion.ts";
+import { withStaleTraces } from "../analysis/stale-traces.ts";
+import { Abandoned, pollingWith } from "../base/long-work.ts";
+import { isAskedToEnd } from "../base/running.ts";
+import type { CheckOptions } from "../check/options.ts";
+import { isEvaluating } from "../define/evaluate.ts";
+import { setToIn } from "../define/instances.ts";
+import type { Checkable, Model } from "../define/model.ts";
+import { exceededSince, type Limits, limitsFrom } from "../engine/limits.ts";
+import { reasonOf, SynodError } from "../errors.ts";
+import type { Answer, Checked } from "../report/run.ts";
+import { namesOnlyIn, renamedParameters } from "../trace/renamed.ts";
+import { baseOf, isAbout, type Retried, retriedOn, type SavedFailure } from "../trace/saved.ts";
+import { type Chosen, type Entry, hasRuns, placeOf } from "./chosen.ts";
+import { drawingOfTrace } from "./drawn-traces.ts";
+import { hasSettings } from "./job.ts";
 import { withSurroundings } from "./near.ts";
-import { savedOf } from "./traces.ts";
+import { narrowed } from "./only-properties.ts";
+import type { JobOptions } from "./options.ts";
+
+/**
+ * Filters out the failures of models in other files, which may have the same name. A failure whose file no longer
+ * exists is kept, since the model may have moved.
+ */
+export function savedOf(saved: readonly SavedFailure[], folder: string, { file }: Pick<Chosen, "file">) {
+  if (file === undefined) return saved;
+  const place = placeOf(folder, file);
+  return saved.filter(
+    ({ trace: { file: other } }) => other === undefined || other === place || !existsSync(resolve(folder, other)),
+  );
+}
 
 /** Returns whether `--property` includes a saved failure by name. */
-function isSelected({ trace }: SavedFailure, { properties }: Options): boolean {
+export function isSelected({ trace }: SavedFailure, { properties }: JobOptions): boolean {
   return properties.length === 0 || trace.verdict !== "violated" || properties.includes(trace.property);
 }
 
@@ -34,13 +48,13 @@ export function retriedFor(
   chosen: Chosen,
   model: Checkable,
   own: readonly SavedFailure[],
-  options: Options,
+  options: JobOptions,
 ): Retried[] {
   return selectedAmong(own, options, () => retriedOn(model, own, chosen.whole?.()));
 }
 
 /** Like `retriedFor`, but also replays the failures of the configuration's earlier draws, which it may not make now. */
-export function retriedForRuns(chosen: Chosen, model: Checkable, own: readonly SavedFailure[], options: Options) {
+export function retriedForRuns(chosen: Chosen, model: Checkable, own: readonly SavedFailure[], options: JobOptions) {
   const whole = chosen.whole?.();
   const replay = (saved: SavedFailure) => {
     const build = isAbout(saved.trace, model) ? undefined : chosen.builderOfOwn?.(saved.trace);
@@ -49,7 +63,7 @@ export function retriedForRuns(chosen: Chosen, model: Checkable, own: readonly S
   return selectedAmong(own, options, () => own.flatMap(replay));
 }
 
-function retriedWith(build: () => Checkable, saved: SavedFailure, { properties }: Options): Retried[] {
+function retriedWith(build: () => Checkable, saved: SavedFailure, { properties }: JobOptions): Retried[] {
   const { path, trace } = saved;
   let whole: Checkable;
   try {
@@ -64,7 +78,7 @@ function retriedWith(build: () => Checkable, saved: SavedFailure, { properties }
 
 const ACCEPTING_MODEL = "a model that accepts its parameters";
 
-function selectedAmong(own: readonly SavedFailure[], options: Options, replay: () => Retried[]): Retried[] {
+function selectedAmong(own: readonly SavedFailure[], options: JobOptions, replay: () => Retried[]): Retried[] {
   const selected = own.filter((each) => isSelected(each, options)).map(({ path }) => path);
   return withinLimits(options.limits, replay).filter(
     ({ outcome, path }) => outcome === "fails" || selected.includes(path),
@@ -81,7 +95,7 @@ function withinLimits(limits: Partial<Limits>, replay: () => Retried[]): Retried
 }
 
 /** Returns whether one of the configurations replays a saved failure. */
-function isReplayedBy(chosen: readonly Chosen[], saved: SavedFailure, folder: string): boolean {
+export function isReplayedBy(chosen: readonly Chosen[], saved: SavedFailure, folder: string): boolean {
   return chosen.some(({ name, file, outline, replays }) => {
     if (replays !== undefined) return replays.path === saved.path;
     // A configuration without an outline cannot be built, which is an error in any case.
@@ -90,42 +104,30 @@ function isReplayedBy(chosen: readonly Chosen[], saved: SavedFailure, folder: st
   });
 }
 
-/** Returns the saved failures that the command line includes, but that none of its configurations replays. */
-export function unreplayedAmong(
-  saved: readonly SavedFailure[],
-  chosen: readonly Chosen[],
-  folder: string,
-  options: Options,
-): SavedFailure[] {
-  const { words, set, near } = options;
-  const parts = words.map((word) => partsOf(folder, word));
-  const isOne = ({ file, name }: Word) => name !== undefined && (file !== undefined || name.includes("/"));
-  if (parts.some(isOne) || Object.keys(set).length > 0 || near !== undefined) return [];
-  const models = new Set(chosen.map(({ name }) => baseOf(name)));
-  const isAsked = ({ trace }: SavedFailure) =>
-    words.length === 0 ||
-    models.has(baseOf(trace.model)) ||
-    parts.some(({ file }) => file !== undefined && placeOf(folder, file) === trace.file);
-  return saved.filter((each) => isAsked(each) && isSelected(each, options) && !isReplayedBy(chosen, each, folder));
-}
-
-/** Returns an entry for each saved failure that none of the configurations replays. */
+/**
+ * Returns an entry for each saved failure of the models that no search replays. A failure of random runs gets one too,
+ * because the runs near it are searched once it is gone. Those in `wanted` get one even if their model is missing.
+ */
 export function replaysFor(
   models: readonly Entry[],
-  chosen: readonly Chosen[],
-  folder: string,
-  options: Options,
+  configurations: readonly Chosen[],
+  {
+    saved: all,
+    folder,
+    options,
+  }: { readonly saved: readonly SavedFailure[]; readonly folder: string; readonly options: JobOptions },
+  wanted: readonly SavedFailure[] = [],
 ): Chosen[] {
-  // The session reports the files that cannot be read.
-  const all = savedIn(folder, KEPT, () => {});
-  const unreplayed = unreplayedAmong(all, chosen, folder, options);
+  // A replay has the parameters of its trace, so it would say nothing about a variant.
+  if (hasSettings(options)) return [];
+  const searches = configurations.filter((each) => !hasRuns(each));
   return all.flatMap((saved): Chosen | [] => {
     const { path, trace } = saved;
     const name = `${baseOf(trace.model)}/${path.replaceAll("\\", "/")}`;
     const isOwner = ({ model, file }: Entry) =>
       model.modelName === baseOf(trace.model) && savedOf([saved], folder, { file }).length > 0;
     const owner = models.find(isOwner);
-    if (owner === undefined) return unreplayed.includes(saved) ? withoutModel(name, saved) : [];
+    if (owner === undefined) return wanted.includes(saved) ? withoutModel(name, saved) : [];
     const { model, file } = owner;
     const defaults = defaultsOf(model);
     const renamed = renamedParameters(trace.parameters, defaults);
@@ -136,7 +138,7 @@ export function replaysFor(
     const isConfirmed = configurationsOf(model, guessed).length > 0;
     const isInDoubt = !isConfirmed && Object.entries(renamed).some(([each, value]) => defaults[each] !== value);
     const replays = isInDoubt ? saved : guessed;
-    if (!isInDoubt && isReplayedBy(chosen, guessed, folder)) return [];
+    if (!isInDoubt && isReplayedBy(searches, guessed, folder)) return [];
     const about = [model.about, "a saved failure"] as const;
     const added = options.with.length > 0 && { with: options.with };
     const build = () => ({ ...builtFor(model, isInDoubt ? completed : guessed), name });
@@ -159,7 +161,7 @@ function drawsBehind(model: Model, trace: SavedFailure["trace"], name: string): 
 }
 
 /** Returns whether the property of a saved failure is gone, and its run violates one that `--property` names. */
-function failsUnderNewName(build: Chosen["build"], saved: SavedFailure, { properties }: Options): boolean {
+function failsUnderNewName(build: Chosen["build"], saved: SavedFailure, { properties }: JobOptions): boolean {
   try {
     const whole = build();
     if (whole.properties.some(({ name }) => name === saved.trace.property)) return false;

@@ -1,0 +1,74 @@
+/** A configuration gives a name to some parameter values, and says how to check them. */
+
+import type { Draw } from "./draws.ts";
+import type { Parameters, Values } from "./parameters.ts";
+
+/**
+ * Declares that a check is expected to find a violation instead of passing. If the seeded bug is enabled by a parameter
+ * whose value equals the configuration's name, reports also show the step that the bug changes.
+ */
+export interface Expectation {
+  /** The name of the property that must be violated. */
+  readonly violates: string;
+}
+
+/** One stage of a staged search: a restriction of the configuration, and the witness that ends it unless it is last. */
+export interface Stage<P extends Parameters = Parameters> {
+  readonly reach?: string;
+  /** Parameter overrides. They may only restrict: every run of the stage must also be a run of the configuration. */
+  readonly set?: Partial<Values<P>>;
+}
+
+/** A named set of parameter values with which to check a model, and the expected outcome. */
+export interface Configuration<P extends Parameters = Parameters> {
+  /** Appended to the model name, as in `basic-paxos/duel`. The default configuration has an empty name. */
+  readonly name: string;
+  readonly about: string;
+  readonly set?: Partial<Values<P>>;
+  /**
+   * The parameters that random runs draw, each from an array or from a range such as `{ min: 3, max: 5 }`, of at most
+   * 1,000 values. A value that is listed twice is twice as likely. A failure shrinks towards lower numbers, `false`,
+   * and earlier strings, but only within these values. It implies `simulateOnly`.
+   */
+  readonly draw?: Draw<P>;
+  /** Returns whether a combination may be drawn. It gets the values of all parameters. */
+  where?(values: Values<P>): boolean;
+  /**
+   * The number of random runs that `synod check` makes instead of a search. It implies `simulateOnly`.
+   *
+   * Only the limits on time and memory apply to them. `--engine` and `--external` skip such a configuration, or search
+   * it if it is named. It is also searched if `--set` pins all of its draws.
+   */
+  readonly runs?: number;
+  /**
+   * The maximum number of steps in each of those runs, and in those of `simulate` and `schedules`. Defaults to 300, and
+   * to thousands for steady runs.
+   */
+  readonly depth?: number;
+  readonly expect?: Expectation;
+  /**
+   * Actions that this configuration must enable, so that the others need not. An action is required in all of them
+   * unless one that a plain `synod check` expects to pass lists it. With an overridden parameter, no listed action is
+   * required. With `draw`, one draw that enables it is enough.
+   */
+  readonly exercises?: readonly string[];
+  /** Marks a control: a harmless change to the protocol. If it violates a property, the property is wrong. */
+  readonly control?: boolean;
+  /**
+   * Splits a search that is too deep into stages. Each starts at the landmark reached by the previous one. Unused fault
+   * budget carries over, and counterexamples are complete runs of the configuration. A pass covers only the states from
+   * the last landmark onward, and is reported as "held from" it.
+   */
+  readonly stages?: readonly Stage<P>[];
+  /** Marks a configuration as too large for routine checks. It runs only with `--full` or when named explicitly. */
+  readonly full?: boolean;
+  /**
+   * Marks a configuration as too large for any search. `synod simulate` runs it like any other, but the other commands
+   * skip it, even with `--full`, unless it is named explicitly or has `runs`.
+   */
+  readonly simulateOnly?: boolean;
+}
+
+/** Returns the full name of a configuration, such as `basic-paxos/duel`. */
+export const labelOf = (model: string, configuration: string): string =>
+  configuration === "" ? model : `${model}/${configuration}`;

@@ -1,0 +1,129 @@
+/**
+ * Defines the job of a model: which of its configurations are searched, which get their declared runs, and which are
+ * skipped. The commands and `testModel` both ask here, so that they give the same verdict.
+ */
+
+import type { Configuration } from "../define/configuration.ts";
+import { valuesToDraw } from "../define/draws.ts";
+import type { Model } from "../define/model.ts";
+import { hasEffect, needsIn } from "../define/needs.ts";
+import { resolveParameters, type Settings } from "../define/parameters.ts";
+import { type Chosen, chosenFrom, configurationOf, type Entry, hasRuns, nameAmong } from "./chosen.ts";
+import type { JobOptions } from "./options.ts";
+
+/**
+ * What configurations are selected for. Unless they are named explicitly, `search` skips those that are for simulation
+ * only, `check` does so unless they declare their runs, and `simulate` skips seeded bugs.
+ */
+export type Purpose = "search" | "check" | "simulate";
+
+export interface Job {
+  readonly chosen: readonly Chosen[];
+  /** The other configurations of the models that were named without one. */
+  readonly skipped: readonly Skipped[];
+}
+
+export interface Skipped {
+  readonly name: string;
+  readonly entry: Entry;
+  /** With `settings`, a single check of the given parameters has replaced the model's configurations. */
+  readonly reason: "settings" | "simulateOnly" | "full" | "seeded bug";
+}
+
+/** Expands each model among the entries to its configurations. Throws SYN003 or SYN004 for an invalid setting. */
+export function jobOf(named: readonly Entry[], options: JobOptions, purpose: Purpose, folder: string): Job {
+  const isWhole = ({ model, configuration }: Entry) => configuration === undefined && keepsJob(model, options, purpose);
+  const partsOf = (entry: Entry) =>
+    entry.model.configurations.map((each) => ({
+      entry: { ...entry, configuration: each.name },
+      reason: isWhole(entry) ? reasonToSkip(each, options, purpose) : ("settings" as const),
+    }));
+  const includedIn = (whole: Entry) => partsOf(whole).flatMap(({ entry, reason }) => (reason ? [] : [entry]));
+  const entries = distinct(named.flatMap((entry) => (isWhole(entry) ? includedIn(entry) : [entry])));
+
+  const chosen = entries.map((entry) => {
+    const siblings = named.includes(entry) ? [] : entries.filter(({ model }) => model === entry.model);
+    const set = withoutEffectIn(siblings, options.set);
+    return {
+      ...chosenFrom(entry, nameAmong(entries, entry, folder), { ...options, set }, options.set),
+      runs: makesRuns(options, purpose) ? runsOf(entry, options) : undefined,
+    };
+  });
+  const skipped = distinct(named.filter(({ configuration }) => configuration === undefined))
+    .flatMap(partsOf)
+    .filter(({ entry }) => !entries.some((other) => isSameEntry(entry, other)))
+    .flatMap(({ entry, reason }) => (reason ? [{ name: nameAmong(entries, entry, folder), entry, reason }] : []));
+  return { chosen, skipped };
+}
+
+/** Random runs find the most bugs, and take the longest. */
+export function runsFirst(chosen: readonly Chosen[]): Chosen[] {
+  return [...chosen.filter(hasRuns), ...chosen.filter((each) => !hasRuns(each))];
+}
+
+export const hasSettings = ({ set, draw }: JobOptions): boolean => Object.keys({ ...set, ...draw }).length > 0;
+
+/**
+ * Returns whether a model's name still stands for its configurations. With settings, it does if they describe a variant
+ * of the protocol, which needs the random runs as much as the original does.
+ */
+export function keepsJob(model: Model, options: JobOptions, purpose: Purpose): boolean {
+  if (!hasSettings(options)) return true;
+  const declaresRuns = model.configurations.some(({ runs }) => runs !== undefined);
+  const isVariant = Object.keys(options.draw).length === 0 && configuredAmong(options.set, model).length === 0;
+  return purpose !== "search" && declaresRuns && isVariant;
+}
+
+/** Returns the names of the given parameters that some configuration of a model sets or draws. */
+export function configuredAmong(given: Settings, { configurations }: Model): string[] {
+  const all = configurations.flatMap(({ set, draw, stages = [] }) => [set, draw, ...stages.map((stage) => stage.set)]);
+  return Object.keys(given).filter((name) => all.some((values) => values?.[name] !== undefined));
+}
+
+function reasonToSkip(
+  configuration: Configuration,
+  options: JobOptions,
+  purpose: Purpose,
+): Skipped["reason"] | undefined {
+  const { simulateOnly, runs, full, expect } = configuration;
+  const isTooLarge = full && !options.full;
+  const getsRuns = runs !== undefined && makesRuns(options, purpose) && !isTooLarge;
+  if (purpose !== "simulate" && simulateOnly && !getsRuns) return "simulateOnly";
+  if (isTooLarge) return "full";
+  // Nobody has said what to expect of a seeded bug in a variant.
+  return expect !== undefined && (purpose === "simulate" || hasSettings(options)) ? "seeded bug" : undefined;
+}
+
+/** Returns the settings that affect none of some configurations. Only those deserve a warning in a whole job. */
+function withoutEffectIn(entries: readonly Entry[], given: Settings): Settings {
+  function affects(name: string, entry: Entry): boolean {
+    const { modelName, parameters: declared } = entry.model;
+    const { set, draw = {} } = configurationOf(entry) ?? {};
+    const parameters = resolveParameters(modelName, declared, { ...set, ...given } as Settings);
+    return hasEffect(
+      name,
+      { parameters, needs: needsIn(modelName, declared) },
+      valuesToDraw(modelName, declared, draw),
+    );
+  }
+  return Object.fromEntries(Object.entries(given).filter(([name]) => !entries.some((entry) => affects(name, entry))));
+}
+
+const makesRuns = (options: JobOptions, purpose: Purpose): boolean => purpose === "check" && !asksForSearch(options);
+
+/** Returns whether the options ask for a particular kind of search, which declared runs are not. */
+export const asksForSearch = ({ limits, external }: JobOptions): boolean => (limits.engine ?? external) !== undefined;
+
+/** A configuration whose draws are all pinned with `--set` is searched, unless an option is about its runs. */
+export function runsOf(entry: Entry, { set, limits }: JobOptions): number | undefined {
+  const { runs, draw = {} } = configurationOf(entry) ?? {};
+  const drawn = Object.keys(draw);
+  const isPinned = drawn.length > 0 && drawn.every((name) => Object.hasOwn(set, name));
+  const isSearched = isPinned && (limits.runs ?? limits.seed ?? limits.depth) === undefined;
+  return runs === undefined || isSearched ? undefined : (limits.runs ?? runs);
+}
+
+const isSameEntry = (a: Entry, b: Entry): boolean => a.model === b.model && a.configuration === b.configuration;
+
+const distinct = (all: readonly Entry[]): Entry[] =>
+  all.filter((each, at) => all.findIndex((other) => isSameEntry(each, other)) === at);

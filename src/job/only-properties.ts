@@ -1,0 +1,53 @@
+/** Narrows configurations to the properties that were asked for by name. */
+
+import type { Checkable } from "../define/model.ts";
+import { suggestion } from "../define/names.ts";
+import type { Settings } from "../define/parameters.ts";
+import { SynodError } from "../errors.ts";
+import { sampledInstancesOf } from "../simulate/draws/sequence.ts";
+import { type Chosen, hasRuns, settingsText } from "./chosen.ts";
+
+/** Keeps the named properties and all witnesses, which guard against vacuity. Throws SYN002 for an unknown name. */
+export function withOnly(chosen: readonly Chosen[], names: readonly string[]): Chosen[] {
+  const hasSearch = !chosen.every(hasRuns);
+  // Random runs cannot check a `possible` property, so it is left to the searches.
+  const checkedBy = (each: Chosen) =>
+    propertiesOf(each.build()).filter(({ kind }) => kind !== "possible" || !hasRuns(each) || !hasSearch);
+  const all = chosen.map((each) => checkedBy(each).map(({ name }) => name));
+  const known = [...new Set(all.flat())];
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    throw new SynodError("unknownProperty", `the selected models have no property ${unknown}`, {
+      hint: settingHint(chosen, unknown) ?? suggestion(unknown, known),
+    });
+  return chosen
+    .filter((_, at) => all[at]?.some((name) => names.includes(name)))
+    .map((each) => ({ ...each, build: () => narrowed(each.build(), names), whole: each.build }));
+}
+
+/** With drawn parameters, returns the properties of several instances, since they may differ. */
+function propertiesOf(model: Checkable): Checkable["properties"] {
+  if (model.draws === undefined) return model.properties;
+  return sampledInstancesOf(model).flatMap(({ properties }) => properties);
+}
+
+/** Tries only the first configuration, because a model is built once for each value of each parameter. */
+function settingHint([first]: readonly Chosen[], property: string): string | undefined {
+  const setting = first?.settingFor?.(property);
+  return first && setting && `${first.name} has it with${settingsText(setting)}.`;
+}
+
+/** Keeps the named properties, and drops the expected violation if its property is not among them. */
+export function narrowed({ expect, ...model }: Checkable, names: readonly string[]): Checkable {
+  const properties = model.properties.filter(({ name, kind }) => names.includes(name) || kind === "sometimes");
+  const { draws } = model;
+  // Another draw may have further properties.
+  const ofDraws = draws && {
+    draws: {
+      ...draws,
+      required: propertiesOf(model).filter(({ name }) => names.includes(name)),
+      build: (values: Settings) => narrowed(draws.build(values), names),
+    },
+  };
+  return { ...model, ...ofDraws, properties, ...(expect && names.includes(expect.violates) && { expect }) };
+}

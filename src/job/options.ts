@@ -1,0 +1,38 @@
+/** The options of a job. The command line has each of them under the same name, and a test offers a few. */
+
+import type { Engine } from "../check/options.ts";
+import type { Draw } from "../define/draws.ts";
+import type { Settings } from "../define/parameters.ts";
+import type { Limits } from "../engine/limits.ts";
+
+export interface JobOptions {
+  readonly set: Settings;
+  readonly draw: Draw;
+  /** The files whose properties have been added to the models. */
+  readonly with: readonly string[];
+  /** The properties to check, or an empty array for all of them. */
+  readonly properties: readonly string[];
+  readonly full: boolean;
+  readonly near?: string | undefined;
+  readonly external?: number | undefined;
+  readonly limits: Partial<Limits> & {
+    readonly engine?: Engine;
+    readonly runs?: number;
+    readonly seed?: number;
+    readonly depth?: number;
+  };
+  readonly shrinkTime?: number | undefined;
+  /** Whether every failure of a configuration is shown, and thus shrunk. */
+  readonly verbose: boolean;
+}
+
+/** The options of a plain `synod check`. */
+export const PLAIN: JobOptions = {
+  set: {},
+  draw: {},
+  with: [],
+  properties: [],
+  full: false,
+  limits: {},
+  verbose: false,
+};

@@ -1,0 +1,166 @@
+/** `testModel`, which turns the job of a model into Vitest tests. */
+
+import * as vitest from "vitest";
+import { printable } from "../base/printable.ts";
+import { combinationText } from "../define/draws.ts";
+import { type Checkable, isModel, type Model } from "../define/model.ts";
+import { requireExtent } from "../define/model-validation.ts";
+import type { Parameters, Settings, Values } from "../define/parameters.ts";
+import { SynodError } from "../errors.ts";
+import type { Chosen } from "../job/chosen.ts";
+import { hasRuns } from "../job/chosen.ts";
+import { configuredAmong, type Job, jobOf, runsFirst, type Skipped } from "../job/job.ts";
+import { type JobOptions, PLAIN } from "../job/options.ts";
+import { replaysFor } from "../job/saved-failures.ts";
+import { accountOf } from "../report/account.ts";
+import { SIMULATE_ONLY } from "../report/page/survey.ts";
+import { KEPT, savedIn } from "../trace/saved.ts";
+import { requireKind } from "../values/value.ts";
+import { requireSeed } from "../walk/random.ts";
+import { checkForTest, type TestRequest } from "./job-for-test.ts";
+import { requireNames } from "./matchers.ts";
+import { annotate, errorAt, type RunningTest, thrownAt } from "./running-test.ts";
+import { matcherResult, reportOf } from "./search-for-test.ts";
+
+/** The options of `testModel`. Apart from `timeout`, they are those of `synod check`. */
+export interface TestModelOptions<P extends Parameters = Parameters> {
+  /** Fails a configuration that has a warning. */
+  readonly strict?: boolean | undefined;
+  /** Checks a variant of a model with declared runs. No configuration may set or draw these parameters. */
+  readonly set?: Partial<Values<P>> | undefined;
+  /** Includes the configurations that are marked `full`. */
+  readonly full?: boolean | undefined;
+  /** The seed of the declared runs. Defaults to 1. */
+  readonly seed?: number | undefined;
+  /** The number of runs of each configuration that declares some. */
+  readonly runs?: number | undefined;
+  /** The timeout of each test, in milliseconds. Defaults to 30 minutes, and 0 disables it. */
+  readonly timeout?: number | undefined;
+}
+
+const KINDS = {
+  strict: "a boolean",
+  set: "an object",
+  full: "a boolean",
+  seed: "a number",
+  runs: "a number",
+  timeout: "a number",
+} as const;
+
+/** The command has no time limit, so this one should stop only a search that would never end. */
+const TIMEOUT = 30 * 60_000;
+
+const REASONS: Readonly<Record<Skipped["reason"], string>> = {
+  simulateOnly: SIMULATE_ONLY,
+  full: "only with full: true",
+  "seeded bug": "a seeded bug, to which `set` does not apply",
+  settings: "replaced by `set`",
+};
+
+/**
+ * Defines a test for everything that `synod check` does with a model: each search, each configuration's declared runs,
+ * and each failure that is saved in `traces/`. Call it where you would call `test`. The tests run in Vitest's thread.
+ *
+ * @example
+ * testModel(paxos, { strict: true });
+ */
+export function testModel<P extends Parameters>(model: Model<P>, given: TestModelOptions<NoInfer<P>> = {}): void {
+  const called = new Error();
+  Error.captureStackTrace(called, testModel);
+  try {
+    defineTests(model, given, called);
+  } catch (thrown) {
+    throw thrownAt(called, thrown);
+  }
+}
+
+function defineTests(model: unknown, given: TestModelOptions, called: Error): void {
+  if (!isModel(model))
+    throw new SynodError("badDefinition", "testModel takes a model that has not been called or configured", {
+      hint: "Example: testModel(paxos). For a single configuration, use expect(…).toHold().",
+    });
+  const options = optionsFrom(given);
+  const { timeout = TIMEOUT, strict = false } = given;
+  const folder = process.cwd();
+  const { chosen, skipped } = wholeJobOf(model, options, folder);
+  const saved = savedIn(folder, KEPT, (thrown) => {
+    vitest.test(`${model.modelName}: the saved failures are readable`, () => Promise.reject(thrownAt(called, thrown)));
+  });
+  const replays = replaysFor([{ model }], chosen, { saved, folder, options });
+  const request = { options, saved, replayedApart: replays.flatMap((each) => each.replays?.path ?? []) };
+  const variant = Object.keys(options.set).length === 0 ? "" : ` with ${combinationText(options.set)}`;
+
+  // The checks would share one thread, and count against each other's timeouts.
+  const settings = { timeout, concurrent: false };
+  for (const each of [...replays, ...runsFirst(chosen)])
+    vitest.test(`${each.name}${variant}`, settings, async ({ task }) => {
+      const failure = await failureOf(each, model, { ...request, strict }, task as RunningTest).catch((thrown) => {
+        throw thrownAt(called, thrown);
+      });
+      if (failure !== undefined) throw errorAt(called, "AssertionError", failure);
+    });
+  for (const { name, reason } of skipped) vitest.test.skip(`${name}${variant} (${REASONS[reason]})`, () => {});
+}
+
+/** Tests run without type checking, and a misspelt option would silently weaken them. */
+function optionsFrom(given: TestModelOptions): JobOptions {
+  requireKind("the options argument of testModel", given, "an object");
+  requireNames("testModel has no option", given, Object.keys(KINDS));
+  for (const [name, value] of Object.entries(given))
+    if (value !== undefined) requireKind(`testModel: ${name}`, value, KINDS[name as keyof typeof KINDS]);
+  const { set = {}, full = false, seed, runs, timeout = 0 } = given;
+  if (timeout < 0) throw new SynodError("badDefinition", "testModel: timeout cannot be negative");
+  if (seed !== undefined) requireSeed(seed);
+  requireExtent("testModel", { runs, depth: undefined });
+  const limits = { ...(seed !== undefined && { seed }), ...(runs !== undefined && { runs }) };
+  return { ...PLAIN, set: set as Settings, full, limits };
+}
+
+/** Throws if the tests would check less than they are asked to. */
+function wholeJobOf(model: Model, options: JobOptions, folder: string): Job {
+  const { modelName } = model;
+  const job = jobOf([{ model }], options, "check", folder);
+  if (job.skipped.some(({ reason }) => reason === "settings")) {
+    const [name] = configuredAmong(options.set, model);
+    const why = name === undefined ? "it declares no runs" : `a configuration sets or draws ${name}`;
+    throw new SynodError("badParameter", `testModel cannot apply \`set\` to ${modelName}, because ${why}`, {
+      hint: "Add a configuration with these values.",
+    });
+  }
+  if (job.chosen.length === 0)
+    throw new SynodError("noModels", `${modelName} has no configuration to check`, {
+      hint: "Pass { full: true }, or declare `runs` in a configuration that is only for simulation.",
+    });
+  const [ofRuns] = Object.keys(options.limits);
+  if (ofRuns !== undefined && !job.chosen.some(hasRuns))
+    throw new SynodError("badParameter", `testModel cannot use \`${ofRuns}\`, because ${modelName} declares no runs`);
+  return job;
+}
+
+/** Checks a configuration, and returns its report unless it has passed. */
+async function failureOf(
+  chosen: Chosen,
+  whole: Model,
+  { strict, ...request }: TestRequest & { readonly strict: boolean },
+  test: RunningTest,
+) {
+  const model = modelOf(chosen, whole);
+  const result = await checkForTest(chosen, request, model, test);
+  const sentence = `${printable(result.name)}: ${accountOf(result).words}`;
+  const answer = { isTrue: result.asExpected, sentence, result, model, drawn: chosen.drawn, limits: { strict } };
+  const { pass, message } = await matcherResult({ isNot: false, task: test }, answer);
+  if (!pass) return message();
+  await annotate(test, result.verdict === "violated" ? sentence : reportOf(result));
+  return undefined;
+}
+
+/** Returns the model under its own name, by which a command finds it. A saved failure has the name of its file. */
+function modelOf({ build, replays }: Chosen, whole: Model): Checkable {
+  if (replays === undefined) return build();
+  try {
+    return { ...build(), name: whole.modelName };
+  } catch {
+    // The check will report that the model no longer accepts the parameters of the trace.
+    return whole();
+  }
+}

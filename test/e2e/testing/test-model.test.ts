@@ -1,0 +1,86 @@
+// `testModel` in a user project, and the matchers on a model that declares runs.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { testModel } from "synod/vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { election } from "../../fixtures/election.ts";
+import { Scratch } from "./scratch.ts";
+
+const project = new Scratch({
+  "election.ts": readFileSync(join(import.meta.dirname, "../../fixtures/election.ts"), "utf8"),
+  // The tests must bring their own timeout.
+  "vitest.config.js": "export default { test: { testTimeout: 1, server: { deps: { external: [/\\/dist\\//] } } } };",
+  "job.test.ts": `import { testModel } from "synod/vitest";
+import { election } from "./election.ts";
+
+testModel(election, { strict: true });
+testModel(election, { set: { vote: "forgotten" } });
+testModel(election, { set: { vote: "unreadable" } });
+`,
+});
+afterAll(() => project.remove());
+
+let results: { title: string; status: string; failureMessages: string[] }[];
+const messageOf = (name: string) => results.find(({ title }) => title === name)?.failureMessages.join() ?? "";
+
+beforeAll(async () => {
+  // No configuration has these parameters.
+  await project.synod(..."check election.ts --set half=true --set servers=4 --set restarts=1 --save".split(" "));
+  await project.run("--reporter=json", "--outputFile=results.json");
+  results = JSON.parse(readFileSync(join(project.folder, "results.json"), "utf8")).testResults[0].assertionResults;
+}, 180_000);
+
+test("each configuration and each saved failure has a result", () => {
+  expect(results.map(({ title, status }) => `${status}: ${title}`)).toEqual([
+    expect.stringMatching(/^failed: election\/traces\//),
+    "passed: election/drawn",
+    "passed: election",
+    "passed: election/half",
+    ...["forgotten", "unreadable"].flatMap((vote) => [
+      `failed: election/drawn with vote=${vote}`,
+      `passed: election with vote=${vote}`,
+      `skipped: election/half with vote=${vote} (a seeded bug, to which \`set\` does not apply)`,
+    ]),
+  ]);
+});
+
+test.each([
+  ["forgotten", "two servers lead", 1],
+  ["unreadable", "the vote is unreadable", 2],
+])("with a vote that is %s, the failure is that of the command, and replays", async (vote, cause, code) => {
+  const message = messageOf(`election/drawn with vote=${vote}`);
+  const { text } = await project.synod("check", "election.ts/drawn", "--set", `vote=${vote}`);
+  expect(message).toContain(/run \d+ with seed 1/.exec(text)?.[0]);
+  expect(message).toContain("job.test.ts:");
+  const [, words = ""] = /synod (replay .*)/.exec(message) ?? [];
+  expect(await project.synod(...words.split(" "))).toEqual({ code, text: expect.stringContaining(cause) });
+});
+
+test.each([
+  [election(), {}, "takes a model that has not been called"],
+  [election, { stict: true }, "Did you mean strict?"],
+  [election, { strict: "no" }, "testModel: strict"],
+  [election, { runs: 0 }, "`runs` cannot be 0"],
+  [election, { set: { servers: 5 } }, "a configuration sets or draws servers"],
+  [election, { set: { voet: "kept" } }, "Did you mean vote?"],
+])("testModel refuses invalid arguments (%#)", (model, options, message) => {
+  expect(() => testModel(model as never, options as never)).toThrow(message);
+});
+
+test("a matcher on a whole model warns about the runs that it leaves out", async () => {
+  const strict = { strict: true };
+  const omission = "leaves out the declared runs of election/drawn";
+  await expect(expect(election).toHold([], strict)).rejects.toThrow(omission);
+  await expect(expect(election).not.toViolate("one-leader", strict)).rejects.toThrow(omission);
+  await expect(election).toReach("elected", strict);
+});
+
+test("with parameters, it only notes them", async ({ task }) => {
+  await expect(election({ servers: 2 })).toHold([], { strict: true });
+  expect(task.annotations).toMatchObject([{ message: expect.stringContaining("election/drawn") }]);
+});
+
+test("toHold makes the declared runs of a configuration that draws", async () => {
+  await expect(election.configured("drawn")).toHold([], { strict: true });
+  await expect(election.configured("drawn", { vote: "forgotten" })).not.toHold("one-leader");
+});
