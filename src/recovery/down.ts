@@ -12,7 +12,8 @@ export type AnyNodes = ({ readonly minorityOf: string } | { readonly atMost: num
   /**
    * Tells from its state whether a node of the role is still recovering, for example from the loss of its disk. Such a
    * node keeps running, but counts towards the limit. If no node is down, the goal counts only once it has recovered.
-   * Otherwise it may be unable to, so the goal gets its address together with theirs.
+   * Otherwise it may be unable to, so the goal gets its address together with theirs. A state is exempt if several
+   * nodes are recovering, and they exceed the limit.
    */
   // biome-ignore lint/suspicious/noExplicitAny: a string names the role, so the type of its state is unknown
   readonly recovering?: ((local: any) => boolean) | undefined;

@@ -22,11 +22,15 @@ export function recoveringIn(property: string, anyNodes: AnyNodes, state: unknow
   });
 }
 
-/** Keeps the empty set, and those that are no larger than the last one even together with the recovering nodes. */
+/**
+ * Keeps the sets that are no larger than the last one even together with the recovering nodes. If none is left, the
+ * state is exempt. A single node must recover even if the limit is 0, or else its recovery would never be checked.
+ */
 export function leavingRoomFor(recovering: Nodes, sets: readonly Nodes[]): readonly Nodes[] {
   if (recovering.length === 0) return sets;
   const most = sets.at(-1)!.length;
-  return sets.filter((down) => down.length === 0 || new Set([...down, ...recovering]).size <= most);
+  if (most === 0 && recovering.length === 1) return sets;
+  return sets.filter((down) => new Set([...down, ...recovering]).size <= most);
 }
 
 /** Adds to the goal that the nodes finish recovering. Otherwise one that never does would excuse every outage. */

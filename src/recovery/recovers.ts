@@ -182,6 +182,7 @@ function checkOf<State>(settings: Settings, recovery: Recovery<State>): (state: 
   function worstMissFrom(state: State): Miss | undefined {
     let undecided: Miss | undefined;
     const sets = setsIn(state);
+    if (sets.length === 0) return undefined;
     const { pick } = currentTally();
     for (const down of pick === undefined ? sets : [sets[pick % sets.length]!]) {
       // The checked state tracks its reads, which lets states share this answer, and exposes a misspelt field.

@@ -15,6 +15,14 @@ export const recoveryFaults: readonly CaughtByTest[] = [
     name: "counts as down",
   },
   {
+    what: "a cluster had to survive more recovering nodes than its limit",
+    file: "src/recovery/recovering.ts",
+    right: "most === 0 && recovering.length === 1",
+    wrong: "recovering.length > most",
+    test: "test/recovers/recovering.test.ts",
+    name: "two recovering nodes exceed",
+  },
+  {
     what: "a node could stay recovering forever",
     file: "src/recovery/recovering.ts",
     right: " && awaited(state, down).length === 0",

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { modelOf } from "../model-of.ts";
 
 /** A replacement needs to hear from all the others. The goal is that every live member reaches a quorum. */
-function model({ members = 3, quorum = 2, asks = true }, down: object) {
+function model({ members = 3, quorum = 2, asks = true, destroy = 1 }, down: object) {
   type Member = { unheard: string[]; answers: string[] };
   const member = defineNode<Member, { type: "ping" | "pong" | "help" | "state" }>({
     name: "member",
@@ -21,12 +21,12 @@ function model({ members = 3, quorum = 2, asks = true }, down: object) {
     on: {
       ping: ({ unheard }, _, { from, send }) => void (unheard.length === 0 && send(from, { type: "pong" })),
       pong: (self, _, { from }) => void Object.assign(self, { answers: [...new Set([...self.answers, from])].sort() }),
-      help: (_, __, { from, send }) => send(from, { type: "state" }),
+      help: ({ unheard }, _, { from, send }) => void (unheard.length === 0 && send(from, { type: "state" })),
       state: (self, _, { from }) => void Object.assign(self, { unheard: self.unheard.filter((each) => each !== from) }),
     },
   });
   const nodes = { member: new Array<typeof member>(members).fill(member) };
-  const system = actorSystem({ nodes, network: bag({ noop: "consume" }), faults: { timeout: 0, destroy: 1 } });
+  const system = actorSystem({ nodes, network: bag({ noop: "consume" }), faults: { timeout: 0, destroy } });
   const hasQuorum = (state: { nodes: { member: readonly Member[] } }, excused: readonly string[]) =>
     state.nodes.member.every(
       ({ answers }, index) => excused.includes(`member ${index}`) || answers.length + 1 >= quorum,
@@ -53,7 +53,26 @@ test("the other outages are still tried", async () => {
 
 test("a node that never finishes recovering is a violation", async () => {
   expect(await resultOf({ asks: false, quorum: 1 }, MINORITY)).toMatchObject(saying("is still recovering"));
-  expect(await resultOf({}, { ...MINORITY, recovering: () => true })).toMatchObject(saying("is still recovering"));
+});
+
+test.each([MINORITY, { atMost: 0, of: "member", recovering }])(
+  "two recovering nodes exceed %j, but one must recover",
+  async (down) => {
+    expect(await resultOf({ destroy: 2 }, down)).toMatchObject({ status: "held" });
+    expect((await simulate(model({ destroy: 2 }, down), { seed: 1, runs: 16 })).failures).toEqual([]);
+    expect(await resultOf({ destroy: 2, asks: false, quorum: 1 }, down)).toMatchObject(saying("is still recovering"));
+  },
+);
+
+test("two nodes within the limit must recover", async () => {
+  expect(await resultOf({ members: 5, quorum: 1, destroy: 2 }, MINORITY)).toMatchObject(saying("is still recovering"));
+});
+
+test("the property is vacuous if every state is exempt", async () => {
+  const exempt = () => model({}, { ...MINORITY, recovering: () => true });
+  const vacuous = { asExpected: false, inconclusive: { kind: "vacuous", witnesses: ["progress"] } };
+  expect(await check(exempt())).toMatchObject(vacuous);
+  expect(await simulate(exempt(), { seed: 1, runs: 8 })).toMatchObject(vacuous);
 });
 
 test("`recovering` must be a function that returns true or false", async () => {
