@@ -31,10 +31,11 @@ jobs:
           key: synod-nightly-traces-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: synod-nightly-traces-
       # Stop before the deadline: a job that GitHub kills saves no results.
+      # --unsearched skips the configurations that `synod check` searches, unless there are no others.
       # Each configuration runs for --time, so lower that, or name some, if you have more than 15.
       # The run number is a seed that all shards share, and that changes every night.
       - run: >-
-          timeout 170m node_modules/.bin/synod simulate --time 10m --save
+          timeout 170m node_modules/.bin/synod simulate --time 10m --unsearched --save
           --seed ${{ github.run_number }} --shard ${{ matrix.shard }}/${{ strategy.job-total }}
       # Upload the results even if the simulation failed or timed out.
       # Keep reports/traces/: only the shard that finds a failure writes its HTML page.
@@ -66,6 +67,7 @@ jobs:
           merge-multiple: true
           # The project's directory. An artifact's file names are relative to it.
           path: ./
+      # Only this step decides whether the runs were vacuous.
       # Annotate violated properties, and write a job summary with the verdicts and a diagram of each failure.
       - run: npx --no-install synod merge reports/simulate-shard-*.json --reporter text,github,junit
       # Save one cache for all shards. If each saved its own, the next run would restore only the last one.

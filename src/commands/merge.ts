@@ -64,11 +64,12 @@ export async function mergeCommand(terminal: Terminal, options: Options): Promis
   const errors = shards.flatMap(({ error, part, of }) =>
     error === undefined ? [] : [{ thrown: errorFrom(error), where: `shard ${part}/${of}` }],
   );
+  const strict = options.strict || shards.some(({ defersStrict }) => defersStrict);
   return await runSession({
     command,
     terminal,
     // The arguments are file paths, not configuration names.
-    options: { ...options, words: [] },
+    options: { ...options, words: [], strict },
     all: [...outcomes.keys(), ...left],
     merged: { seconds: sum(shards.map(({ seconds }) => seconds)), left, errors, isInterrupted, isPartial },
     sourceFor: () => ({ find }),

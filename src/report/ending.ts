@@ -9,6 +9,7 @@ import {
   type AnyOutcome,
   type CommandRun,
   isFound,
+  isLeftToMerge,
   isOfRuns,
   PAST,
   type Result,
@@ -30,6 +31,7 @@ export interface Ending extends Pick<CommandRun, "command" | "seconds" | "outcom
 const TROUBLES = [
   ["inconclusive", "yellow"],
   ["vacuous", "yellow"],
+  ["left to synod merge", "yellow"],
   ["failed", "red"],
   ["ended by an error", "red"],
 ] as const;
@@ -39,6 +41,7 @@ function groupOf(outcome: AnyOutcome) {
   const status = statusOf(outcome.result);
   if (status === "held" && replayIn(outcome.result) !== undefined) return "replayed";
   if (status !== "open") return status;
+  if (isLeftToMerge(outcome.result)) return "left to synod merge";
   return outcome.result.inconclusive?.kind === "vacuous" ? "vacuous" : "inconclusive";
 }
 

@@ -182,6 +182,12 @@ export const externalIn = (result: Result) => (isOfRuns(result) ? undefined : re
 /** Returns the path of a saved failure, if a result is that of its replay. */
 export const replayIn = (result: Result): string | undefined => (isOfRuns(result) ? undefined : result.replayOf);
 
+/** Returns whether a result lacks only something that the runs of another shard may have reached. */
+export function isLeftToMerge(result: Result): boolean {
+  const kind = result.inconclusive?.kind;
+  return isOfRuns(result) && result.shard.of > 1 && (kind === "vacuous" || kind === "missed");
+}
+
 export function statusOf(result: Result): Status {
   if (!result.asExpected) return result.verdict === "inconclusive" ? "open" : "failed";
   if (result.expected !== undefined) return "caught";

@@ -40,6 +40,8 @@ export interface Whole {
   }[];
   /** The options that affect the results. */
   readonly asked: object;
+  /** Set if the merge has to apply `--strict` on behalf of this shard. */
+  readonly defersStrict?: true;
 }
 
 /** The Synod that wrote a shard file. */

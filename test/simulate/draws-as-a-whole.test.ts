@@ -84,3 +84,9 @@ test("an action in `exercises` must exist, and be enabled, in some draw", async 
   const unlucky = { ...model, draws: { ...model.draws, values: { nodes: [3], restarts: [0] } } } as typeof model;
   expect((await simulate(unlucky, OPTIONS)).inconclusive).toMatchObject({ actions: ["node: restart"] });
 });
+
+test("no shard is left with only the long draws", async () => {
+  const drawsIn = async (part: number) =>
+    (await simulate(drawn([1, 2]), { ...OPTIONS, runs: 4 * ROUND, shard: { part, of: 4 } })).draws?.count;
+  expect(await drawsIn(4)).toBe(await drawsIn(3));
+});

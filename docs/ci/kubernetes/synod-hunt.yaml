@@ -14,7 +14,7 @@ spec:
   completionMode: Indexed
   completions: 4
   parallelism: 4
-  # A shard that is vacuous (exit code 3) or runs out of memory is not retried, and does not stop the others.
+  # A shard that is inconclusive (exit code 3) or runs out of memory is not retried, and does not stop the others.
   backoffLimitPerIndex: 0
   activeDeadlineSeconds: 3600
   podFailurePolicy:

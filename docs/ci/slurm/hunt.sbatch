@@ -11,7 +11,7 @@ node_modules/.bin/synod simulate --time 50m --seed "$SLURM_ARRAY_JOB_ID" "$@" \
   --shard "$SLURM_ARRAY_TASK_ID/$SLURM_ARRAY_TASK_COUNT" \
   --workers "$SLURM_CPUS_PER_TASK" --out "reports/$SLURM_ARRAY_JOB_ID"
 code=$?
-# Stop the other shards after a violation (1) or an error (2). A vacuous shard (3) is no reason to stop them.
+# Stop the other shards after a violation (1) or an error (2). An inconclusive shard (3) is no reason to stop them.
 if [ "$code" = 1 ] || [ "$code" = 2 ]; then
   others=$(seq "$SLURM_ARRAY_TASK_COUNT" | grep -vx "$SLURM_ARRAY_TASK_ID" | paste -s -d , -)
   [ -z "$others" ] || scancel "${SLURM_ARRAY_JOB_ID}_[$others]"

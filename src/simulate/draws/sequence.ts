@@ -10,7 +10,10 @@ import type { ParameterValue, Settings } from "../../define/parameters.ts";
 import { Random, seedOfRun } from "../../walk/random.ts";
 import { OPENING, ROUND } from "../runner.ts";
 
-/** The runs of each draw, by round in turn. Short draws try more combinations, and long ones let a campaign go deep. */
+/**
+ * The runs of each draw, by quarter of a round. Short draws try more combinations, and long ones let a campaign go
+ * deep. Shards and threads get whole rounds, so each of them meets every length. The first round keeps the first one.
+ */
 const RUNS = [8, 16, 8, 64];
 /** The first round has draws of this length instead, if a parameter has more than so many values. */
 const SHORT = { runs: 4, values: 8 };
@@ -40,13 +43,20 @@ export class DrawSequence {
   }
 
   private combinationsIn(round: number): Settings[] {
-    const isShort = round === 0 && Object.values(this.domain.values).some(({ length }) => length > SHORT.values);
-    const runs = isShort ? SHORT.runs : RUNS[round % RUNS.length]!;
     // No run has a negative number.
     const urn = new Urn(this.domain, new Random(seedOfRun(this.seed, -1 - round)));
     const combinations = Array.from({ length: round === 0 ? OPENING : 0 }, () => urn.draw());
-    while (combinations.length < ROUND) combinations.push(...new Array<Settings>(runs).fill(urn.draw()));
+    while (combinations.length < ROUND) {
+      const runs = this.lengthOfDraw(round, combinations.length);
+      combinations.push(...new Array<Settings>(runs).fill(urn.draw()));
+    }
     return combinations;
+  }
+
+  private lengthOfDraw(round: number, runsBefore: number): number {
+    if (round > 0) return RUNS[Math.floor((runsBefore / ROUND) * RUNS.length)]!;
+    const isShort = Object.values(this.domain.values).some(({ length }) => length > SHORT.values);
+    return isShort ? SHORT.runs : RUNS[0]!;
   }
 }
 

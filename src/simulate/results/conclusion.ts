@@ -217,6 +217,14 @@ function stoppedTimersIn({ inconclusive }: SimulationResult): readonly StoppedTi
   return (inconclusive?.kind === "vacuous" && inconclusive.stoppedTimers) || [];
 }
 
+/** `long-wait` is about every run, so a shard that has the property but not the warning refutes it. */
+function endsWait(part: SimulationResult, warning: NamedWarning): boolean {
+  const { runs, properties, namedWarnings = [], acceptedWarnings = [] } = part;
+  const label = labelOf(warning);
+  const hasProperty = properties.some(({ name, goalTimes }) => goalTimes && label === `long-wait: ${name}`);
+  return runs > 0 && hasProperty && ![...namedWarnings, ...acceptedWarnings].some((each) => labelOf(each) === label);
+}
+
 /** As without shards, later rounds add only the warnings of their draws, and those on runs that did not replay. */
 function mergedWarnings(parts: readonly SimulationResult[], refuted: readonly string[]): Warned {
   const first: Warned = parts.find(({ shard }) => shard.part === 1) ?? { warnings: [] };
@@ -228,7 +236,7 @@ function mergedWarnings(parts: readonly SimulationResult[], refuted: readonly st
         !list.some((known) => labelOf(known) === labelOf(each))
       )
         list.push(each);
-    const rank = list.filter((each) => !isRefuted(each, refuted));
+    const rank = list.filter((each) => !isRefuted(each, refuted) && !parts.some((part) => endsWait(part, each)));
     return rank.length > 0 ? rank : undefined;
   };
   const namedWarnings = addedTo((warned) => warned.namedWarnings);

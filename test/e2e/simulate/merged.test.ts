@@ -105,3 +105,16 @@ test("the merged result is inconclusive if one shard stopped at a limit", async 
     inconclusive: { kind: "limit", limit: "memory" },
   });
 });
+
+test("the warning that every run ends in a long wait stands only if every shard has it", async () => {
+  const shard = (part: number, goal: number) => {
+    const grow = { name: "grow", reads: ["length"] as const, next: ({ length }: State) => ({ length: length + 1 }) };
+    const system = transitionSystem<State>({ initial: { length: 0, ones: 0 }, actions: [grow] });
+    const properties = [eventually<State>("long", ({ length }) => length > goal)];
+    const options = { seed: 1, runs: 260, depth: 30, strategy: "uniform", shard: { part, of: 2 } };
+    return simulate(rarely({ system, properties }), options);
+  };
+  const waiting = await shard(1, 1e9);
+  expect(merged([waiting, await shard(2, 1e9)]).warnings.join()).toContain("every run ends");
+  expect(merged([waiting, await shard(2, 5)]).warnings.join()).not.toContain("every run ends");
+});

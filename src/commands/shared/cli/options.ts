@@ -173,6 +173,7 @@ const OPTIONS = {
   from: option("--from WITNESS", "start counting at this witness", "costs", last, "the initial state"),
   to: option("--to WITNESS", "stop counting at this witness; repeatable", "costs", names, "every witness"),
   full: option("--full", "include the large configurations", "check simulate mutants", isGiven),
+  unsearched: option("--unsearched", "skip what synod check searches, unless nothing is left", "simulate", isGiven),
   near: option(
     "--near TRACE",
     "confirm a fix: keep the external events of a trace, and try all schedules",

@@ -17,6 +17,7 @@ import {
   type Described,
   errorData,
   isFound,
+  isLeftToMerge,
   resultsIn,
   type ShownFailure,
   type ShownResult,
@@ -39,7 +40,7 @@ import { printerFor } from "./output.ts";
 import type { Previews } from "./previews.ts";
 import { deliver, type NamedReporter, reportersFor, WITH_VERDICT } from "./reporters.ts";
 import { unreplayedAmong } from "./saved-failures.ts";
-import { shardReporter } from "./shards.ts";
+import { defersStrict, shardReporter } from "./shards.ts";
 import { type ShrinkHooks, shownRuns, shrunkError, withShrinkingError } from "./shrink-failures.ts";
 import { TraceSaver } from "./trace-saver.ts";
 
@@ -234,7 +235,8 @@ class Session {
       if (found === undefined) return undefined;
       const answer = this.last?.addTo(found) ?? found;
       this.last?.noteResult(chosen, answer.result);
-      if (options.strict && answer.result.asExpected) requireNoWarnings(answer.result);
+      if (options.strict && answer.result.asExpected && !defersStrict(this.job.command, options))
+        requireNoWarnings(answer.result);
       // Save the originals first, so that they survive even if shrinking has to be killed.
       const willShrink = source.shrink && !("gone" in answer) && this.saver.isShownInFull(answer.result);
       const files = await this.saver.saveFailures(chosen, answer, willShrink ? shownRuns(answer.result, options) : []);
@@ -321,7 +323,7 @@ class Session {
     const { terminal, merged } = this.job;
     if (terminal.signal.aborted || merged?.isInterrupted) return exitBy(terminal.signal.reason);
     if (this.firstError !== undefined) return EXIT.error;
-    const unexpected = resultsIn(this.outcomes).filter(({ asExpected }) => !asExpected);
+    const unexpected = resultsIn(this.outcomes).filter((result) => !result.asExpected && !isLeftToMerge(result));
     if (unexpected.length === 0) return merged?.isPartial ? EXIT.inconclusive : EXIT.held;
     return unexpected.some(({ verdict }) => verdict !== "inconclusive") ? EXIT.violated : EXIT.inconclusive;
   }

@@ -13,11 +13,16 @@ import type { Terminal } from "../cli/terminal.ts";
 import type { Chosen } from "../loading/selection.ts";
 import type { NamedReporter } from "./reporters.ts";
 
+/** The runs of another shard may refute a warning, so `--strict` applies to the merged result of a simulation. */
+export function defersStrict(command: ShardFile["command"], { strict, shard }: Pick<Options, "strict" | "shard">) {
+  return strict && command === "simulate" && shard !== undefined && shard.of > 1;
+}
+
 /** Returns the reporter that writes a shard's results for `synod merge`, or an empty array without `--shard`. */
 export function shardReporter(
   command: ShardFile["command"],
   { folder }: Terminal,
-  { shard, set, properties, near, external, limits, ...options }: Options,
+  { shard, set, properties, near, external, limits, strict, ...options }: Options,
   all: readonly Chosen[],
   chosen: readonly Chosen[],
 ): readonly NamedReporter[] {
@@ -34,9 +39,12 @@ export function shardReporter(
   // The file pairs outcomes with configurations by position, so those that were left out go last.
   const shareIn = ({ left }: CommandRun) =>
     chosen.toSorted((a, b) => +left.includes(a.name) - +left.includes(b.name)).map((each) => all.indexOf(each));
-  const whole = { part, of, all: names, asked: { set, properties, near, external, ...limits } };
+  const isDeferred = defersStrict(command, { strict, shard });
+  const asked = { set, properties, near, external, ...limits };
+  const whole = { part, of, all: names, asked, ...(isDeferred && { defersStrict: isDeferred }) };
   const extent = command === "check" ? `: ${chosen.length} of ${plural(all.length, "configuration")}` : "";
-  const print = `shard ${part} of ${of}${extent}, for synod merge in ${join(options.out, file)}\n`;
+  const onStrict = isDeferred ? "--strict is left to synod merge, which fails on any warning that remains\n" : "";
+  const print = `shard ${part} of ${of}${extent}, for synod merge in ${join(options.out, file)}\n${onStrict}`;
   const isPrinted = options.isText && !options.quiet;
   const report = (run: CommandRun) => ({
     files: { [file]: shardText(run, { ...whole, share: shareIn(run) }, folder) },
