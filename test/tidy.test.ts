@@ -96,3 +96,9 @@ test("prose and comments are at most 120 columns wide", () => {
   );
   expect(wide).toEqual([]);
 });
+
+test.each(["esbuild", "immer"])("users get the tested version of %s, whose internals Synod relies on", (name) => {
+  const read = (file: string) => JSON.parse(readFileSync(join(root, file), "utf8"));
+  const { version } = read("package-lock.json").packages[`node_modules/${name}`];
+  expect(read("package.json").dependencies[name]).toBe(version);
+});

@@ -69,9 +69,10 @@ export function printedAsRead<T extends object>(view: T): T {
 /** The key of an Immer draft's internal state. For objects and arrays, that state is also the proxy's target. */
 const STATE = Symbol.for("immer-state");
 
+/** These fields are private to Immer, which is why package.json pins its exact version. */
 interface DraftState {
-  readonly draft_?: object;
-  readonly scope_?: { readonly drafts_?: object[] };
+  readonly draft_: { [PRINTED]?: unknown };
+  readonly scope_?: { readonly drafts_?: DraftState[] };
   [PRINTED]?: unknown;
 }
 
@@ -79,28 +80,30 @@ const stateOf = (draft: unknown) => (draft as { readonly [STATE]?: DraftState } 
 
 /**
  * Makes a reducer's draft and its nested drafts print as their current values. Immer has no option for this, but it
- * pushes every draft onto an internal array, so we override that array's `push`. This adds about a fifteenth to the
- * running time of a small reducer, whereas subclassing Array would double it. If a version of Immer lacks the array,
- * drafts print in Immer's default way.
+ * pushes the state of every draft onto an internal array, so we override that array's `push`. This adds about a
+ * fifteenth to the running time of a small reducer, whereas subclassing Array would double it. If a project overrides
+ * Immer with a version that has no such array, drafts print in Immer's default way.
  */
 export function printable<T>(draft: T): T {
-  const drafts = stateOf(draft)?.scope_?.drafts_;
-  if (!Array.isArray(drafts)) return draft;
-  for (const each of drafts) markPrinted(each);
-  drafts.push = pushPrinted;
+  const state = stateOf(draft);
+  const states = state?.scope_?.drafts_;
+  if (!Array.isArray(states) || states[0] !== state) return draft;
+  for (const each of states) markPrinted(each);
+  states.push = pushPrinted;
   return draft;
 }
 
-function pushPrinted(this: object[], draft: object): number {
-  markPrinted(draft);
-  this[this.length] = draft;
+function pushPrinted(this: DraftState[], state: DraftState): number {
+  markPrinted(state);
+  this[this.length] = state;
   return this.length;
 }
 
-function markPrinted(draft: object): void {
+function markPrinted(state: DraftState): void {
+  const draft = state.draft_;
   // Map and Set drafts are not proxies.
-  const looked = types.isProxy(draft) ? stateOf(draft) : (draft as DraftState);
-  if (looked !== undefined) looked[PRINTED] = Array.isArray(draft) ? itemsOfList : valueOfDraft;
+  const inspected = types.isProxy(draft) ? state : draft;
+  inspected[PRINTED] = Array.isArray(draft) ? itemsOfList : valueOfDraft;
 }
 
 function valueOfDraft(this: object): unknown {
@@ -109,6 +112,6 @@ function valueOfDraft(this: object): unknown {
 
 /** The target of an array draft is a one-element array holding its state. This prints the real items instead. */
 function itemsOfList(this: DraftState, depth: number, options: InspectOptions): string {
-  const text = inspect(current(this.draft_ ?? []), { ...options, depth: depth + 1 });
+  const text = inspect(current(this.draft_), { ...options, depth: depth + 1 });
   return text.slice(1, -1).trim().replaceAll("\n  ", "\n");
 }

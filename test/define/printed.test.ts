@@ -1,5 +1,5 @@
 // Printing a callback's argument shows the current state as plain data, without Synod's tracking wrappers.
-import { inspect } from "node:util";
+import { format, inspect } from "node:util";
 import {
   actorSystem,
   always,
@@ -123,6 +123,31 @@ test("node callbacks print the state as plain data, including their own changes"
       "what was destroyed": "{ books: 1, labels: [ { text: 'new' } ], lent: Map(1) { 'Ann' => { days: 2 } }, read: Set(1) { 'Ann' } }",
     }
   `);
+});
+
+test("drafts within Maps and Sets print as plain data", async () => {
+  const printed = new Prints();
+  const initial = () => ({ votes: new Map([[1, new Set([{ by: ["Ann"] }])]]) });
+  const node = defineNode<ReturnType<typeof initial>, never>({
+    name: "node",
+    initial,
+    on: {},
+    start(self) {
+      for (const vote of self.votes.get(1) ?? []) {
+        vote.by.push("Bob");
+        printed.add("member", vote);
+      }
+      printed.add("in an object", { set: self.votes.get(1) });
+      printed.add("formatted", format("%O", self.votes));
+    },
+  });
+  const system = actorSystem({ nodes: { node: [node] }, network: bag({ noop: "leave" }) });
+  await check({ name: "votes", parameters: {}, properties: [], system });
+  expect(printed.all).toEqual({
+    member: "{ by: [ 'Ann', 'Bob' ] }",
+    "in an object": "{\n  set: Set(1) { { by: [ 'Ann', 'Bob' ] } }\n}",
+    formatted: "'Map(1) { 1 => Set(1) { { by: [Array] } } }'",
+  });
 });
 
 type Library = {
