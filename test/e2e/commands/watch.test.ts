@@ -76,6 +76,22 @@ test.each(["module", "commonjs"])("follows subpath imports and tsconfig paths in
   expect(await nextRound()).toContain("2 failed: relative, subpath");
 });
 
+test.each(["module", "commonjs"])("notices the creation of a missing import in a %s project", async (type) => {
+  const { write, nextRound } = watchProject(type, "ts", {
+    "tsconfig.json": JSON.stringify({ compilerOptions: { paths: { "@lib/*": ["./lib/*"] } } }),
+    "models.ts": modelCalled("one"),
+    "one-most.ts": "export const most = 2;",
+  });
+  await nextRound();
+  const files = { "./new.js": "new.ts", "./sub": "sub/index.ts", "@lib/a/b": "lib/a/b.ts" };
+  for (const [specifier, file] of Object.entries(files)) {
+    write("models.ts", importing("one", specifier));
+    expect(await nextRound()).toContain("error SYN005");
+    write(file, "export const most = 2;");
+    expect(await nextRound()).toContain("✓ one ");
+  }
+});
+
 test("follows createRequire, and the imports of a required ES module, in plain JavaScript", async () => {
   const requiring = (name: string, specifier: string) =>
     modelCalled(name).replace(

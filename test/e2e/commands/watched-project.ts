@@ -1,6 +1,6 @@
 // Runs a command with `--watch` in a temporary project.
 import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { onTestFinished } from "vitest";
 import { root, watching } from "../../started.ts";
 
@@ -9,7 +9,10 @@ export const projectsIn =
   (projects: string) =>
   (type: string, ending: string, files: Readonly<Record<string, string>>, args = ["check"]) => {
     const folder = mkdtempSync(join(projects, "project-"));
-    const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
+    const write = (name: string, text: string) => {
+      mkdirSync(dirname(join(folder, name)), { recursive: true });
+      writeFileSync(join(folder, name), text);
+    };
     const imports = { "#most": "./most.ts" };
     write("package.json", JSON.stringify({ type, imports, synod: { models: `./models.${ending}` } }));
     mkdirSync(join(folder, "node_modules"));

@@ -9,6 +9,7 @@ import type { Options } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";
 import type { Watched } from "../threads/changes.ts";
 import { type Imports, recordImports } from "./imports.ts";
+import { filesMissedBy } from "./missing-import.ts";
 import { filesOfModels } from "./models.ts";
 import type { Chosen } from "./selection.ts";
 import { tsconfigOf } from "./tsconfig.ts";
@@ -28,14 +29,18 @@ export async function watchingFiles(
     selection = chosen;
     watch.addFiles(await watchedBy(folder, chosen, importsSoFar()));
   };
+  let missing: readonly string[] = [];
   try {
     return await run(onChosen);
+  } catch (failure) {
+    missing = await filesMissedBy(failure);
+    throw failure;
   } finally {
     // More files may have been imported since.
     if (selection !== undefined) await onChosen(selection);
     // The file that does not load may be a new one. In the first round, such an error ends the command.
     else if (watch.failures !== undefined) {
-      const paths = [...importsSoFar().graph.keys()].filter(isAuthored);
+      const paths = [...importsSoFar().graph.keys(), ...missing].filter(isAuthored);
       watch.addFiles(Object.fromEntries(paths.map((path) => [path, undefined])));
     }
   }

@@ -15,7 +15,7 @@ export class Changes {
   private since = Date.now();
 
   get files(): number {
-    return this.stamps.size;
+    return [...this.stamps.values()].filter((stamp) => stamp !== stampOf(undefined)).length;
   }
 
   /** Earlier files stay watched, since a round that fails or is interrupted does not import all of them. */
@@ -23,7 +23,9 @@ export class Changes {
     this.watched = watched;
     for (const path of Object.keys(watched).filter((each) => !this.stamps.has(each))) {
       const stats = statsOf(path);
-      this.stamps.set(path, stats === undefined || stats.ctimeMs > this.since ? undefined : stampOf(stats));
+      // A missing file has been deleted if configurations were loaded from it. Otherwise it is yet to be created.
+      const hasChanged = stats === undefined ? watched[path] !== undefined : stats.ctimeMs > this.since;
+      this.stamps.set(path, hasChanged ? undefined : stampOf(stats));
     }
   }
 
