@@ -12,6 +12,7 @@ import type { ObserverTable, RecordedEvent } from "../define/table.ts";
 import { isRecord, trackedRecord, withComponents } from "../define/views.ts";
 import { SynodError } from "../errors.ts";
 import type { Value } from "../values/value.ts";
+import type { EnvelopeReads } from "./envelopes.ts";
 import type { Faults } from "./faults.ts";
 
 /** What a crash has done to the state of a node. */
@@ -209,14 +210,20 @@ class NetworkStamp extends Extension {
   }
 }
 
-/** Builds the view of an actor system's state. Message types that are read through it are added to `typesRead`. */
+/** What has been read from the network, for use in warnings. */
+interface NetworkReads {
+  readonly typesRead: Set<string>;
+  readonly envelopes: EnvelopeReads;
+}
+
+/** Builds the view of an actor system's state. */
 export function actorView<R extends Roles, O extends Observers>(
   roles: readonly string[],
   nodes: readonly Node[],
   observers: readonly PlacedObserver[],
   origin: Origin,
-  typesRead: Set<string>,
-  use?: "snapshot",
+  { typesRead, envelopes }: NetworkReads,
+  use?: "snapshot" | "audited",
 ): ActorState<R, O> {
   const reads = origin.read;
   const arrayOf = use === "snapshot" ? plainArray : lazyArray;
@@ -228,12 +235,14 @@ export function actorView<R extends Roles, O extends Observers>(
     nodes.flatMap(({ inbox, identity }) =>
       (reads(inbox, part) as Inbox).map(({ from, message }) => ({ from, to: identity.address, message })),
     );
-  const all = () => collect();
+  const tracked = (found: InFlight<Message>[]) =>
+    use === "audited" ? found.map((each) => envelopes.tracked(each)) : found;
+  const all = () => tracked(collect());
   const ofType = (type: string, known: typeof read) => {
     typesRead.add(type);
-    return collect(messagesOf(type, known));
+    return tracked(collect(messagesOf(type, known)));
   };
-  const network = printedAs({ ofType: (type: string) => ofType(type, read), all }, all);
+  const network = printedAs({ ofType: (type: string) => ofType(type, read), all }, () => collect());
   new NetworkStamp(network, (type) => ofType(type, compared));
   const state = { nodes: byRole, network, observed };
   new StateStamp(state, origin);

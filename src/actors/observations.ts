@@ -3,12 +3,13 @@
 import type { Address, Message } from "../define/event.ts";
 import type { Activity, Component, Effect, Update } from "../define/system.ts";
 import { SynodError } from "../errors.ts";
-import { type AuditMode, audited } from "../values/purity/audit.ts";
+import { type AuditMode, audited, elsewhere } from "../values/purity/audit.ts";
 import { callUserCode, requireFinished } from "../values/purity/call.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import { Sampler, type SkippedAudits } from "../values/purity/sampling.ts";
 import { isKind, type Value } from "../values/value.ts";
 import type { AnyObserver, Crash, PlacedObserver } from "./actors.ts";
+import type { EnvelopeReads } from "./envelopes.ts";
 
 /** The number of events kept per observer. */
 const REMEMBERED = 16;
@@ -16,6 +17,7 @@ const REMEMBERED = 16;
 interface Shared {
   readonly observers: readonly PlacedObserver[];
   readonly mode: AuditMode;
+  readonly envelopes: EnvelopeReads;
   readonly skippedAudits: SkippedAudits;
 }
 
@@ -48,6 +50,7 @@ export class Observations {
   private readonly shared: Shared;
   private readonly observers: readonly PlacedObserver[];
   private readonly calls = new Sampler<string>();
+  private readonly passages = new Sampler<string>();
 
   constructor(address: Address, shared: Shared) {
     this.address = address;
@@ -82,7 +85,13 @@ export class Observations {
     const { name, definition } = observer;
     const incoming = received === undefined ? [] : [passageOf("received", received.from, address, received.message)];
     const outgoing = sent.map(({ to, message }) => passageOf("sent", address, to, message));
-    const observe = (seen: Value, passage: Passage) => definition.observeMessage?.(seen, passage, address);
+    const observe = (seen: Value, passage: Passage) => {
+      const observed = definition.observeMessage?.(seen, passage, address);
+      // An observer may store the passage, so only an extra call, whose result is discarded, can get a proxy.
+      if (this.passages.samples(passage.message.type))
+        elsewhere(() => definition.observeMessage?.(seen, this.shared.envelopes.tracked(passage), address));
+      return observed;
+    };
     const receive = this.folding(name, incoming, observe);
     const record = this.ofEvents(observer, recorded).apply;
     const send = this.folding(name, outgoing, observe);

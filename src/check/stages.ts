@@ -12,7 +12,7 @@ import { NEVER_WAITED } from "../define/continuations.ts";
 import { isReached } from "../define/evaluate.ts";
 import { type BuiltStage, type Checkable, propertyNamed } from "../define/model.ts";
 import type { Property } from "../define/property.ts";
-import { begunAt, type Read, type System } from "../define/system.ts";
+import { begunAt, type System } from "../define/system.ts";
 import type { Part } from "../engine/reduce/reduction.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { ThrownAfter } from "../trace/exception.ts";
@@ -73,16 +73,24 @@ function viewInPart<State>(state: State): State {
 /** Wraps a stage's system so that its states look like the full model's. Missing components take the given values. */
 function shownWhole<State>(whole: System<State>, part: System<State>, values: readonly Value[]): System<State> {
   const places = whole.components.map(({ name }) => part.components.findIndex((component) => component.name === name));
-  const state = (read: Read) => {
-    const view = whole.state((component, projection) => {
-      const place = places[component]!;
-      if (place >= 0) return read(place, projection);
-      return projection === undefined ? values[component] : projection.of(values[component]);
-    });
+  const state: System<State>["state"] = (read, use) => {
+    const view = whole.state(
+      (component, projection) => {
+        const place = places[component]!;
+        if (place >= 0) return read(place, projection);
+        return projection === undefined ? values[component] : projection.of(values[component]);
+      },
+      use === "audited" ? use : undefined,
+    );
     viewsInParts.set(view as object, part.state(read) as object);
     return view;
   };
-  return { ...part, state, fresh: (mode) => shownWhole(whole, part.fresh(mode), values) };
+  return {
+    ...part,
+    state,
+    warnings: (...known) => [...(part.warnings?.(...known) ?? []), ...(whole.misreadings?.() ?? [])],
+    fresh: (mode) => shownWhole(whole.fresh(mode), part.fresh(mode), values),
+  };
 }
 
 /** The run leading up to a stage, and the findings of the earlier stages, including their witnesses. */

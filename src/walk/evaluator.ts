@@ -102,8 +102,8 @@ export class WalkEvaluator<State> implements Reader<End<State>> {
       spansOf(status.property, initial).map((span) => ({ status, span, tree: new ReadTree(), isAffected: true })),
     );
     this.views = {
-      before: frozen(system.state(this.reader(0))),
-      after: frozen(system.state(this.reader(1))),
+      before: frozen(system.state(this.reader(0), "audited")),
+      after: frozen(system.state(this.reader(1), "audited")),
       begin: () => {
         if (this.readsOfMember.size > 0) this.readsOfMember.clear();
       },

@@ -100,8 +100,8 @@ export class Evaluator<State> {
     this.space = space;
     this.readers = [this.reader(this.before, this.after, 0), this.reader(this.after, this.before, AFTER)];
     this.views = {
-      before: frozen(space.system.state(this.readers[0])),
-      after: frozen(space.system.state(this.readers[1])),
+      before: frozen(space.system.state(this.readers[0], "audited")),
+      after: frozen(space.system.state(this.readers[1], "audited")),
       begin: () => {
         this.hasChanged = false;
       },
