@@ -25,7 +25,8 @@ import { Proposer } from "./proposals.ts";
 import type { DismissalComment, Failure, MutantStatus, Mutation, Plan, Position, Proof } from "./result.ts";
 import { comparison, type Lead, routineCheck, type Survival, type Verdict } from "./routine.ts";
 import { dismissalsOf } from "./source/dismissals-file.ts";
-import type { Edit } from "./source/mutators.ts";
+import { coveredBy } from "./source/dismissed-edits.ts";
+import { type Edit, numberOf } from "./source/mutators.ts";
 import { ORDER, TRUTH } from "./source/outcomes.ts";
 import { type Source, textOf } from "./source/syntax.ts";
 
@@ -114,7 +115,7 @@ export class Analysis {
     this.tooLarge = tooLarge;
     this.changes = changesIn(protocolEdits(program, original, [...checked, ...this.samples]), original, job);
     const digest = digestOf(program, job.folder);
-    this.plan = { ...scopeOf(baselines, job), ...planOf(this.changes, job), digest };
+    this.plan = { ...scopeOf(baselines, job), ...planOf(this.changes, original, job), digest };
     this.secondsOfCheck = sum([...checked, ...declared].map(({ seconds }) => seconds));
     this.seconds = budgetsFor(this.secondsOfCheck, job);
     const facts = new Facts();
@@ -278,12 +279,12 @@ function budgetsFor(routine: number, { budget, isThorough, places }: Job) {
 }
 
 function changesIn(edits: ReadonlyMap<Source, readonly Edit[]>, original: Original, { places, folder }: Job): Change[] {
-  const numberOf = (source: Source, edit: Edit) =>
-    (original.edits.get(source) ?? []).filter(({ syntax }) => syntax.line === edit.syntax.line).indexOf(edit) + 1;
   // Files are loaded concurrently, so they must be sorted for the mutants to have the same numbers in every thread.
   const all = [...edits]
     .sort(([a], [b]) => (fileOf(a, folder) < fileOf(b, folder) ? -1 : 1))
-    .flatMap(([source, own]) => own.map((edit) => ({ source, edit, number: numberOf(source, edit) })));
+    .flatMap(([source, own]) =>
+      own.map((edit) => ({ source, edit, number: numberOf(edit, original.edits.get(source) ?? []) })),
+    );
   if (all.length === 0)
     throw new SynodError("noModels", "found no handler code to mutate", {
       hint: "Code in node_modules is not mutated. Pass the source file that defines the model.",
@@ -333,14 +334,17 @@ function scopeOf({ checked, tooLarge, declared, skipped }: Baselines, job: Job) 
   };
 }
 
-function planOf(changes: readonly Change[], { folder, places }: Job): Pick<Plan, "sources" | "mutations" | "comments"> {
+function planOf(
+  changes: readonly Change[],
+  original: Original,
+  { folder, places }: Job,
+): Pick<Plan, "sources" | "mutations" | "comments"> {
   const sources = [...new Set(changes.map(({ source }) => source))];
   const reasons = new Map<number, string>();
   const comments = dismissalsOf(sources).flatMap((dismissal): DismissalComment[] => {
-    const { source, line, reason, from, to, problem } = dismissal;
-    const mutants = changes.flatMap(({ source: file, edit }, at) =>
-      file === source && edit.syntax.line >= from && edit.syntax.line <= to ? [at] : [],
-    );
+    const { source, line, reason, from, to } = dismissal;
+    const { edits, problem } = coveredBy(dismissal, (source && original.edits.get(source)) ?? []);
+    const mutants = changes.flatMap(({ edit }, at) => (edits.includes(edit) ? [at] : []));
     if (reason !== "") for (const at of mutants) reasons.set(at, reason);
     const comment = { file: fileOf(dismissal, folder), line, hasReason: reason !== "", mutants };
     if (problem !== undefined) return [{ ...comment, problem }];

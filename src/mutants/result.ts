@@ -21,8 +21,17 @@ export interface Mutation {
   readonly original: string;
   /** An empty string if the code is removed. */
   readonly replacement: string;
-  /** The reason given in a dismissal that applies to this code. */
+  /** The reason given in a dismissal that applies to this mutant. */
   readonly dismissed?: string;
+}
+
+const oneLine = (code: string): string => code.replaceAll(/\s+/g, " ").replace(/;$/, "");
+
+/** Returns the code before and after a change. */
+export function changeOf(change: Pick<Mutation, "original" | "replacement" | "mutator">): readonly [string, string] {
+  const { original, replacement, mutator } = change;
+  const removed = mutator === "durable" ? "not durable" : "removed";
+  return [oneLine(original), replacement === "" ? `(${removed})` : oneLine(replacement)];
 }
 
 /** The way in which a check or a simulation fails. */
@@ -103,7 +112,7 @@ export interface DismissalComment {
   readonly file: string;
   readonly line: number;
   readonly hasReason: boolean;
-  /** Why an entry does not identify any code. */
+  /** Why it does not identify its code or its mutants. */
   readonly problem?: string;
   /** The mutants that it applies to, as indices. */
   readonly mutants: readonly number[];

@@ -2,8 +2,8 @@
 import { basename } from "node:path";
 import { count, plural, seconds } from "../../base/numbers.ts";
 import { printable } from "../../base/printable.ts";
-import { isOpen, type MutantResult, type Mutation } from "../../mutants/result.ts";
-import { changeOf, nameOf } from "../../report/mutants/findings.ts";
+import { changeOf, isOpen, type MutantResult, type Mutation } from "../../mutants/result.ts";
+import { nameOf } from "../../report/mutants/findings.ts";
 import { fitted } from "../../report/parts/layout.ts";
 import type { StatusLine } from "../shared/cli/status-line.ts";
 

@@ -8,7 +8,7 @@ import { textIn } from "../../base/text-in.ts";
 import { reasonOf, SynodError } from "../../errors.ts";
 import { isObject } from "../../values/value.ts";
 import { DISMISSALS_FILE } from "../result.ts";
-import { type Dismissal, dismissalsIn, lastLineOf, reasonIn } from "./dismissals.ts";
+import { ARROW, type Dismissal, dismissalsIn, lastLineOf, reasonIn } from "./dismissals.ts";
 import { parsed, type Source, type SyntaxNode, within } from "./syntax.ts";
 
 interface Entry {
@@ -18,11 +18,12 @@ interface Entry {
   readonly code: string;
   /** How the enclosing function or statement begins, if several lines begin with `code`. */
   readonly within?: string;
+  readonly mutants?: Dismissal["mutants"];
   readonly reason: string;
 }
 
 const REQUIRED = ["file", "code", "reason"];
-const FIELDS = [...REQUIRED, "within"];
+const FIELDS = [...REQUIRED, "within", "mutants"];
 
 /** A dismissal from a comment or from an entry. */
 export interface WrittenDismissal extends Dismissal {
@@ -30,8 +31,6 @@ export interface WrittenDismissal extends Dismissal {
   readonly path: string;
   /** The file that it applies to, unless that does not exist. */
   readonly source: Source | undefined;
-  /** Why an entry is stale. It then covers no lines. */
-  readonly problem?: string;
 }
 
 /**
@@ -54,7 +53,7 @@ function listedIn(path: string, sources: readonly Source[]): WrittenDismissal[] 
     const source = sources.find((each) => each.path === target);
     // Several models may share a directory, so an entry may be about a file that is not being mutated.
     if (source === undefined && existsSync(target)) return [];
-    const written = { path, line, source, reason: reasonIn([entry.reason]) };
+    const written = { path, line, source, reason: reasonIn([entry.reason]), mutants: entry.mutants };
     const found = source === undefined ? `there is no ${entry.file}` : codeOf(entry, source);
     if (typeof found === "string") return [{ ...written, from: 0, to: 0, problem: found }];
     return [{ ...written, from: found.line, to: lastLineOf(found) }];
@@ -91,7 +90,9 @@ function entriesIn(path: string): { entry: Entry; line: number }[] {
   const text = textIn(path);
   const malformed = (problem: string) =>
     new SynodError("cannotRead", `cannot read ${path}: ${problem}`, {
-      hint: 'Example: [{ "file": "server.ts", "code": "self.retries++", "reason": "It is only a statistic." }]',
+      hint:
+        'Example: [{ "file": "server.ts", "code": "self.retries++", "mutants": ["self.retries++ → (removed)"], ' +
+        '"reason": "It is only a statistic." }]',
     });
   let entries: unknown;
   try {
@@ -110,6 +111,9 @@ function entriesIn(path: string): { entry: Entry; line: number }[] {
   });
 }
 
+const areChanges = (value: unknown): boolean =>
+  Array.isArray(value) && value.length > 0 && value.every((each) => typeof each === "string" && ARROW.test(each));
+
 function problemWith(entry: unknown): string | undefined {
   if (!isObject(entry) || Array.isArray(entry)) return "is not an object";
   const fields = entry as Readonly<Record<string, unknown>>;
@@ -117,8 +121,10 @@ function problemWith(entry: unknown): string | undefined {
   const unknown = given.find((name) => !FIELDS.includes(name));
   if (unknown !== undefined) return `has the unknown field ${JSON.stringify(unknown)}`;
   const isText = (value: unknown) => typeof value === "string" && value.trim() !== "";
-  const missing = [...REQUIRED, ...given].find((name) => !isText(fields[name]));
+  const missing = [...REQUIRED, ...given].find((name) => name !== "mutants" && !isText(fields[name]));
   if (missing !== undefined) return `needs a non-empty string as "${missing}"`;
+  if ("mutants" in fields && !areChanges(fields.mutants))
+    return 'needs a non-empty array of changes as "mutants", such as ["a < b → a <= b"]';
   const file = fields.file as string;
   return basename(file) === file ? undefined : "must name a file in the same directory";
 }

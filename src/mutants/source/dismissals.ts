@@ -1,7 +1,7 @@
 /**
- * Finds the comments that dismiss surviving mutants: `// synod-dismiss: reason`. No blank line may come between a
- * comment and the code that it covers. After code, it covers its own line. The reason may continue in `//` comments on
- * the following lines.
+ * Finds the comments that dismiss surviving mutants: `// synod-dismiss [a < b → a <= b]: reason`, or without the
+ * brackets for every mutant of the code. No blank line may come between a comment and the code that it covers. After
+ * code, it covers its own line. The reason may continue in `//` comments on the following lines.
  */
 import type { Comment } from "@babel/types";
 import { DISMISS } from "../result.ts";
@@ -15,10 +15,20 @@ export interface Dismissal {
   /** The first and the last line of the code that it applies to. */
   readonly from: number;
   readonly to: number;
+  /** The changes that it is limited to. Without them, it covers every mutant of its lines. */
+  readonly mutants?: readonly string[] | undefined;
+  /** Why it is stale or malformed, in which case it dismisses nothing. */
+  readonly problem?: string;
 }
 
 /** A suffix such as `-next-line` is a habit from linters. It is accepted, but is not part of the reason. */
-const PATTERN = new RegExp(`^[\\s*]*${DISMISS}[\\w-]*:?(.*)$`, "s");
+const PATTERN = new RegExp(`^[\\s*]*${DISMISS}[\\w-]*(.*)$`, "s");
+
+/** Separates the code before and after a change. */
+export const ARROW = /→|->/;
+
+/** The change may contain brackets and colons too, so only a bracket with a colon after the arrow ends it. */
+const NAMED = new RegExp(`^\\s*\\[(.*?(?:${ARROW.source}).*?)\\]:(.*)$`, "s");
 
 const lineOf = ({ loc }: Comment): number => loc?.start.line ?? 0;
 
@@ -29,15 +39,28 @@ export function dismissalsIn(source: Source): Dismissal[] {
     const [, first] = PATTERN.exec(comment.value) ?? [];
     if (first === undefined) return [];
     const line = lineOf(comment);
-    if (followsCode(comment)) return [{ line, reason: reasonIn([first]), from: line, to: line }];
+    if (followsCode(comment)) return [{ line, ...contentOf([first]), from: line, to: line }];
     // The reason may continue on the following lines.
     const rest = comments.slice(at + 1).filter((each, more) => lineOf(each) === line + more + 1 && !followsCode(each));
-    const reason = reasonIn([first, ...rest.map(({ value }) => value)]);
+    const another = rest.findIndex(({ value }) => PATTERN.test(value));
+    const own = another < 0 ? rest : rest.slice(0, another);
+    const content = contentOf([first, ...own.map(({ value }) => value)]);
     const end = comment.end ?? 0;
     const following = [...within(source.root)].find(({ start, parent }) => parent && start >= end);
     const next = following && isAdjacent(source, end, following.start) ? following : undefined;
-    return [{ line, reason, from: next?.line ?? line, to: next === undefined ? line : lastLineOf(next) }];
+    return [{ line, ...content, from: next?.line ?? line, to: next === undefined ? line : lastLineOf(next) }];
   });
+}
+
+/** Reads what follows the keyword. */
+function contentOf(lines: readonly string[]): Pick<Dismissal, "reason" | "mutants" | "problem"> {
+  const text = lines.join(" ");
+  const [, change, reason = ""] = NAMED.exec(text) ?? [];
+  if (change !== undefined) return { mutants: [change], reason: reasonIn([reason]) };
+  // A mistyped name must not dismiss every mutant of the code.
+  if (text.trimStart().startsWith("[") && ARROW.test(text))
+    return { reason: "", problem: `it does not have the form \`${DISMISS} [before → after]: reason\`` };
+  return { reason: reasonIn([text.replace(/^:/, "")]) };
 }
 
 /** Returns whether only comments and an `else` lie between two positions, with no blank line. */

@@ -54,6 +54,10 @@ export function editsOf(source: Source): Edit[] {
   return all.flatMap((syntax) => MUTATORS.flatMap((mutator) => mutator(syntax, source)));
 }
 
+/** Returns the number in a mutant's name, which is its position among the edits of its line. */
+export const numberOf = (edit: Edit, all: readonly Edit[]): number =>
+  all.filter(({ syntax }) => syntax.line === edit.syntax.line).indexOf(edit) + 1;
+
 /** Returns the text of a file with one edit applied. */
 export function edited({ text }: Source, edit: Edit): string {
   return withInsertions(text, [[edit.syntax.start, codeOf(edit), edit.syntax.end]]);

@@ -119,14 +119,6 @@ function belongTogether(earlier: MutantResult, later: MutantResult): boolean {
   return earlier.start.line === later.start.line && neverRuns(earlier) === neverRuns(later);
 }
 
-const oneLine = (code: string): string => code.replaceAll(/\s+/g, " ").replace(/;$/, "");
-
-/** Returns the code before and after a change. */
-export function changeOf({ original, replacement, mutator }: Mutation): readonly [string, string] {
-  const removed = mutator === "durable" ? "not durable" : "removed";
-  return [oneLine(original), replacement === "" ? `(${removed})` : oneLine(replacement)];
-}
-
 function failureText({ kind, by, configuration }: Failure): string {
   if (kind === "violated") return `violates ${by} in ${configuration}`;
   if (kind === "vacuous") return `makes ${configuration} inconclusive (${by})`;

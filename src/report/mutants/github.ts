@@ -1,21 +1,14 @@
 /** GitHub annotations and a job summary for source mutation. */
+
 import { resolve } from "node:path";
 import { plural } from "../../base/numbers.ts";
 import { printable } from "../../base/printable.ts";
+import { changeOf } from "../../mutants/result.ts";
 import { ANNOTATIONS, command, placeIn } from "../github.ts";
 import { present } from "../parts/layout.ts";
 import { plainText } from "../parts/markup.ts";
 import type { Report, Setting } from "../run.ts";
-import {
-  changeOf,
-  commandOf,
-  countsText,
-  explanationOf,
-  type Finding,
-  findingsIn,
-  omissionsOf,
-  resultsOf,
-} from "./findings.ts";
+import { commandOf, countsText, explanationOf, type Finding, findingsIn, omissionsOf, resultsOf } from "./findings.ts";
 import type { SourceRun } from "./run.ts";
 
 const ROWS = 200;

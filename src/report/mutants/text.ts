@@ -1,10 +1,9 @@
 /** Renders the results of source mutation for the terminal. */
 import { basename } from "node:path";
 import { count, plural, seconds } from "../../base/numbers.ts";
-import { DISMISS, type MutantResult, proofOf } from "../../mutants/result.ts";
+import { changeOf, DISMISS, type MutantResult, proofOf } from "../../mutants/result.ts";
 import { columnsOf, fitted, indented, type Layout, printable, wrapped } from "../parts/layout.ts";
 import {
-  changeOf,
   commandOf,
   commentWarnings,
   countsText,
@@ -48,7 +47,7 @@ export function sourceRunText(run: SourceRun, layout: Layout, pathOf: (proposal:
   const hints = [
     ...(hidden > 0 ? [`--verbose shows ${plural(hidden, "more finding")}.`] : []),
     ...(findings.length > 0 ? ["--mutant NAME runs one again, with its trace."] : []),
-    ...(others.length > 0 ? [`To dismiss one, write "// ${DISMISS}: reason" above it.`] : []),
+    ...(others.length > 0 ? [`To dismiss one, write "// ${DISMISS} [before → after]: reason" above it.`] : []),
   ];
   return `${[...lines, ...indented(hints, width, style.dim, 0)].join("\n")}\n`;
 }

@@ -84,7 +84,7 @@ describe("a model with holes", { timeout }, () => {
       Mutated tally.ts (17), checked in 1 configuration in … s.
       Caught by a violated property: 5; in another way, such as vacuity: 3.
       --mutant NAME runs one again, with its trace.
-      To dismiss one, write "// synod-dismiss: reason" above it.
+      To dismiss one, write "// synod-dismiss [before → after]: reason" above it.
       report: reports/mutation.json
       "
     `);
