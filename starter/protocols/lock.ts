@@ -25,10 +25,11 @@ const client = defineNode<Client, Message>({
   initial: () => ({ phase: "idle" }),
   // Actions are steps that a client may take on its own whenever they are enabled.
   actions: {
-    // synod-dismiss: a client that could ask repeatedly would make the state space infinite, so no check would pass.
     ask: {
+      // synod-dismiss [phase === "idle" → true]: endless requests would make the state space infinite.
       enabled: ({ phase }) => phase === "idle",
       run(self, { send }) {
+        // synod-dismiss [self.phase = "waiting" → (removed)]: the client would ask endlessly too.
         self.phase = "waiting";
         send("server 0", { type: "request" });
       },

@@ -1,11 +1,14 @@
-// Dismissals that are listed in a file beside the model.
+// Dismissals that are listed in a file beside the model, and the mutants that entries and comments name.
 import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { expect, test } from "vitest";
-import { DISMISSALS_FILE } from "../../../src/mutants/result.ts";
+import { DISMISSALS_FILE, type Mutation } from "../../../src/mutants/result.ts";
 import { dismissalsOf } from "../../../src/mutants/source/dismissals-file.ts";
+import { coveredBy } from "../../../src/mutants/source/dismissed-edits.ts";
+import { editsOf } from "../../../src/mutants/source/mutators.ts";
 import { parsed } from "../../../src/mutants/source/syntax.ts";
 import { temporaryFolder } from "../../folder.ts";
+import { lineOf, projectIn, TALLY, timeout } from "./project.ts";
 
 const parent = temporaryFolder("dismissals");
 
@@ -70,6 +73,10 @@ test.each([
   [listOf({}), 'needs a non-empty string as "code"'],
   [listOf({ code: "else", reason: " " }), 'needs a non-empty string as "reason"'],
   [listOf({ code: "else", within: 3 }), 'needs a non-empty string as "within"'],
+  ...[null, "a → b", [], [1], ["true"]].map((mutants): [string, string] => [
+    listOf({ code: "else", mutants }),
+    'needs a non-empty array of changes as "mutants"',
+  ]),
   [listOf({ code: "else", line: 9 }), 'has the unknown field "line"'],
   [listOf({ code: "else", file: "../model.ts" }), "must name a file in the same directory"],
 ])("the malformed file %j is refused", (listed, problem) => {
@@ -77,14 +84,62 @@ test.each([
   expect(() => dismissalsWith(listed)).toThrow(refusal);
 });
 
-test("no dismissal of a bundled model is stale", () => {
-  const models = join(import.meta.dirname, "../../../models");
-  const paths = readdirSync(models, { recursive: true, encoding: "utf8" }).map((path) => join(models, path));
-  const folders = paths.filter((path) => path.endsWith(DISMISSALS_FILE)).map((path) => dirname(path));
-  const sources = paths
-    .filter((path) => path.endsWith(".ts") && folders.includes(dirname(path)))
-    .map((path) => parsed(path, readFileSync(path, "utf8")));
+test.each(["models", "starter"])("every dismissal in %s names its mutants, and they exist", (name) => {
+  const folder = join(import.meta.dirname, "../../..", name);
+  const sources = readdirSync(folder, { recursive: true, encoding: "utf8" })
+    .filter((path) => path.endsWith(".ts"))
+    .map((path) => parsed(join(folder, path), readFileSync(join(folder, path), "utf8")));
   const all = dismissalsOf(sources);
   expect(all).not.toEqual([]);
-  expect(all.flatMap(({ problem }) => problem ?? [])).toEqual([]);
+  for (const dismissal of all) {
+    const { path, line, source, mutants } = dismissal;
+    expect(mutants, `${path}:${line}`).toBeDefined();
+    expect(coveredBy(dismissal, source ? editsOf(source) : []).problem, `${path}:${line}`).toBeUndefined();
+  }
+});
+
+test.each([
+  ["[a[0] < b[0] → a[0] <= b[0]]: see [1]: why", "if (a[0] < b[0]) f();", ["a[0] <= b[0]"], undefined],
+  ["[a<b -> true]: why", "if (a <\n b) f();", ["true"], undefined],
+  ["[a → true]: why", "if (a && b) f();", ["true"], undefined],
+  ["[#2 f() → (removed)]: why", "f(); f();", [""], undefined],
+  [": [a → true]: this is a reason", "if (a) f();", ["true", "false", ""], undefined],
+  ["[later]: so is this", "if (a) f();", ["true", "false", ""], undefined],
+  ["[f() → (removed)]: why", "f(); f();", [], "write one of `#1 f() → (removed)`, `#2 f() → (removed)`"],
+  ["[f() → (removed)]: why", "function g() {\nf();\nf();\n}", [], "dismiss each on its own line"],
+  ["[a → true]: why", "f();", [], "no mutant `a → true` (it has `f() → (removed)`)"],
+  ["[a → true] why", "if (a) f();", [], "does not have the form"],
+])("the comment %j above %j covers the replacements %j", (comment, code, replacements, problem) => {
+  const source = parsed(join(parent, "model.ts"), `// synod-dismiss${comment}\n${code}`);
+  expect(dismissalsOf([source]).map((each) => coveredBy(each, editsOf(source)))).toEqual([
+    {
+      edits: replacements.map((replacement) => expect.objectContaining({ replacement })),
+      problem: problem && expect.stringContaining(problem),
+    },
+  ]);
+});
+
+const ENTRIES = listOf(
+  { file: "tally.ts", code: "if (value === 1000)", mutants: ["value === 1000 → false"], reason: "first" },
+  { file: "tally.ts", code: "if (value === 1000)", mutants: ["overflow(self) → (removed)"], reason: "second" },
+  { file: "tally.ts", code: "if (value === 1000)", mutants: ["value === 999 → true"], reason: "stale" },
+);
+const COMMENTS = `// synod-dismiss [value === 1000 → false]: first
+// synod-dismiss [overflow(self) → (removed)]: second
+// synod-dismiss [value === 999 → true]: stale
+`;
+
+test.each([
+  ["entries", { "tally.ts": TALLY, [DISMISSALS_FILE]: ENTRIES }],
+  ["comments", { "tally.ts": TALLY.replace("if (value === 1000)", `${COMMENTS}$&`) }],
+])("a survivor that the %s of its line do not name is still reported", { timeout }, (_, files) => {
+  const { synod, read } = projectIn(parent, files);
+  const line = lineOf(files["tally.ts"], "if (value === 1000)");
+  const { code, stdout } = synod(
+    `mutants tally.ts --mutate tally.ts:${line}-${line} --fail-on-survivors --workers 1 --reporter text,json`,
+  );
+  expect(code).toBe(1);
+  expect(stdout.replaceAll(/\s+/g, " ")).toContain("ignored, because its code has no mutant `value === 999 → true`");
+  const mutants: Mutation[] = JSON.parse(read("reports/mutants.json")).source.mutants;
+  expect(mutants.map(({ dismissed }) => dismissed)).toEqual([undefined, "first", "second"]);
 });
