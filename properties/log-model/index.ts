@@ -1,10 +1,17 @@
 /** A ready-made model around the servers of any replicated log: its clients, its faults, its properties and its job. */
 
-import { type Configuration, defineModel, type Model, type Parameters, type Property } from "synod";
+import { defineModel, type Model, type Parameters, type Property } from "synod";
 import { logLemmas } from "../log-lemmas/index.ts";
 import { replicatedStateMachine, type Termination } from "../state-machine/index.ts";
 import type { retryingClient } from "./client.ts";
-import { jobWith, omissionsOf, type UsualParameters, usualParameters, witnessesOutOfReach } from "./job.ts";
+import {
+  jobWith,
+  type LogConfiguration,
+  omissionsOf,
+  type UsualParameters,
+  usualParameters,
+  witnessesOutOfReach,
+} from "./job.ts";
 import { definedIn } from "./objects.ts";
 import {
   type AllValues,
@@ -45,7 +52,7 @@ export function logModel(options: LogModelOptions, ...others: readonly unknown[]
   const parameters: UsualParameters & Parameters = { ...usualParameters, ...options.parameters };
   const definition = { name, about, parameters, build: (values: AllValues) => build(options, values) };
   function requiring(actions: readonly string[]) {
-    const job = jobWith(configurations as readonly Configuration[], draw, actions);
+    const job = jobWith(configurations as readonly LogConfiguration[], draw, actions);
     return defineModel({ ...definition, configurations: job as typeof configurations });
   }
   // Building one draw also validates the options that only thorough checks use.

@@ -1,6 +1,6 @@
 /** The parameters of `logModel`, and the configurations that make up its job. */
 
-import { type Configuration, type Draw, flag, grouped, integer, type Values } from "synod";
+import { type Configuration, type Draw, flag, grouped, integer, type Parameters, type Values } from "synod";
 import { definedIn } from "./objects.ts";
 
 export const usualParameters = grouped({
@@ -23,6 +23,14 @@ export const usualParameters = grouped({
 
 export type UsualParameters = typeof usualParameters;
 type UsualValues = Values<UsualParameters>;
+
+export interface LogConfiguration<P extends Parameters = Parameters> extends Configuration<P> {
+  /**
+   * Starts from the `set`, `draw`, `where`, `runs` and `depth` of that part of the job, instead of the defaults, which
+   * have one request and no faults. Whatever this configuration sets or draws takes precedence.
+   */
+  readonly from?: "drawn" | "long";
+}
 
 const JOB: readonly Configuration[] = [
   {
@@ -58,18 +66,43 @@ const JOB: readonly Configuration[] = [
  * Returns the job, followed by the user's configurations. One that has a name of the job changes that part of it. Only
  * the drawn runs are large and many enough to take all of a protocol's `actions`.
  */
-export function jobWith(own: readonly Configuration[], draw: Draw, actions: readonly string[]): Configuration[] {
+export function jobWith(own: readonly LogConfiguration[], draw: Draw, actions: readonly string[]): Configuration[] {
   const changes = JOB.map(({ name }) => own.find((each) => each.name === name));
   const job = JOB.map((usual, at) => {
     const required = usual.name === "drawn" ? { ...usual, exercises: actions } : usual;
     return changed(usual.runs === undefined ? required : changed(required, { draw }), changes[at] ?? {});
   });
-  return [...job, ...own.filter((each) => !changes.includes(each)).map(thoroughIfRandom)];
+  const further = own
+    .filter((each) => !changes.includes(each))
+    .map(({ from, ...configuration }) => {
+      const base = job.find(({ name }) => name === from);
+      return base === undefined ? fromDefaults(configuration) : startingFrom(base, configuration);
+    });
+  return [...job, ...further];
 }
 
-function thoroughIfRandom(own: Configuration): Configuration {
-  const { name, about, draw, runs, simulateOnly } = own;
-  return draw || runs || simulateOnly ? changed({ name, about, set: { thorough: true } }, own) : own;
+export const isPartOfJob = (name: string): boolean => JOB.some((each) => each.name === name);
+
+/** A variant need not take every action, and has its own outcome and its own `full`. */
+function startingFrom(base: Configuration, own: Configuration): Configuration {
+  const { exercises: _, expect: _expect, control: _control, full: _full, where, ...bounds } = base;
+  const result = changed(bounds, own);
+  return where && result.draw ? { where, ...result } : result;
+}
+
+const FAULTS = ["restarts", "losses", "duplicates"];
+
+function fromDefaults(own: Configuration): Configuration {
+  const { name, about, set, draw, runs, simulateOnly, expect } = own;
+  if (!(draw || runs || simulateOnly)) return own;
+  const thorough = changed({ name, about, set: { thorough: true } }, own);
+  const mentionsFaults = FAULTS.some((fault) => (set?.[fault] ?? draw?.[fault]) !== undefined);
+  // If the runs are too weak for a seeded bug, the check fails anyway.
+  if (mentionsFaults || expect !== undefined) return thorough;
+  const warning =
+    `the configuration ${name} gives its random runs no crashes, losses or duplicates; ` +
+    `for the usual sizes and faults, add from: "drawn" [no-faults: ${name}]`;
+  return { ...thorough, warnings: [...(own.warnings ?? []), warning] };
 }
 
 /** A parameter is either set or drawn, whichever the change says. */

@@ -3,7 +3,6 @@
 import {
   type ActorState,
   type ActorSystem,
-  type Configuration,
   type Draw,
   type NodeDefinition,
   type Observer,
@@ -14,7 +13,7 @@ import {
 import type { LogLemmaOptions } from "../log-lemmas/index.ts";
 import type { MachineObservers, Termination } from "../state-machine/index.ts";
 import type { SafetyOptions } from "../state-machine/options.ts";
-import { type UsualParameters, usualParameters } from "./job.ts";
+import { isPartOfJob, type LogConfiguration, type UsualParameters, usualParameters } from "./job.ts";
 import { isObject } from "./objects.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: nodes differ in the types of their states, messages and events
@@ -57,10 +56,10 @@ export interface LogModelOptions<
    */
   readonly system?: From<P, Partial<ActorSystem<R, O>>>;
   readonly parameters?: P;
-  /** Values for all random runs to draw, of your own parameters or instead of those of the usual ones. */
+  /** Values for `drawn` and `long` to draw, of your own parameters or instead of those of the usual ones. */
   readonly draw?: NoInfer<Draw<UsualParameters & P>>;
   /** Further configurations. One that is named `""`, `"drawn"` or `"long"` changes that part of the job instead. */
-  readonly configurations?: readonly NoInfer<Configuration<UsualParameters & P>>[];
+  readonly configurations?: readonly NoInfer<LogConfiguration<UsualParameters & P>>[];
   /** The actions that no run needs to enable. */
   readonly idle?: readonly string[];
   /** Warnings that are harmless in this model, each with the reason. */
@@ -144,5 +143,10 @@ export function validate(options: LogModelOptions, others: readonly unknown[]): 
     const { set = {}, draw = {}, exercises = [] } = each ?? {};
     if (!(isObject(each) && isObject(set) && isObject(draw) && Array.isArray(exercises)))
       throw refusal("has a malformed configuration", "Write it as in: { name, about, set: { … }, draw: { … } }");
+    if (each.from === undefined) continue;
+    if (each.from !== "drawn" && each.from !== "long")
+      throw refusal(`needs "drawn" or "long" as \`from\` of ${each.name}`, 'Write it as in: from: "drawn"');
+    if (isPartOfJob(each.name))
+      throw refusal(`cannot apply \`from\` to "${each.name}", which is part of the job`, "Use another name.");
   }
 }

@@ -113,6 +113,7 @@ export function replicatedStateMachine<State, Command = string>(
   const observe = (history: MachineHistory, event: unknown, node: string) => {
     const fact = factIn(event, node, settings);
     if (fact === undefined && needsQuorum(event)) noticed.add(ON_IGNORED_STORAGE);
+    if (fact?.type === "discarded" && settings.without.includes("gc-safety")) noticed.add(ON_UNCHECKED_DISCARDS);
     return fact === undefined ? history : rules.after(withFact(history, fact, node), fact, node);
   };
   const checked = GUARANTEES.filter((name) => !settings.without.includes(name));
@@ -164,6 +165,9 @@ function measure(fact: AnyFact | undefined) {
 
 const ON_IGNORED_STORAGE =
   "replicatedStateMachine ignores `stored` and `truncated` without the option `quorum` [ignored-storage]";
+const ON_UNCHECKED_DISCARDS =
+  "a node records `discarded`, but nothing checks that a snapshot covers those slots; " +
+  "remove gc-safety from `without` [unchecked-property: gc-safety]";
 const ON_EARLY_REPLIES =
   "a reply is accepted before its request is decided, and no replica holds it, " +
   "so an endless run could lose it unseen [early-reply]";
@@ -193,7 +197,12 @@ function invariantFor(
     return evidenceOf(breach);
   };
   const invariant = always(guarantee, check, { about, mayBeEmpty: mayBeEmptyIn(rules) });
-  return { ...invariant, noticed, shows: [...new Set([...shows, ...optionalFactsOf(guarantee, settings)])] };
+  return {
+    ...invariant,
+    noticed,
+    turnedOff: settings.without,
+    shows: [...new Set([...shows, ...optionalFactsOf(guarantee, settings)])],
+  };
 }
 
 /** Returns the facts that a trace shows because of an option. */

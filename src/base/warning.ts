@@ -48,6 +48,8 @@ export const ACCEPTABLE = [
   "long-wait",
   // A node restarts as a mixture of two variants of its state.
   "mixed-variants",
+  // A random configuration of `logModel` says nothing about faults, and so has none.
+  "no-faults",
   // A property never has a member to check.
   "no-members",
   // An actor system has no nodes.
@@ -72,7 +74,7 @@ export const ACCEPTABLE = [
   "trace-of-other-model",
   // The function of `always` takes two states.
   "two-state-invariant",
-  // A property is created, but not checked.
+  // A property is created, or the facts for it are recorded, but it is not checked.
   "unchecked-property",
   // An in-place run seems to fail, but does not when it is replayed.
   "unconfirmed-run",

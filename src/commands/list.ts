@@ -13,6 +13,6 @@ export async function listCommand(terminal: Terminal, options: Options): Promise
   if (!options.isText) stdout.write(documentText({ command: "list", models: models.map(modelData) }));
   else if (options.words.length > 0 || options.verbose)
     stdout.write(`${models.map((model) => modelText(model, layout)).join("\n\n")}\n`);
-  else stdout.write(`${overviewText(models.map(modelData), layout)}\n`);
+  else stdout.write(`${overviewText(models, layout)}\n`);
   return EXIT.held;
 }

@@ -40,6 +40,8 @@ export interface DrawsResult {
     readonly name: string;
     readonly values: readonly { readonly value: ParameterValue; readonly runs: number }[];
   }[];
+  /** For each parameter with `needs`, drawn or fixed, the values that it had in a draw that met them. */
+  readonly effective?: Readonly<Record<string, readonly ParameterValue[]>>;
 }
 
 /** The fields of a configuration that determine its values. */

@@ -208,6 +208,7 @@ function Configuration({ surveyed, model, meanings }: ConfigurationOf) {
   const remarks = [
     ...surveyed.warnings.map((warning) => `warning: ${warning}`),
     ...surveyed.accepted.map((line) => `accepted warning: ${line}`),
+    ...surveyed.omissions,
   ];
   const figures = [
     ...(states === undefined ? [] : [`${number(states)} ${isReduced ? "states (reduced)" : "states"}`]),

@@ -6,18 +6,24 @@ import type { DrawsResult } from "../define/draws.ts";
 import type { ParameterValue } from "../define/parameters.ts";
 import type { SimulationResult } from "../simulate/results/result.ts";
 import { effectiveIn, type SetOrDrawn } from "./parts/effective.ts";
-import { printable } from "./parts/layout.ts";
+import { present, printable } from "./parts/layout.ts";
 
 /** Returns an empty string if nothing was drawn. */
 export function drawnText(draws: DrawsResult | undefined): string {
-  const values = valuesWith(draws, (runs) => runs > 0);
+  const values = valuesText(draws, "tried");
   return values && `${plural(draws?.count ?? 0, "draw")} with ${values}`;
 }
 
 /** Returns an empty string if every value was drawn. */
 export function neverDrawnText(draws: DrawsResult | undefined): string {
-  const values = valuesWith(draws, (runs) => runs === 0);
+  const values = valuesText(draws, "never drawn");
   return values && `never drawn: ${values}`;
+}
+
+/** Names the values that no run has tried, either at all or together with what their parameter needs. */
+export function untriedTexts(draws: DrawsResult | undefined): string[] {
+  const ineffective = valuesText(draws, "ineffective");
+  return present(neverDrawnText(draws), ineffective && `drawn, but without an effect: ${ineffective}`);
 }
 
 /** Lists the values, drawn or fixed, that some run has had but no search. */
@@ -32,21 +38,31 @@ export function unsearchedValues(simulations: readonly SimulationResult[], searc
 }
 
 function settingsOf({ parameters, draws }: SetOrDrawn): (readonly [string, ParameterValue])[] {
-  const drawn = draws?.parameters ?? [];
+  const drawn = valuesWith(draws, "tried");
   return [
-    ...drawn.flatMap(({ name, values }) =>
-      values.flatMap(({ value, runs }) => (runs > 0 ? [[name, value] as const] : [])),
-    ),
+    ...drawn.flatMap(({ name, values }) => values.map((value) => [name, value] as const)),
     ...Object.entries(parameters).filter(([name]) => !drawn.some((each) => each.name === name)),
   ];
 }
 
-function valuesWith(draws: DrawsResult | undefined, passes: (runs: number) => boolean): string {
-  const texts = (draws?.parameters ?? []).flatMap(({ name, values }) => {
-    const passing = values.filter(({ runs }) => passes(runs)).map(({ value }) => value);
-    return passing.length === 0 ? [] : printable(`${name}=${withRanges(passing)}`, 200);
-  });
-  return texts.join(" ");
+type Use = "tried" | "ineffective" | "never drawn";
+
+function valuesWith(draws: DrawsResult | undefined, wanted: Use) {
+  const useOf = (name: string, value: ParameterValue, runs: number): Use => {
+    if (runs === 0) return "never drawn";
+    return draws?.effective?.[name]?.includes(value) === false ? "ineffective" : "tried";
+  };
+  return (draws?.parameters ?? []).map(({ name, values }) => ({
+    name,
+    values: values.filter(({ value, runs }) => useOf(name, value, runs) === wanted).map(({ value }) => value),
+  }));
+}
+
+function valuesText(draws: DrawsResult | undefined, use: Use): string {
+  return valuesWith(draws, use)
+    .filter(({ values }) => values.length > 0)
+    .map(({ name, values }) => printable(`${name}=${withRanges(values)}`, 200))
+    .join(" ");
 }
 
 function withRanges(values: readonly ParameterValue[]): string {

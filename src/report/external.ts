@@ -4,7 +4,7 @@ import { isSafety } from "../analysis/conclusion.ts";
 import type { CheckResult, ExternalResult } from "../analysis/result.ts";
 import { count, plural, sum } from "../base/numbers.ts";
 import { combinationText } from "../define/draws.ts";
-import { drawnText, neverDrawnText } from "./draws.ts";
+import { drawnText, untriedTexts } from "./draws.ts";
 import { present, printable } from "./parts/layout.ts";
 
 const MEANING = "timeouts, actions, and faults of nodes or links";
@@ -59,7 +59,7 @@ function boundsText({ drawn }: ExternalResult): string {
   return present(
     `, but only with ${printable(combinationText(searched), 600)}`,
     runs > 0 && `no failure in ${plural(runs, "random run")} of ${drawnText(draws)}`,
-    neverDrawnText(draws),
+    ...untriedTexts(draws),
   ).join("; ");
 }
 

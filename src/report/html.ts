@@ -21,6 +21,7 @@ import {
   verdictOn,
 } from "./run.ts";
 import { troublesOf, troublesOfRun } from "./trouble.ts";
+import { allOmissionTexts } from "./unchecked.ts";
 
 export function htmlReporter(run: CommandRun): Report {
   const { tool, exitCode, seconds, outcomes, left, simulateOnly = [], error } = run;
@@ -45,7 +46,7 @@ function surveyed(outcome: AnyOutcome): Surveyed {
     const { error, exception } = outcome;
     const { code, message, property = "error", steps = 0 } = error;
     const violations = exception === undefined ? [] : [{ property, message, steps, page: pageFrom(exception.picture) }];
-    const unknown = { changed: [], warnings: [], accepted: [], points: [] };
+    const unknown = { changed: [], warnings: [], accepted: [], omissions: [], points: [] };
     return { ...subject, status: "failed", words: `error ${code}`, violations, ...unknown };
   }
   const { result } = outcome;
@@ -60,6 +61,7 @@ function surveyed(outcome: AnyOutcome): Surveyed {
     changed: Object.entries(effectiveIn(result).changed ?? {}).map(([parameter, value]) => `${parameter}=${value}`),
     warnings: warningsIn(result),
     accepted: acceptedIn(result),
+    omissions: allOmissionTexts(result),
     violations: failures.map((failure) => {
       const { counterexample, picture } = shownOf(outcome, failure);
       const { property, evidence, steps } = counterexample;

@@ -25,6 +25,7 @@ import {
   replayIn,
 } from "./run.ts";
 import { troublesOf, troublesOfRun } from "./trouble.ts";
+import { allOmissionTexts } from "./unchecked.ts";
 
 /**
  * The test case for the search or simulation as a whole. Only this case has a duration, because CI servers sum the
@@ -127,6 +128,7 @@ function propertiesXml(result: Result): string[] {
     verdict,
     ...figures,
     parameters: settings.join(" "),
+    omissions: allOmissionTexts(result).join("; ") || undefined,
     warnings: warningsIn(result).join("; ") || undefined,
     acceptedWarnings: acceptedIn(result).join("; ") || undefined,
   };

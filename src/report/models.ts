@@ -2,7 +2,9 @@
 
 import { memoised } from "../base/memo.ts";
 import { count, plural } from "../base/numbers.ts";
-import type { Model } from "../define/model.ts";
+import type { Checkable, Model } from "../define/model.ts";
+import { SynodError } from "../errors.ts";
+import { sampledInstancesOf } from "../simulate/draws/sequence.ts";
 import { SIMULATE_ONLY } from "./page/survey.ts";
 import {
   besideName,
@@ -21,10 +23,10 @@ import { settingsText, settingText } from "./parts/trace-text.ts";
 
 type ModelData = ReturnType<typeof modelData>;
 
-/** Returns a model's JSON representation. The properties and bounds are taken from its first configuration. */
+/** Returns a model's JSON representation. The bounds are taken from its first configuration. */
 export function modelData(model: Model) {
   const { modelName, about, source, configurations } = model;
-  const { properties, system } = model.configured(configurations[0]?.name ?? "");
+  const { system } = model.configured(configurations[0]?.name ?? "");
   return {
     name: modelName,
     about,
@@ -32,29 +34,50 @@ export function modelData(model: Model) {
     parameters: Object.entries(model.parameters).map(([name, { default: value, about, accepts }]) => {
       return { name, default: value, about, accepts };
     }),
-    configurations: configurations.map(({ name, full = false, where: _, ...configuration }) => {
+    configurations: configurations.map(({ name, full = false, where: _, warnings: _warnings, ...configuration }) => {
       return { name: name === "" ? modelName : `${modelName}/${name}`, ...configuration, full };
     }),
-    properties: properties.map(({ name, kind, about, source }) => ({ name, kind, about, source })),
+    properties: propertiesOf(model),
     bounds: system.bounds.map(({ name, limit }) => ({ name, limit })),
   };
 }
 
-const isSeededBug = ({ expect }: Configuration): boolean => expect !== undefined;
+/** Returns the properties of all configurations, in the order in which they first appear. */
+function propertiesOf(model: Model) {
+  const byName = new Map<string, Pick<Checkable["properties"][number], "name" | "kind" | "about" | "source">>();
+  for (const configuration of model.configurations)
+    for (const { properties } of instancesOf(model, configuration.name))
+      for (const { name, kind, about, source } of properties)
+        memoised(byName, name, () => ({ name, kind, about, source }));
+  return [...byName.values()];
+}
+
+function* instancesOf(model: Model, configuration: string): Iterable<Checkable> {
+  try {
+    const built = model.configured(configuration);
+    yield built;
+    yield* sampledInstancesOf(built);
+  } catch (thrown) {
+    // A configuration that cannot be built must not hide the others. Checking it reports the error.
+    if (!(thrown instanceof SynodError)) throw thrown;
+  }
+}
+
+const isSeededBug = ({ expect }: Pick<Configuration, "expect">): boolean => expect !== undefined;
 
 /** A description is omitted if fewer columns than this are left for it. */
 const SHORTEST_DESCRIPTION = 12;
 
 /** Returns a table with one line per model, followed by the totals. */
-export function overviewText(models: readonly ModelData[], { style, width }: Layout): string {
-  const names = models.map(({ name }) => name);
+export function overviewText(models: readonly Model[], { style, width }: Layout): string {
+  const names = models.map(({ modelName }) => modelName);
   const column = widest(["model", ...names], Math.floor(width * 0.45));
   const line = (name: string, configurations: string, bugs: string, about: string) => {
     const start = `${padded(name, column)}  ${configurations.padStart(7)}  ${bugs.padStart(4)}`;
     const room = width - columnsOf(start) - 2;
     return room < SHORTEST_DESCRIPTION || about === "" ? start : `${start}  ${style.dim(fitted(about, room))}`;
   };
-  const rows = models.map(({ name, about, configurations }) =>
+  const rows = models.map(({ modelName: name, about, configurations }) =>
     line(name, count(configurations.length), count(configurations.filter(isSeededBug).length), printable(about)),
   );
   const all = models.flatMap(({ configurations }) => configurations);

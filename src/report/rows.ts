@@ -3,7 +3,7 @@
 import { memoised } from "../base/memo.ts";
 import { count, plural, seconds } from "../base/numbers.ts";
 import { accountOf, assumptionsText, downTexts, reducedText, statesText } from "./account.ts";
-import { drawnText, neverDrawnText, unsearchedValues } from "./draws.ts";
+import { drawnText, unsearchedValues, untriedTexts } from "./draws.ts";
 import { furthestText } from "./furthest.ts";
 import { stoppedTrialsText } from "./in-place.ts";
 import { effectiveIn } from "./parts/effective.ts";
@@ -11,6 +11,7 @@ import { columnsOf, flowed, indented, type Layout, padded, present, printable, w
 import { inColour, type Mark } from "./parts/trace-text.ts";
 import { isOfRuns, type Result, replayIn, statusOf } from "./run.ts";
 import { cutText, externalLines, warningLines } from "./text.ts";
+import { uncheckedTexts } from "./unchecked.ts";
 
 /** The columns that the verdict and the size share. */
 const VERDICT_AND_SIZE = 42;
@@ -111,7 +112,8 @@ function witnessTexts(passes: readonly Result[]): string[] {
 function extentTexts(passes: readonly Result[], sampledProperties: readonly string[]): string[] {
   const searches = passes.flatMap((each) => (isOfRuns(each) ? [] : [each]));
   const omissions = distinct(searches.flatMap(({ leavesOut = [] }) => leavesOut));
-  const ofAll = omissions.filter((each) => searches.every(({ leavesOut }) => leavesOut?.includes(each)));
+  const ofAll = omittedByAll(searches);
+  const ofRuns = omittedByAll(passes.filter(isOfRuns));
   const values = searches.length > 0 && unsearchedValues(passes.filter(isOfRuns), searches);
   const { length } = sampledProperties;
   const properties = length > FEW ? `${count(length)} more properties (--verbose)` : sampledProperties.join(", ");
@@ -121,20 +123,32 @@ function extentTexts(passes: readonly Result[], sampledProperties: readonly stri
     ofAll.length > 0
       ? `every search omits: ${ofAll.join(", ")}${differ ? "; some omit more (--verbose)" : ""}`
       : differ && "the searches differ in what they leave out, which --verbose lists",
+    ofRuns.length > 0 && `every random run omits: ${ofRuns.join(", ")}`,
     sampled && `only random runs cover: ${sampled}`,
     furthestText(passes.filter(isOfRuns)),
   );
 }
 
+function omittedByAll(results: readonly Result[]): string[] {
+  const omissions = distinct(results[0]?.leavesOut ?? []);
+  return omissions.filter((each) => results.every(({ leavesOut }) => leavesOut?.includes(each)));
+}
+
 /** States each condition once, after the names of its configurations unless it applies to all. */
 function conditionTexts(passes: readonly Result[]): string[] {
   const hasSearch = !passes.every(isOfRuns);
+  const checked = passes.flatMap(({ properties }) => properties.map(({ name }) => name));
   const byText = new Map<string, string[]>();
   for (const result of passes) {
     const ofMethod = isOfRuns(result)
-      ? present(!hasSearch && drawnText(effectiveIn(result).draws), neverDrawnText(effectiveIn(result).draws))
+      ? present(!hasSearch && drawnText(effectiveIn(result).draws), ...untriedTexts(effectiveIn(result).draws))
       : present(result.notReduced !== undefined && reducedText(result), assumptionsText(result));
-    for (const text of [...ofMethod, ...downTexts(result)]) memoised(byText, text, () => []).push(result.name);
+    // If only some configurations turn a property off, the list of properties says what covers it.
+    const unchecked = (result.unchecked ?? []).filter(
+      ({ name, reason }) => reason !== "turned-off" || !checked.includes(name),
+    );
+    for (const text of [...ofMethod, ...downTexts(result), ...uncheckedTexts(unchecked)])
+      memoised(byText, text, () => []).push(result.name);
   }
   return [...byText].map(([text, names]) => (names.length < passes.length ? `${names.join(", ")}: ${text}` : text));
 }

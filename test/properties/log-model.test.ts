@@ -4,7 +4,7 @@ import { type ClientMessage, type Fact, logModel } from "synod/properties";
 import { expect, expectTypeOf, test } from "vitest";
 
 /** Server 0 serves alone, so it is safe, but survives no outage. */
-const server = ({ repeats = false }: Record<string, unknown>) =>
+const server = ({ repeats = false, discards = false }: Record<string, unknown>) =>
   defineNode<{ log: string[]; isFresh: boolean }, ClientMessage, Fact>({
     name: "server",
     initial: () => ({ log: [], isFresh: true }),
@@ -17,6 +17,7 @@ const server = ({ repeats = false }: Record<string, unknown>) =>
           const slot = self.log.push(id) - 1;
           record({ type: "decided", slot, id });
           record({ type: "executed", slot, state: [...self.log] });
+          if (discards) record({ type: "discarded", before: slot + 3 });
         }
         send(client, { type: "reply", id, result: self.log.slice(0, self.log.indexOf(id) + 1) });
       },
@@ -89,7 +90,62 @@ test("a user's parameters, configurations and properties are kept, with their ty
   expect(await violatedIn(model.configured("two"))).toEqual(["short"]);
 });
 
+test("a search and random runs name the guarantees and lemmas under `without`", async () => {
+  const turnedOff = (name: string) => ({ name, reason: "turned-off" });
+  const zero = () => 0;
+  const accessors = { epoch: zero, leads: () => false, entries: () => [], committed: zero, logEpoch: zero };
+  const model = logModel({ ...BASE, termination: false, lemmas: { ...accessors, without: ["matches-are-true"] } });
+  expect(await check(model.configured(""))).toMatchObject({ unchecked: [turnedOff("gc-safety")], warnings: [] });
+  expect(await simulate(model.configured("drawn"), { seed: 1, runs: 1 })).toMatchObject({
+    unchecked: ["gc-safety", "matches-are-true"].map(turnedOff),
+    leavesOut: expect.arrayContaining(["termination"]),
+  });
+});
+
+test("discarding without gc-safety gets a warning", async () => {
+  const model = logModel({ ...BASE, server: () => server({ discards: true }) })();
+  for (const { namedWarnings } of [await check(model), await simulate(model, { seed: 1, runs: 8 })])
+    expect(namedWarnings).toMatchObject([{ name: "unchecked-property", subject: "gc-safety" }]);
+});
+
+test("a configuration can start from the drawn runs, as the user has changed them", () => {
+  const where = ({ servers }: { servers: number }) => servers % 2 === 1;
+  const { configurations } = logModel({
+    ...BASE,
+    parameters,
+    draw: { losses: [0] },
+    configurations: [
+      { name: "variant", about: "a variant", from: "drawn", set: { repeats: true, servers: 5 } },
+      { name: "drawn", about: "odd sizes", where },
+    ],
+  });
+  const [drawn, variant] = ["drawn", "variant"].map((name) => configurations.find((each) => each.name === name));
+  expect(variant).toEqual({
+    ...drawn,
+    name: "variant",
+    about: "a variant",
+    set: { ...drawn?.set, repeats: true, servers: 5 },
+    draw: { ...drawn?.draw, losses: [0], servers: undefined },
+    exercises: [],
+  });
+});
+
 test.each([
+  [{ runs: 8 }, true],
+  [{ draw: { requests: [1, 2] } }, true],
+  [{ runs: 8, set: { restarts: 0 } }, false],
+  [{ draw: { losses: [0, 1] } }, false],
+  [{ from: "drawn" }, false],
+  [{ set: { requests: 2 } }, false],
+] as const)("the configuration %j gets a warning about faults: %s", async (fields, warns) => {
+  const model = logModel({ ...BASE, termination: false, configurations: [{ name: "own", about: "", ...fields }] });
+  const { warnings } = await simulate(model.configured("own"), { seed: 1, runs: 1 });
+  expect(warnings.some((each) => each.includes('from: "drawn"'))).toBe(warns);
+});
+
+test.each([
+  [{ configurations: [{ name: "own", about: "", from: "draw" }] }, 'needs "drawn" or "long" as `from`'],
+  [{ configurations: [{ name: "long", about: "", from: "drawn" }] }, "is part of the job"],
   [{ lemma: {} }, "has no option lemma"],
   [{ server: server({}) }, "needs a function of the parameters as `server`"],
   [{ roundTrips: 2 }, 'needs "majority" or a function as `roundTrips`'],

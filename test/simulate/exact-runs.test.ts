@@ -79,6 +79,7 @@ test("a seed gives the same report of a pass", async () => {
         12 of 20 runs cut off after 300 steps (--depth)
         · the-first-gets-in
           goal reached after 9 steps (median), 13 (90%), 19 at most; 6 still pending when the run ended
+        not checked: the-first-can-get-in (\`possible\` needs a search)
 
         coverage: 7,850 new states per 1,000 runs at the end, 0.5 % of the states in a run are new,
         at least 159 states are reachable by such runs

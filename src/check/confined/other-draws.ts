@@ -58,19 +58,19 @@ export async function sampleOtherDraws<State>(
   const drawn = {
     ...(guided ?? { seed: SEED, runs: 0, steps: 0 }),
     searched: combinationIn(domain, check.model.parameters),
-    draws: tallyOfRuns(domain, sequence, guided?.runs ?? 0),
+    draws: tallyOfRuns(model, domain, sequence, guided?.runs ?? 0),
   };
   // Apart from a deadline, only a lack of memory ends the runs early.
   const stoppedBy = context.deadline() ?? (isEnough() ? undefined : "memory");
   return { drawn, warnings, stoppedBy, reached: runs.reached, exercised: runs.exercised };
 }
 
-function tallyOfRuns(domain: Domain, sequence: DrawSequence, runs: number) {
+function tallyOfRuns(model: Checkable, domain: Domain, sequence: DrawSequence, runs: number) {
   let tally = tallyOf(domain);
   for (let first = 0, next = 0; first < runs; first = next) {
     const combination = sequence.combinationFor(first);
     while (next < runs && sequence.combinationFor(next) === combination) next++;
-    tally = addedTallies(tally, tallyOf(domain, combination, next - first));
+    tally = addedTallies(tally, tallyOf(domain, combination, next - first, model));
   }
   return tally;
 }

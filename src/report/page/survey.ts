@@ -73,6 +73,8 @@ export interface Surveyed {
   readonly warnings: readonly string[];
   /** The label and the reason of each accepted warning. */
   readonly accepted: readonly string[];
+  /** What a pass has not checked. */
+  readonly omissions: readonly string[];
   readonly states?: number;
   readonly zones?: number | undefined;
   readonly isReduced?: boolean;

@@ -7,7 +7,10 @@ export interface SetOrDrawn extends SetTo {
   readonly draws?: DrawsResult | undefined;
 }
 
-/** Omits the parameters with a need that no run has met. */
+/**
+ * Omits the fixed parameters that had no effect in any draw, and the drawn ones with a need that no run has met. The
+ * other drawn ones remain, so that a report can name their values that had no effect.
+ */
 export function effectiveIn(result: SetOrDrawn): SetOrDrawn {
   const { parameters, changed, draws } = result;
   const drawn = Object.fromEntries(
@@ -17,7 +20,8 @@ export function effectiveIn(result: SetOrDrawn): SetOrDrawn {
     ]),
   );
   const isKept = (name: string) => hasEffect(name, result, drawn);
-  const kept = (all: Settings) => Object.fromEntries(Object.entries(all).filter(([name]) => isKept(name)));
+  const hadEffect = (name: string) => isKept(name) && draws?.effective?.[name]?.length !== 0;
+  const kept = (all: Settings) => Object.fromEntries(Object.entries(all).filter(([name]) => hadEffect(name)));
   return {
     parameters: kept(parameters),
     changed: changed && kept(changed),

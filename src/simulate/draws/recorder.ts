@@ -90,7 +90,7 @@ export class DrawRecorder<State> implements Recording<State> {
     const { coverage, warnings, part } = recorder.endRound({ ...place, nth: 0 });
     this.part = joinedParts([this.part, part]);
     round.coverages.push(coverage);
-    round.tally = addedTallies(round.tally, tallyOf(this.domain, combination, runs));
+    round.tally = addedTallies(round.tally, tallyOf(this.domain, combination, runs, instance));
     round.inventory = unionOf([round.inventory, inventoryOf(instance)]);
     for (const label of refutedBy(instance)) round.refuted.add(label);
     const ofIdle = unknownIdle(instance.idle ?? [], instance.system.actions);

@@ -92,5 +92,7 @@ const SAMPLED_DRAWS = 32;
 export function sampledInstancesOf<State>(model: Checkable<State>): Checkable<State>[] {
   if (model.draws === undefined) return [];
   const urn = new Urn(model.draws, new Random(1));
-  return Array.from({ length: SAMPLED_DRAWS }, () => instanceOf(model, urn.draw()));
+  // Each value gets its turn.
+  const length = Math.max(SAMPLED_DRAWS, ...Object.values(model.draws.values).map((list) => list.length));
+  return Array.from({ length }, () => instanceOf(model, urn.draw()));
 }

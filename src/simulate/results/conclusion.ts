@@ -54,7 +54,7 @@ interface Outline extends Defined, Inventory, Pick<SimulationResult, Given | "se
 
 /** Builds the result and the verdict from the completed rounds. */
 export function resultOf(outline: Outline, totals: readonly RoundTotals[], parts: readonly Part[]): SimulationResult {
-  const { name, expected, seed, strategy, shard, depth, seconds } = outline;
+  const { name, expected, seed, strategy, shard, depth, seconds, unchecked, leavesOut = [] } = outline;
   const { warnings, namedWarnings, acceptedWarnings } = outline.warned;
   const sums = aggregate(outline, totals, joinedParts(parts));
   const { runs, steps, cut, failures, properties, witnesses, rounds, furthest } = sums;
@@ -83,6 +83,8 @@ export function resultOf(outline: Outline, totals: readonly RoundTotals[], parts
     failures,
     properties,
     witnesses,
+    ...(leavesOut.length > 0 && { leavesOut }),
+    ...(unchecked.length > 0 && { unchecked }),
     warnings,
     ...(namedWarnings && { namedWarnings }),
     ...(acceptedWarnings && { acceptedWarnings }),
@@ -247,10 +249,12 @@ export function merged(parts: readonly [SimulationResult, ...SimulationResult[]]
     ...each,
     definedAt: () => each.definedAt,
   });
-  const inventories = parts.map(({ properties, witnesses, rounds }) => ({
+  const inventories = parts.map(({ properties, witnesses, rounds, runs, unchecked = [], leavesOut = [] }) => ({
     properties: properties.map(withLazySite),
     witnesses: witnesses.map(withLazySite),
     actions: rounds.actions,
+    unchecked,
+    leavesOut: runs > 0 ? leavesOut : undefined,
   }));
   const refuted = [...new Set(parts.flatMap(({ rounds }) => rounds.refuted ?? []))];
   const outline = {

@@ -1,8 +1,10 @@
 /** The properties, witnesses and actions on which a simulation reports. With drawn parameters, they vary by draw. */
+
 import { isIdle } from "../../analysis/idle.ts";
 import type { Sites } from "../../base/site.ts";
 import type { Checkable } from "../../define/model.ts";
-import { isEvaluable, recoveryFieldsOf } from "../../define/property.ts";
+import { isEvaluable, type Property, recoveryFieldsOf } from "../../define/property.ts";
+import { turnedOffIn, type UncheckedProperty } from "../../define/unchecked.ts";
 import { isRunProperty } from "../checking/liveness.ts";
 import type { SimulatedProperty } from "./result.ts";
 
@@ -13,10 +15,17 @@ export interface Inventory {
     Pick<SimulatedProperty, "about" | "source" | "isRecovery" | "down"> & { readonly kind: string })[];
   readonly witnesses: readonly (Defined & Pick<SimulatedProperty, "about">)[];
   readonly actions: readonly { readonly name: string; readonly isIdle: boolean }[];
+  readonly unchecked: readonly UncheckedProperty[];
+  /** It is undefined before the first draw. */
+  readonly leavesOut: readonly string[] | undefined;
 }
 
+export const needsSearch = <State>(property: Property<State>): boolean =>
+  !isEvaluable(property) && !isRunProperty(property);
+
 /** The result has no source locations, so that it can be sent to another thread. */
-export function inventoryOf<State>({ properties, system, idle = [], exempted = [] }: Checkable<State>): Inventory {
+export function inventoryOf<State>(model: Checkable<State>): Inventory {
+  const { properties, system, idle = [], exempted = [] } = model;
   const all = [...properties.filter(isEvaluable), ...properties.filter(isRunProperty)].map((property) => {
     const { name, kind, about, source } = property;
     return { name, kind, about, source, ...recoveryFieldsOf(property) };
@@ -27,6 +36,11 @@ export function inventoryOf<State>({ properties, system, idle = [], exempted = [
     actions: system.actions
       .filter((name) => !isIdle(name, exempted))
       .map((name) => ({ name, isIdle: isIdle(name, idle) })),
+    unchecked: [
+      ...turnedOffIn(properties),
+      ...properties.filter(needsSearch).map(({ name }) => ({ name, reason: "needs-search" as const })),
+    ],
+    leavesOut: model.leavesOut?.map(String) ?? [],
   };
 }
 
@@ -34,19 +48,24 @@ export function inventoryOf<State>({ properties, system, idle = [], exempted = [
 export function initialInventoryOf<State>(model: Checkable<State>): Inventory {
   if (model.draws === undefined) return inventoryOf(model);
   const actions = (model.exercises ?? []).map((name) => ({ name, isIdle: false }));
-  return unionOf([{ ...inventoryOf({ ...model, properties: model.draws.required ?? [] }), actions }]);
+  return unionOf([
+    { ...inventoryOf({ ...model, properties: model.draws.required ?? [] }), actions, leavesOut: undefined },
+  ]);
 }
 
 /** Adds the source locations of those properties that a model has. */
-export function locatedIn<State>(model: Checkable<State>, { properties, witnesses, actions }: Inventory): Inventory {
+export function locatedIn<State>(model: Checkable<State>, { properties, witnesses, ...rest }: Inventory): Inventory {
   const located = <Each extends Defined>(each: Each) => ({
     ...each,
     definedAt: model.properties.find(({ name }) => name === each.name)?.definedAt,
   });
-  return { properties: properties.map(located), witnesses: witnesses.map(located), actions };
+  return { properties: properties.map(located), witnesses: witnesses.map(located), ...rest };
 }
 
-/** Returns everything that any of the inventories has. An action is idle only if none of them requires it. */
+/**
+ * Returns everything that any of the inventories has. An action is idle only if none of them requires it, and
+ * something is unchecked or left out only if none of them covers it.
+ */
 export function unionOf(all: readonly Inventory[]): Inventory {
   const actions = all.flatMap((each) => each.actions);
   const required = new Set(actions.filter((action) => !action.isIdle).map(({ name }) => name));
@@ -55,10 +74,14 @@ export function unionOf(all: readonly Inventory[]): Inventory {
     const texts = properties.flatMap((each) => (each.name === name ? (each.down?.split(" or ") ?? "no nodes") : []));
     return texts.every((text) => text === "no nodes") ? {} : { down: [...new Set(texts)].join(" or ") };
   };
+  const unchecked = distinct(all.flatMap((each) => each.unchecked));
+  const omissions = all.map(({ leavesOut }) => leavesOut).filter((list) => list !== undefined);
   return {
     properties: distinct(properties).map((each) => ({ ...each, ...downIn(each.name) })),
     witnesses: distinct(all.flatMap((each) => each.witnesses)),
     actions: distinct(actions).map(({ name }) => ({ name, isIdle: !required.has(name) })),
+    unchecked: unchecked.filter(({ name }) => !properties.some((each) => each.name === name)),
+    leavesOut: omissions[0]?.filter((each) => omissions.every((list) => list.includes(each))),
   };
 }
 

@@ -1,13 +1,18 @@
 /** What the draws of a simulation have tried. Its size does not depend on their number. */
-import type { Domain, DrawsResult } from "../../define/draws.ts";
 
-/** Returns the tally of one draw, or an empty one. */
-export function tallyOf({ values }: Domain, combination: Domain["first"] = {}, runs = 0): DrawsResult {
+import type { Domain, DrawsResult } from "../../define/draws.ts";
+import { hasEffect } from "../../define/needs.ts";
+import type { ParameterValue, SetTo } from "../../define/parameters.ts";
+
+/** Returns the tally of one draw, or an empty one. `model` has the fixed values and the needs. */
+export function tallyOf({ values }: Domain, combination: Domain["first"] = {}, runs = 0, model?: SetTo): DrawsResult {
   const parameters = Object.entries(values).map(([name, list]) => ({
     name,
     values: [...new Set(list)].map((value) => ({ value, runs: value === combination[name] ? runs : 0 })),
   }));
-  return { count: runs > 0 ? 1 : 0, parameters };
+  const draw = { ...model, parameters: { ...model?.parameters, ...combination } };
+  const effective = effectiveField(draw.needs, (name) => (hasEffect(name, draw) ? [draw.parameters[name]!] : []));
+  return { count: runs > 0 ? 1 : 0, parameters, ...effective };
 }
 
 /** Adds two tallies of the same domain. */
@@ -16,5 +21,14 @@ export function addedTallies(one: DrawsResult, other: DrawsResult): DrawsResult 
     name,
     values: values.map(({ value, runs }, nth) => ({ value, runs: runs + other.parameters[at]!.values[nth]!.runs })),
   }));
-  return { count: one.count + other.count, parameters };
+  const effective = effectiveField(one.effective ?? other.effective, (name) => {
+    const values = new Set([one, other].flatMap((tally) => tally.effective?.[name] ?? []));
+    return [...values].sort((a, b) => (a < b ? -1 : 1));
+  });
+  return { count: one.count + other.count, parameters, ...effective };
+}
+
+/** A model without `needs` does not get the field. */
+function effectiveField(byName: object | undefined, valuesOf: (name: string) => ParameterValue[]) {
+  return byName && { effective: Object.fromEntries(Object.keys(byName).map((name) => [name, valuesOf(name)])) };
 }

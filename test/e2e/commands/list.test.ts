@@ -42,7 +42,7 @@ describe("the details of a model", () => {
     const text = await listed(80, "replicated-log");
     const { configurations } = models.find(({ modelName }) => modelName === "replicated-log") ?? expect.unreachable();
     expect(text.split(/,?\s+/)).toEqual(expect.arrayContaining(configurations.map(({ name }) => name)));
-    expect(text.split("\n").length).toBeLessThan(75);
+    expect(text.split("\n").length).toBeLessThan(90);
     expect(text).toContain("--verbose");
   });
 

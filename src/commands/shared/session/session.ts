@@ -3,6 +3,7 @@
  * saves and prints its failures, and finally passes all results to the reporters. An error in one configuration does
  * not stop the others.
  */
+
 import { performance } from "node:perf_hooks";
 import { setImmediate } from "node:timers";
 import { count } from "../../../base/numbers.ts";
@@ -38,6 +39,7 @@ import { LastFailures } from "./last-failures.ts";
 import { printerFor } from "./output.ts";
 import type { Previews } from "./previews.ts";
 import { deliver, type NamedReporter, reportersFor, WITH_VERDICT } from "./reporters.ts";
+import { requireRequestedProperties } from "./requested.ts";
 import { unreplayedAmong } from "./saved-failures.ts";
 import { shardReporter } from "./shards.ts";
 import { type ShrinkHooks, shownRuns, shrunkError, withShrinkingError } from "./shrink-failures.ts";
@@ -87,6 +89,7 @@ export interface Job {
 /** Runs a command to completion and returns its exit code. */
 export async function runSession(job: Job): Promise<number> {
   const { command, terminal, options, all, chosen = all } = job;
+  requireRequestedProperties(command, all, options.properties, terminal.folder);
   const requested = await reportersFor(command, terminal.folder, options);
   const reporters = [...shardReporter(command, terminal, options, all, chosen), ...requested];
   const session = new Session(job, options.save ? await import("../../../shrink/keep.ts") : undefined);

@@ -1,0 +1,40 @@
+/** Makes sure that a command can check every property that `--property` names. */
+
+import { SynodError } from "../../../errors.ts";
+import { needsSearch } from "../../../simulate/results/inventory.ts";
+import { isUndecidable } from "../../../simulate/simulate.ts";
+import { type Chosen, groupsOf, hasRuns } from "../loading/selection.ts";
+
+/** Throws SYN025 if the runs of a model would skip a requested property, and none of its searches has it. */
+export function requireRequestedProperties(
+  command: "check" | "simulate",
+  all: readonly Chosen[],
+  requested: readonly string[],
+  folder: string,
+): void {
+  if (requested.length === 0) return;
+  const configurations = all.filter(({ replays }) => replays === undefined);
+  for (const { members } of groupsOf(configurations, folder)) {
+    const random = members.filter((each) => command === "simulate" || hasRuns(each));
+    const searches = members.filter((each) => !random.includes(each));
+    if (random.length > 0) requireCovered(requested, random, searches);
+  }
+}
+
+function requireCovered(requested: readonly string[], random: readonly Chosen[], searches: readonly Chosen[]): void {
+  const searched = searches.flatMap(propertiesOf);
+  const open = requested.filter((name) => !searched.some((each) => each.name === name));
+  for (const chosen of random) {
+    const skipped = propertiesOf(chosen).find((each) => open.includes(each.name) && needsSearch(each));
+    // Runs with nothing else to check report an error of their own.
+    if (skipped !== undefined && !isUndecidable(chosen.build()))
+      throw new SynodError("undecided", `the random runs of ${chosen.name} cannot check ${skipped.name}`, {
+        hint: "A `possible` property needs a search. Use `synod check` with a configuration that has no `runs`.",
+      });
+  }
+}
+
+function propertiesOf({ build }: Chosen) {
+  const { draws, properties } = build();
+  return draws?.required ?? properties;
+}
