@@ -67,6 +67,8 @@ export interface Configuration<P extends Parameters = Parameters> {
    * skip it, even with `--full`, unless it is named explicitly or has `runs`.
    */
   readonly simulateOnly?: boolean;
+  /** Likely mistakes in this configuration, one sentence each, from a function that has generated it. */
+  readonly warnings?: readonly string[];
 }
 
 /** Returns the full name of a configuration, such as `basic-paxos/duel`. */

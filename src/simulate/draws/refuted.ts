@@ -2,7 +2,9 @@
  * Some warnings say that a name does not exist, or that an option has no effect. One draw to the contrary refutes them
  * for the whole configuration. A draw that merely lacks the warning does not, since it may lack the faulty option too.
  */
+
 import { labelOf, type NamedWarning, parseWarning } from "../../base/warning.ts";
+import type { Warned } from "../../define/accepted-warnings.ts";
 import { roleOf } from "../../define/event.ts";
 import type { Checkable } from "../../define/model.ts";
 import { type System, zoneComponentOf } from "../../define/system.ts";
@@ -37,4 +39,20 @@ function effectiveOptionsOf(system: System<unknown>): string[] {
 
 export function isRefuted(named: NamedWarning, refuted: readonly string[]): boolean {
   return refuted.some((label) => `${labelOf(named)}: `.startsWith(`${label}: `));
+}
+
+/** The names of the warnings that `refutedBy` may return. */
+const OF_ONE_DRAW = [
+  "no-properties",
+  "no-nodes",
+  "unknown-address",
+  "unknown-action",
+  "unknown-message",
+  "ineffective-option",
+];
+
+/** Returns the warnings of a shard that stand whatever the other shards find. `long-wait` is about every run. */
+export function irrefutableIn({ namedWarnings = [], draws }: Warned & { readonly draws?: unknown }): Warned {
+  const standing = namedWarnings.filter(({ name }) => name !== "long-wait" && !(draws && OF_ONE_DRAW.includes(name)));
+  return { warnings: standing.map(({ message }) => message), namedWarnings: standing };
 }

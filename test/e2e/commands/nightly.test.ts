@@ -41,7 +41,7 @@ test("a vacuous merged result fails, and so does a lone shard", async () => {
 test("the --strict of a shard applies to the merged result", async () => {
   const { codes, texts } = await night(["warns", "passes"], "--strict");
   expect(codes).toEqual([0, 0, 0]);
-  expect(texts[0]).toContain("--strict is left to synod merge");
+  expect(texts[0]).toContain("--strict will apply to synod merge");
   expect((await night(["warns", "warns"], "--strict")).codes).toEqual([0, 0, 2]);
   expect((await night(["warns"], "--strict")).codes).toEqual([2, 2]);
 });

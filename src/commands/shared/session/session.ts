@@ -32,6 +32,7 @@ import {
 } from "../../../report/run.ts";
 import { replayLine } from "../../../report/trace/trace-of.ts";
 import type * as Keep from "../../../shrink/keep.ts";
+import { irrefutableIn } from "../../../simulate/draws/refuted.ts";
 import { ModelError } from "../../../trace/exception.ts";
 import { KEPT, type SavedFailure, savedIn } from "../../../trace/saved.ts";
 import { awaitSignal, EXIT, exitBy } from "../cli/exit.ts";
@@ -42,6 +43,7 @@ import { LastFailures } from "./last-failures.ts";
 import { printerFor } from "./output.ts";
 import type { Previews } from "./previews.ts";
 import { deliver, type NamedReporter, reportersFor, WITH_VERDICT } from "./reporters.ts";
+import { requireRequestedProperties } from "./requested.ts";
 import { defersStrict, shardReporter } from "./shards.ts";
 import { TraceSaver } from "./trace-saver.ts";
 import { unreplayedAmong } from "./unreplayed.ts";
@@ -90,6 +92,7 @@ export interface Job {
 /** Runs a command to completion and returns its exit code. */
 export async function runSession(job: Job): Promise<number> {
   const { command, terminal, options, all, chosen = all } = job;
+  requireRequestedProperties(command, all, options.properties, terminal.folder);
   const requested = await reportersFor(command, terminal.folder, options);
   const reporters = [...shardReporter(command, terminal, options, all, chosen), ...requested];
   const session = new Session(job, options.save ? await import("../../../shrink/keep.ts") : undefined);
@@ -237,8 +240,8 @@ class Session {
       if (found === undefined) return undefined;
       const answer = this.last?.addTo(found) ?? found;
       this.last?.noteResult(chosen, answer.result);
-      if (options.strict && answer.result.asExpected && !defersStrict(this.job.command, options))
-        requireNoWarnings(answer.result);
+      if (options.strict && answer.result.asExpected)
+        requireNoWarnings(defersStrict(this.job.command, options) ? irrefutableIn(answer.result) : answer.result);
       // Save the originals first, so that they survive even if shrinking has to be killed.
       const willShrink = source.shrink && !("gone" in answer) && this.saver.isShownInFull(answer.result);
       const files = await this.saver.saveFailures(chosen, answer, willShrink ? shownRuns(answer.result, options) : []);

@@ -13,7 +13,7 @@ import type { Options } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";
 import type { NamedReporter } from "./reporters.ts";
 
-/** The runs of another shard may refute a warning, so `--strict` applies to the merged result of a simulation. */
+/** The runs of another shard may refute a warning, so `--strict` applies to the merged result of a simulation too. */
 export function defersStrict(command: ShardFile["command"], { strict, shard }: Pick<Options, "strict" | "shard">) {
   return strict && command === "simulate" && shard !== undefined && shard.of > 1;
 }
@@ -43,7 +43,7 @@ export function shardReporter(
   const asked = { set, properties, near, external, ...limits };
   const whole = { part, of, all: names, asked, ...(isDeferred && { defersStrict: isDeferred }) };
   const extent = command === "check" ? `: ${chosen.length} of ${plural(all.length, "configuration")}` : "";
-  const onStrict = isDeferred ? "--strict is left to synod merge, which fails on any warning that remains\n" : "";
+  const onStrict = isDeferred ? "--strict will apply to synod merge too\n" : "";
   const print = `shard ${part} of ${of}${extent}, for synod merge in ${join(options.out, file)}\n${onStrict}`;
   const isPrinted = options.isText && !options.quiet;
   const report = (run: CommandRun) => ({
