@@ -342,17 +342,17 @@ function planOf(
   const sources = [...new Set(changes.map(({ source }) => source))];
   const reasons = new Map<number, string>();
   const comments = dismissalsOf(sources).flatMap((dismissal): DismissalComment[] => {
-    const { source, line, reason, from, to } = dismissal;
+    const { source, line, reason, from, to, seemsNamed } = dismissal;
     const { edits, problem } = coveredBy(dismissal, (source && original.edits.get(source)) ?? []);
     const mutants = changes.flatMap(({ edit }, at) => (edits.includes(edit) ? [at] : []));
     if (reason !== "") for (const at of mutants) reasons.set(at, reason);
-    const comment = { file: fileOf(dismissal, folder), line, hasReason: reason !== "", mutants };
+    const comment = { file: fileOf(dismissal, folder), line, hasReason: reason !== "", mutants, seemsNamed };
     if (problem !== undefined) return [{ ...comment, problem }];
     // With a selection of lines, a dismissal may apply to mutants that were not checked.
     const own = places.filter(({ path }) => path === source?.path);
     const isSelected =
       own.length === 0 || own.some((place) => place.number === undefined && place.from <= from && place.to >= to);
-    return isSelected ? [comment] : [];
+    return isSelected || (seemsNamed && mutants.length > 0) ? [comment] : [];
   });
   const mutations = changes.map((change, at): Mutation => {
     const { source, edit } = change;

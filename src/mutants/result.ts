@@ -114,6 +114,8 @@ export interface DismissalComment {
   readonly hasReason: boolean;
   /** Why it does not identify its code or its mutants. */
   readonly problem?: string;
+  /** Set if it was probably meant to name a mutant, but does not. */
+  readonly seemsNamed?: true | undefined;
   /** The mutants that it applies to, as indices. */
   readonly mutants: readonly number[];
 }

@@ -19,6 +19,8 @@ export interface Dismissal {
   readonly mutants?: readonly string[] | undefined;
   /** Why it is stale or malformed, in which case it dismisses nothing. */
   readonly problem?: string;
+  /** Set if its reason begins with what looks like a change. It still covers every mutant of its lines. */
+  readonly seemsNamed?: true;
 }
 
 /** A suffix such as `-next-line` is a habit from linters. It is accepted, but is not part of the reason. */
@@ -29,6 +31,9 @@ export const ARROW = /→|->/;
 
 /** The change may contain brackets and colons too, so only a bracket with a colon after the arrow ends it. */
 const NAMED = new RegExp(`^\\s*\\[(.*?(?:${ARROW.source}).*?)\\]:(.*)$`, "s");
+
+/** Brackets with any kind of arrow. */
+const NEARLY_NAMED = /^[\s:]*\[.*(?:[-=~]>|[→⇒⟶]).*\]/s;
 
 const lineOf = ({ loc }: Comment): number => loc?.start.line ?? 0;
 
@@ -53,14 +58,14 @@ export function dismissalsIn(source: Source): Dismissal[] {
 }
 
 /** Reads what follows the keyword. */
-function contentOf(lines: readonly string[]): Pick<Dismissal, "reason" | "mutants" | "problem"> {
+function contentOf(lines: readonly string[]): Pick<Dismissal, "reason" | "mutants" | "problem" | "seemsNamed"> {
   const text = lines.join(" ");
   const [, change, reason = ""] = NAMED.exec(text) ?? [];
   if (change !== undefined) return { mutants: [change], reason: reasonIn([reason]) };
   // A mistyped name must not dismiss every mutant of the code.
   if (text.trimStart().startsWith("[") && ARROW.test(text))
     return { reason: "", problem: `it does not have the form \`${DISMISS} [before → after]: reason\`` };
-  return { reason: reasonIn([text.replace(/^:/, "")]) };
+  return { reason: reasonIn([text.replace(/^:/, "")]), ...(NEARLY_NAMED.test(text) && { seemsNamed: true }) };
 }
 
 /** Returns whether only comments and an `else` lie between two positions, with no blank line. */

@@ -170,13 +170,15 @@ export interface CommentWarning extends Pick<DismissalComment, "file" | "line"> 
 
 /** Returns the problems with dismissals, as far as the known outcomes reveal them. */
 export function commentWarnings({ plan, outcomes }: SourceRun): CommentWarning[] {
-  return plan.comments.flatMap(({ file, line, hasReason, problem, mutants }) => {
+  return plan.comments.flatMap(({ file, line, hasReason, problem, seemsNamed, mutants }) => {
     const covered = mutants.map((at) => outcomes[at]);
     const subject = file.endsWith(DISMISSALS_FILE) ? "this entry" : `this ${DISMISS} comment`;
     const warning = (predicate: string) => [{ file, line, message: `${subject} ${predicate}` }];
     if (problem !== undefined) return warning(`is ignored, because ${problem}`);
     if (!hasReason) return warning("gives no reason, so it is ignored");
     if (covered.some((each) => each && proofOf(each))) return warning("cannot dismiss a proven hole");
+    if (seemsNamed)
+      return warning(`covers every mutant of its code; to name one, write \`${DISMISS} [before → after]: reason\``);
     const isUnused = covered.every((each) => each?.status === "caught");
     return isUnused ? warning("applies to no surviving mutant in the selected configurations") : [];
   });

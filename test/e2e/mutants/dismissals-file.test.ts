@@ -143,3 +143,13 @@ test.each([
   const mutants: Mutation[] = JSON.parse(read("reports/mutants.json")).source.mutants;
   expect(mutants.map(({ dismissed }) => dismissed)).toEqual([undefined, "first", "second"]);
 });
+
+test("a comment that only seems to name a mutant covers all of them, with a warning", { timeout }, () => {
+  const comments = "// synod-dismiss: [value === 1000 → false] why\n// synod-dismiss [value === 1000 => false]: why\n";
+  const text = TALLY.replace("if (value === 1000)", `${comments}$&`);
+  const line = lineOf(text, "if (value === 1000)");
+  const { synod } = projectIn(parent, { "tally.ts": text });
+  const { code, stdout } = synod(`mutants tally.ts --mutate tally.ts:${line}-${line} --fail-on-survivors --workers 1`);
+  expect(stdout.replaceAll(/\s+/g, " ").match(/covers every mutant of its code/g)).toHaveLength(2);
+  expect(code).toBe(0);
+});
