@@ -52,6 +52,7 @@ beforeAll(async () => {
 const ROWS: readonly (readonly [commands: string, code: number, output: string])[] = [
   ["list MODEL", 0, "drawn"],
   ["check MODEL --full", 0, "1 skipped"],
+  ["simulate MODEL --unsearched --seed 1 --shrink-time 10m", 1, LOWEST],
   ["check MODEL/drawn", 2, "needs fixed parameters"],
   ["check MODEL/drawn --external 1", 2, "needs fixed parameters"],
   ["check MODEL/drawn --set requests=1 --set timeouts=1", 1, LOWEST],

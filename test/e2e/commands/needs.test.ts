@@ -24,7 +24,8 @@ test.each([
 ])("%s omits %s, with a warning: %s", async (line, name, warns) => {
   const text = await synod(line);
   expect(text).toContain("limit=9");
-  expect(text).not.toContain(`${name}=`);
+  // The command for the skipped configurations repeats the options.
+  expect(text.replace(/^ +synod .*$/m, "")).not.toContain(`${name}=`);
   expect(text.includes(`the parameter ${name} has no effect`)).toBe(warns);
 });
 

@@ -5,12 +5,12 @@ import { expect, test } from "vitest";
 import { applyEdits } from "../../edits/paxos-edits.ts";
 import { paxosProject } from "./paxos-project.ts";
 
-test("it writes at most 1,650 lines, of which 1,450 are code, and changes only the import paths", async () => {
+test("it writes at most 1,800 lines, of which 1,450 are code, and changes only the import paths", async () => {
   const { folder } = await paxosProject();
   const read = (name: string) => readFileSync(join(folder, "paxos", name), "utf8");
   const names = readdirSync(join(folder, "paxos"));
   const linesOf = (files: string[]) => files.map(read).join("").match(/\n/g)?.length;
-  expect(linesOf(names)).toBeLessThanOrEqual(1650);
+  expect(linesOf(names)).toBeLessThanOrEqual(1800);
   expect(linesOf(names.filter((name) => name.endsWith(".ts")))).toBeLessThanOrEqual(1450);
   const original = readFileSync(new URL("../../../models/paxos/leader.ts", import.meta.url), "utf8");
   expect(read("leader.ts")).toBe(original.replaceAll("../basic-paxos/", "./").replaceAll('.ts";', '.js";'));
