@@ -196,10 +196,11 @@ function propertyResults<State>(search: Search<State>, progress: ProgressCheck<S
 
 export function kindOf<State>(
   property: Property<State>,
-): Pick<PropertyResult, "isRefinement" | "isRecovery" | "down" | "persistence" | "mayEndAt"> {
+): Pick<PropertyResult, "isRefinement" | "isRecovery" | "down" | "exemptsRecovering" | "persistence" | "mayEndAt"> {
   if (isEnding(property) && property.upTo.length > 0) return { mayEndAt: property.upTo };
   if ("isPersistent" in property && property.isPersistent) return { persistence: { upTo: property.upTo } };
-  if (isRecovery(property)) return recoveryFieldsOf(property);
+  const exemptsRecovering = property.kind === "always" && property.recovery?.exemptsRecovering;
+  if (isRecovery(property)) return { ...recoveryFieldsOf(property), ...(exemptsRecovering && { exemptsRecovering }) };
   return isRefinement(property) ? { isRefinement: true } : {};
 }
 

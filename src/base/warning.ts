@@ -66,8 +66,6 @@ export const ACCEPTABLE = [
   "sequential-code",
   // A function depends on one object being in two places.
   "shared-object",
-  // A matcher searches a model, but leaves out its declared runs.
-  "skipped-runs",
   // A saved failure guards nothing, usually because of a rename.
   "stale-trace",
   // The timeout budget stops what may be a sleep in a service.
@@ -120,6 +118,8 @@ export const UNACCEPTABLE = [
   "missing-result",
   // A model has no configurations.
   "no-configurations",
+  // A matcher searches a model, but leaves out its declared runs.
+  "skipped-runs",
   // The model of a saved failure is gone, or rejects its parameters.
   "trace-without-model",
   // A field of the view of `conforms` was always undefined.

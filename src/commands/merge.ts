@@ -33,7 +33,7 @@ export async function mergeCommand(terminal: Terminal, options: Options): Promis
   if (options.failOnSurvivors)
     throw new SynodError("unknownOption", "--fail-on-survivors applies only to shards of synod mutants");
   const shards = files.filter((each) => each.command !== "mutants");
-  const { command, all } = first;
+  const { command, all, skips = [] } = first;
   // The models may not be available on this machine, so no pages are generated for merged results.
   const build = () => {
     throw new Error("a merged result needs no model");
@@ -71,6 +71,7 @@ export async function mergeCommand(terminal: Terminal, options: Options): Promis
     // The arguments are file paths, not configuration names.
     options: { ...options, words: [], strict },
     all: [...outcomes.keys(), ...left],
+    skips,
     merged: { seconds: sum(shards.map(({ seconds }) => seconds)), left, errors, isInterrupted, isPartial },
     sourceFor: () => ({ find }),
   });

@@ -74,9 +74,18 @@ const emitted = new Set<string>();
 /** The maximum number of warnings emitted per process. */
 const MOST_EMITTED = 100;
 
+const listeners = new Set<(warning: string) => void>();
+
+/** Reports every warning that is emitted, even a repeated one. Returns the function that stops this. */
+export function listenToWarnings(listener: (warning: string) => void): () => void {
+  listeners.add(listener);
+  return () => void listeners.delete(listener);
+}
+
 /** Emits each warning once through `process.emitWarning`. Meant for functions that cannot return their warnings. */
 export function emitWarnings(warnings: readonly string[]): void {
   for (const text of warnings) {
+    for (const listener of listeners) listener(text);
     if (emitted.has(text) || emitted.size >= MOST_EMITTED) continue;
     emitted.add(text);
     process.emitWarning(printableWarning(text), "SynodWarning");

@@ -49,11 +49,12 @@ export const setToIn = ({ parameters, changed, needs }: SetTo): SetTo => ({
   ...(needs && { needs }),
 });
 
+const HOW_TO_FIX =
+  "Simulate it instead, or set each of these parameters. With `runs`, a plain `synod check` simulates it.";
+
 /** Throws SYN004 if a model draws parameters, since `caller` would examine only one of their combinations. */
-export function requireFixed(caller: string, { name, draws }: Checkable): void {
+export function requireFixed(caller: string, { name, draws }: Checkable, hint = HOW_TO_FIX): void {
   if (draws === undefined) return;
   const names = Object.keys(draws.values).join(", ");
-  throw new SynodError("badParameter", `${caller} needs fixed parameters, but ${name} draws ${names}`, {
-    hint: "Simulate it instead, or set each of these parameters. With `runs`, a plain `synod check` simulates it.",
-  });
+  throw new SynodError("badParameter", `${caller} needs fixed parameters, but ${name} draws ${names}`, { hint });
 }

@@ -13,12 +13,15 @@ import type { JobOptions } from "./options.ts";
 
 /**
  * What configurations are selected for. Unless they are named explicitly, `search` skips those that are for simulation
- * only, `check` does so unless they declare their runs, and `simulate` skips seeded bugs.
+ * only, `check` does so unless they declare their runs, and `simulate` skips seeded bugs. `test` is like `check`,
+ * but has variants of models without declared runs too.
  */
-export type Purpose = "search" | "check" | "simulate";
+export type Purpose = "search" | "check" | "test" | "simulate";
 
 export interface Job {
   readonly chosen: readonly Chosen[];
+  /** The models that stand for their whole job, which includes their saved failures. */
+  readonly models: readonly Entry[];
   /** The other configurations of the models that were named without one. */
   readonly skipped: readonly Skipped[];
 }
@@ -27,7 +30,7 @@ export interface Skipped {
   readonly name: string;
   readonly entry: Entry;
   /** With `settings`, a single check of the given parameters has replaced the model's configurations. */
-  readonly reason: "settings" | "simulateOnly" | "full" | "seeded bug";
+  readonly reason: "settings" | "simulateOnly" | "full" | "seeded bug" | "searched";
 }
 
 /** Expands each model among the entries to its configurations. Throws SYN003 or SYN004 for an invalid setting. */
@@ -40,6 +43,8 @@ export function jobOf(named: readonly Entry[], options: JobOptions, purpose: Pur
     }));
   const includedIn = (whole: Entry) => partsOf(whole).flatMap(({ entry, reason }) => (reason ? [] : [entry]));
   const entries = distinct(named.flatMap((entry) => (isWhole(entry) ? includedIn(entry) : [entry])));
+  if (options.unsearched && entries.every((entry) => configurationOf(entry)?.expect !== undefined))
+    return jobOf(named, { ...options, unsearched: false }, purpose, folder);
 
   const chosen = entries.map((entry) => {
     const siblings = named.includes(entry) ? [] : entries.filter(({ model }) => model === entry.model);
@@ -53,7 +58,7 @@ export function jobOf(named: readonly Entry[], options: JobOptions, purpose: Pur
     .flatMap(partsOf)
     .filter(({ entry }) => !entries.some((other) => isSameEntry(entry, other)))
     .flatMap(({ entry, reason }) => (reason ? [{ name: nameAmong(entries, entry, folder), entry, reason }] : []));
-  return { chosen, skipped };
+  return { chosen, models: named.filter(isWhole), skipped };
 }
 
 /** Random runs find the most bugs, and take the longest. */
@@ -69,14 +74,20 @@ export const hasSettings = ({ set, draw }: JobOptions): boolean => Object.keys({
  */
 export function keepsJob(model: Model, options: JobOptions, purpose: Purpose): boolean {
   if (!hasSettings(options)) return true;
-  const declaresRuns = model.configurations.some(({ runs }) => runs !== undefined);
   const isVariant = Object.keys(options.draw).length === 0 && configuredAmong(options.set, model).length === 0;
-  return purpose !== "search" && declaresRuns && isVariant;
+  if (!isVariant || purpose === "search" || asksForSearch(options)) return false;
+  if (purpose === "test") return true;
+  return declaresRuns(model) && model.configurations.some((each) => !reasonToSkip(each, options, purpose));
 }
 
-/** Returns the names of the given parameters that some configuration of a model sets or draws. */
+export const declaresRuns = ({ configurations }: Model): boolean =>
+  configurations.some(({ runs }) => runs !== undefined);
+
+/** Returns the names of the given parameters that some configuration sets or draws, other than a seeded bug. */
 export function configuredAmong(given: Settings, { configurations }: Model): string[] {
-  const all = configurations.flatMap(({ set, draw, stages = [] }) => [set, draw, ...stages.map((stage) => stage.set)]);
+  const all = configurations
+    .filter(({ expect }) => expect === undefined)
+    .flatMap(({ set, draw, stages = [] }) => [set, draw, ...stages.map((stage) => stage.set)]);
   return Object.keys(given).filter((name) => all.some((values) => values?.[name] !== undefined));
 }
 
@@ -91,7 +102,13 @@ function reasonToSkip(
   if (purpose !== "simulate" && simulateOnly && !getsRuns) return "simulateOnly";
   if (isTooLarge) return "full";
   // Nobody has said what to expect of a seeded bug in a variant.
-  return expect !== undefined && (purpose === "simulate" || hasSettings(options)) ? "seeded bug" : undefined;
+  if (expect !== undefined && (purpose === "simulate" || hasSettings(options))) return "seeded bug";
+  return options.unsearched && isSearchedByDefault(configuration, options) ? "searched" : undefined;
+}
+
+/** Stages cover only a part of a configuration, and a plain `synod check` has neither settings nor added properties. */
+function isSearchedByDefault({ simulateOnly, full, stages }: Configuration, options: JobOptions): boolean {
+  return !simulateOnly && !full && stages === undefined && !hasSettings(options) && options.with.length === 0;
 }
 
 /** Returns the settings that affect none of some configurations. Only those deserve a warning in a whole job. */
@@ -109,7 +126,8 @@ function withoutEffectIn(entries: readonly Entry[], given: Settings): Settings {
   return Object.fromEntries(Object.entries(given).filter(([name]) => !entries.some((entry) => affects(name, entry))));
 }
 
-const makesRuns = (options: JobOptions, purpose: Purpose): boolean => purpose === "check" && !asksForSearch(options);
+const makesRuns = (options: JobOptions, purpose: Purpose): boolean =>
+  (purpose === "check" || purpose === "test") && !asksForSearch(options);
 
 /** Returns whether the options ask for a particular kind of search, which declared runs are not. */
 export const asksForSearch = ({ limits, external }: JobOptions): boolean => (limits.engine ?? external) !== undefined;

@@ -9,11 +9,14 @@ import { type Chosen, hasRuns, settingsText } from "./chosen.ts";
 
 /** Keeps the named properties and all witnesses, which guard against vacuity. Throws SYN002 for an unknown name. */
 export function withOnly(chosen: readonly Chosen[], names: readonly string[]): Chosen[] {
-  const hasSearch = !chosen.every(hasRuns);
-  // Random runs cannot check a `possible` property, so it is left to the searches.
-  const checkedBy = (each: Chosen) =>
-    propertiesOf(each.build()).filter(({ kind }) => kind !== "possible" || !hasRuns(each) || !hasSearch);
-  const all = chosen.map((each) => checkedBy(each).map(({ name }) => name));
+  const properties = chosen.map((each) =>
+    propertiesOf(each.build()).map(({ name, kind }) => ({ name, isChecked: kind !== "possible" || !hasRuns(each) })),
+  );
+  const checked = properties.flat().flatMap(({ name, isChecked }) => (isChecked ? [name] : []));
+  // Random runs cannot check a `possible` property. They leave it to a search that has it, or else report that.
+  const all = properties.map((own) =>
+    own.flatMap(({ name, isChecked }) => (isChecked || !checked.includes(name) ? [name] : [])),
+  );
   const known = [...new Set(all.flat())];
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined)
@@ -26,7 +29,7 @@ export function withOnly(chosen: readonly Chosen[], names: readonly string[]): C
 }
 
 /** With drawn parameters, returns the properties of several instances, since they may differ. */
-function propertiesOf(model: Checkable): Checkable["properties"] {
+export function propertiesOf(model: Checkable): Checkable["properties"] {
   if (model.draws === undefined) return model.properties;
   return sampledInstancesOf(model).flatMap(({ properties }) => properties);
 }

@@ -13,6 +13,8 @@ export interface JobOptions {
   /** The properties to check, or an empty array for all of them. */
   readonly properties: readonly string[];
   readonly full: boolean;
+  /** Whether a simulation skips what a plain `synod check` searches, unless nothing would be left. */
+  readonly unsearched?: boolean;
   readonly near?: string | undefined;
   readonly external?: number | undefined;
   readonly limits: Partial<Limits> & {

@@ -14,6 +14,7 @@ import type { CheckOptions } from "../check/options.ts";
 import { isEvaluating } from "../define/evaluate.ts";
 import { setToIn } from "../define/instances.ts";
 import type { Checkable, Model } from "../define/model.ts";
+import { resolveParameters, type Settings } from "../define/parameters.ts";
 import { exceededSince, type Limits, limitsFrom } from "../engine/limits.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import type { Answer, Checked } from "../report/run.ts";
@@ -21,7 +22,6 @@ import { namesOnlyIn, renamedParameters } from "../trace/renamed.ts";
 import { baseOf, isAbout, type Retried, retriedOn, type SavedFailure } from "../trace/saved.ts";
 import { type Chosen, type Entry, hasRuns, placeOf } from "./chosen.ts";
 import { drawingOfTrace } from "./drawn-traces.ts";
-import { hasSettings } from "./job.ts";
 import { withSurroundings } from "./near.ts";
 import { narrowed } from "./only-properties.ts";
 import type { JobOptions } from "./options.ts";
@@ -118,8 +118,6 @@ export function replaysFor(
   }: { readonly saved: readonly SavedFailure[]; readonly folder: string; readonly options: JobOptions },
   wanted: readonly SavedFailure[] = [],
 ): Chosen[] {
-  // A replay has the parameters of its trace, so it would say nothing about a variant.
-  if (hasSettings(options)) return [];
   const searches = configurations.filter((each) => !hasRuns(each));
   return all.flatMap((saved): Chosen | [] => {
     const { path, trace } = saved;
@@ -138,23 +136,31 @@ export function replaysFor(
     const isConfirmed = configurationsOf(model, guessed).length > 0;
     const isInDoubt = !isConfirmed && Object.entries(renamed).some(([each, value]) => defaults[each] !== value);
     const replays = isInDoubt ? saved : guessed;
+    const recorded = isInDoubt ? completed : guessed;
+    // A replay has the parameters of its trace, so it would say nothing about another variant.
+    if (!agreesWith(options.set, model, recorded.trace)) return [];
     if (!isInDoubt && isReplayedBy(searches, guessed, folder)) return [];
     const about = [model.about, "a saved failure"] as const;
     const added = options.with.length > 0 && { with: options.with };
-    const build = () => ({ ...builtFor(model, isInDoubt ? completed : guessed), name });
+    const build = () => ({ ...builtFor(model, recorded, options.set), name });
     const entry = { name, file, ...added, about, replays, build, drawn: trace.drawn };
-    if (isSelected(saved, options)) return { ...entry, ...drawsBehind(model, trace, name) };
+    if (isSelected(saved, options)) return { ...entry, ...drawsBehind(model, trace, name, options.set) };
     const narrow = { ...entry, build: () => narrowed(build(), options.properties) };
     return failsUnderNewName(build, replays, options) ? narrow : [];
   });
 }
 
+function agreesWith(set: Settings, model: Model, { parameters }: Pick<Checkable, "parameters">): boolean {
+  const wanted = resolveParameters(model.modelName, model.parameters, set);
+  return Object.keys(set).every((name) => parameters[name] === wanted[name]);
+}
+
 /** Lets the search around a drawn failure go beyond the bounds of its trace. */
-function drawsBehind(model: Model, trace: SavedFailure["trace"], name: string): Partial<Chosen> {
+function drawsBehind(model: Model, trace: SavedFailure["trace"], name: string, set: Settings): Partial<Chosen> {
   return {
     buildWith: (values) => ({ ...model(values), name }),
     buildDraws() {
-      const draws = drawingOfTrace(model, trace, {});
+      const draws = drawingOfTrace(model, trace, set);
       return draws && { ...draws, name };
     },
   };
@@ -194,12 +200,14 @@ function configurationsOf(model: Model, { trace }: SavedFailure) {
   });
 }
 
-/** A seeded bug is meant to fail, so a trace with its parameters is expected to. */
-function builtFor(model: Model, saved: SavedFailure): Checkable {
+/** A seeded bug is meant to fail, so a trace with its parameters is expected to, unless `set` turns the bug on. */
+function builtFor(model: Model, saved: SavedFailure, set: Settings): Checkable {
   const { parameters, property } = saved.trace;
   const known = Object.entries(parameters).filter(([name]) => Object.hasOwn(model.parameters, name));
   const built = model(Object.fromEntries(known));
-  const [expect] = configurationsOf(model, saved).flatMap((each) => each.expect ?? []);
+  const [expect] = configurationsOf(model, saved)
+    .filter((each) => Object.keys(set).every((name) => each.set?.[name] === undefined))
+    .flatMap((each) => each.expect ?? []);
   if (expect === undefined) return built;
   return { ...built, expect: built.properties.some(({ name }) => name === property) ? { violates: property } : expect };
 }

@@ -97,6 +97,7 @@ export function recovers<View>(
     downText: downText(given),
     hasSeveralSets: anyNodes !== undefined,
     ...(anyNodes && "minorityOf" in anyNodes && { minorityOf: anyNodes.minorityOf }),
+    ...(anyNodes?.recovering && { exemptsRecovering: true }),
     checkOf: (ofState) => checkOf(settings, anyNodes?.recovering ? untilRecovered(name, anyNodes, ofState) : ofState),
   };
   const described = {

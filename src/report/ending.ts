@@ -23,6 +23,8 @@ export interface Ending extends Pick<CommandRun, "command" | "seconds" | "outcom
   readonly left: number;
   /** Whether the output was an overview, with one line per model and only a count of its bugs. */
   readonly isOverview?: boolean;
+  /** The values that were set for all configurations, unless their results show them. */
+  readonly settings?: string;
   readonly skips?: readonly Skip[] | undefined;
 }
 
@@ -80,7 +82,8 @@ export function endingText(ending: Ending, { style, width }: Layout): string {
     wrapped(`${count(names.length)} ${label}: ${printable(names.join(", "), 2000)}`, width).map(style[colour]),
   );
   const skips = (ending.skips ?? []).flatMap((skip) => skipLines(skip, width)).map(style.dim);
-  const [first = "", ...rest] = present(...flowed(counts, ",", width), ...troubles, ...skips);
+  const settings = ending.settings ? wrapped(`all with ${printable(ending.settings, 2000)}`, width) : [];
+  const [first = "", ...rest] = present(...flowed(counts, ",", width), ...troubles, ...settings, ...skips);
   const figures = figuresOf(ending);
   const isBeside = columnsOf(stripVTControlCharacters(first)) + 3 + columnsOf(figures) <= width;
   return isBeside

@@ -12,6 +12,7 @@ import { decoded, parsed, replacer, sha256 } from "../trace/encoding.ts";
 import { type ExceptionRun, ModelError } from "../trace/exception.ts";
 import type { DrawnOrigin } from "../trace/trace-file.ts";
 import { isObject } from "../values/value.ts";
+import type { Skip } from "./ending.ts";
 import { writable } from "./json.ts";
 import type { MutantsRun } from "./mutants/run.ts";
 import { type Answer, type CommandRun, type ErrorData, isFound, isInterrupted } from "./run.ts";
@@ -42,6 +43,8 @@ export interface Whole {
   readonly asked: object;
   /** Set if the merge has to apply `--strict` on behalf of this shard. */
   readonly defersStrict?: true;
+  /** What the job has skipped, for the summary of the merge. */
+  readonly skips?: readonly Skip[];
 }
 
 /** The Synod that wrote a shard file. */

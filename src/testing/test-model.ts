@@ -1,8 +1,12 @@
 /** `testModel`, which turns the job of a model into Vitest tests. */
 
+import { AsyncLocalStorage } from "node:async_hooks";
 import * as vitest from "vitest";
 import { printable } from "../base/printable.ts";
+import { isOwnDefinition } from "../base/site.ts";
+import { requireNoWarnings } from "../define/accepted-warnings.ts";
 import { combinationText } from "../define/draws.ts";
+import { listenToWarnings } from "../define/fields.ts";
 import { type Checkable, isModel, type Model } from "../define/model.ts";
 import { requireExtent } from "../define/model-validation.ts";
 import type { Parameters, Settings, Values } from "../define/parameters.ts";
@@ -11,10 +15,10 @@ import type { Chosen } from "../job/chosen.ts";
 import { hasRuns } from "../job/chosen.ts";
 import { configuredAmong, type Job, jobOf, runsFirst, type Skipped } from "../job/job.ts";
 import { type JobOptions, PLAIN } from "../job/options.ts";
-import { replaysFor } from "../job/saved-failures.ts";
+import { replaysFor, savedOf } from "../job/saved-failures.ts";
 import { accountOf } from "../report/account.ts";
 import { SIMULATE_ONLY } from "../report/page/survey.ts";
-import { KEPT, savedIn } from "../trace/saved.ts";
+import { baseOf, KEPT, type SavedFailure, savedIn } from "../trace/saved.ts";
 import { requireKind } from "../values/value.ts";
 import { requireSeed } from "../walk/random.ts";
 import { checkForTest, type TestRequest } from "./job-for-test.ts";
@@ -26,7 +30,7 @@ import { matcherResult, reportOf } from "./search-for-test.ts";
 export interface TestModelOptions<P extends Parameters = Parameters> {
   /** Fails a configuration that has a warning. */
   readonly strict?: boolean | undefined;
-  /** Checks a variant of a model with declared runs. No configuration may set or draw these parameters. */
+  /** Checks a variant of the model. Only seeded bugs may set or draw these parameters. */
   readonly set?: Partial<Values<P>> | undefined;
   /** Includes the configurations that are marked `full`. */
   readonly full?: boolean | undefined;
@@ -54,6 +58,7 @@ const REASONS: Readonly<Record<Skipped["reason"], string>> = {
   simulateOnly: SIMULATE_ONLY,
   full: "only with full: true",
   "seeded bug": "a seeded bug, to which `set` does not apply",
+  searched: "searched by synod check",
   settings: "replaced by `set`",
 };
 
@@ -83,9 +88,10 @@ function defineTests(model: unknown, given: TestModelOptions, called: Error): vo
   const { timeout = TIMEOUT, strict = false } = given;
   const folder = process.cwd();
   const { chosen, skipped } = wholeJobOf(model, options, folder);
-  const saved = savedIn(folder, KEPT, (thrown) => {
+  const readable = savedIn(folder, KEPT, (thrown) => {
     vitest.test(`${model.modelName}: the saved failures are readable`, () => Promise.reject(thrownAt(called, thrown)));
   });
+  const saved = ownAmong(readable, chosen, folder);
   const replays = replaysFor([{ model }], chosen, { saved, folder, options });
   const request = { options, saved, replayedApart: replays.flatMap((each) => each.replays?.path ?? []) };
   const variant = Object.keys(options.set).length === 0 ? "" : ` with ${combinationText(options.set)}`;
@@ -100,6 +106,18 @@ function defineTests(model: unknown, given: TestModelOptions, called: Error): vo
       if (failure !== undefined) throw errorAt(called, "AssertionError", failure);
     });
   for (const { name, reason } of skipped) vitest.test.skip(`${name}${variant} (${REASONS[reason]})`, () => {});
+  for (const { path, trace } of readable.filter((each) => !saved.includes(each)))
+    if (baseOf(trace.model) === model.modelName)
+      vitest.test.skip(printable(`${model.modelName}/${path}${variant} (saved from ${trace.file})`), () => {});
+}
+
+/** Keeps the failures that the command would replay for one of the files that define the model, if they are known. */
+function ownAmong(saved: readonly SavedFailure[], [first]: readonly Chosen[], folder: string): readonly SavedFailure[] {
+  const { definedAt, addedAt } = first?.outline ?? {};
+  const defining = (definedAt?.() ?? []).filter((site) => isOwnDefinition(() => [site]));
+  if (defining.length === 0) return saved;
+  const sites = [...defining, ...(addedAt?.() ?? [])];
+  return saved.filter((each) => sites.some((site) => savedOf([each], folder, site).length > 0));
 }
 
 /** Tests run without type checking, and a misspelt option would silently weaken them. */
@@ -119,10 +137,10 @@ function optionsFrom(given: TestModelOptions): JobOptions {
 /** Throws if the tests would check less than they are asked to. */
 function wholeJobOf(model: Model, options: JobOptions, folder: string): Job {
   const { modelName } = model;
-  const job = jobOf([{ model }], options, "check", folder);
+  const job = jobOf([{ model }], options, "test", folder);
   if (job.skipped.some(({ reason }) => reason === "settings")) {
     const [name] = configuredAmong(options.set, model);
-    const why = name === undefined ? "it declares no runs" : `a configuration sets or draws ${name}`;
+    const why = `a configuration sets or draws ${name}`;
     throw new SynodError("badParameter", `testModel cannot apply \`set\` to ${modelName}, because ${why}`, {
       hint: "Add a configuration with these values.",
     });
@@ -144,14 +162,30 @@ async function failureOf(
   { strict, ...request }: TestRequest & { readonly strict: boolean },
   test: RunningTest,
 ) {
-  const model = modelOf(chosen, whole);
-  const result = await checkForTest(chosen, request, model, test);
+  const { model, result, warnings } = await withEmittedWarnings(async () => {
+    const model = modelOf(chosen, whole);
+    return { model, result: await checkForTest(chosen, request, model, test) };
+  });
   const sentence = `${printable(result.name)}: ${accountOf(result).words}`;
   const answer = { isTrue: result.asExpected, sentence, result, model, drawn: chosen.drawn, limits: { strict } };
   const { pass, message } = await matcherResult({ isNot: false, task: test }, answer);
   if (!pass) return message();
+  if (strict) requireNoWarnings({ warnings });
   await annotate(test, result.verdict === "violated" ? sentence : reportOf(result));
   return undefined;
+}
+
+/** Adds the warnings that some work emits, but not those of a test that runs at the same time. */
+async function withEmittedWarnings<Found>(work: () => Promise<Found>) {
+  const warnings = new Set<string>();
+  const scope = new AsyncLocalStorage<Set<string>>();
+  const stop = listenToWarnings((warning) => scope.getStore()?.add(warning));
+  try {
+    return { ...(await scope.run(warnings, work)), warnings: [...warnings] };
+  } finally {
+    stop();
+    scope.disable();
+  }
 }
 
 /** Returns the model under its own name, by which a command finds it. A saved failure has the name of its file. */

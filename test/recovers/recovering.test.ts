@@ -1,6 +1,8 @@
 // A node that is still recovering counts towards the limit of `down`, and has to finish.
+
 import { actorSystem, bag, check, defineNode, recovers, simulate } from "synod";
 import { expect, test } from "vitest";
+import { accountOf } from "../../src/report/account.ts";
 import { modelOf } from "../model-of.ts";
 
 /** A replacement needs to hear from all the others. The goal is that every live member reaches a quorum. */
@@ -78,4 +80,9 @@ test("the property is vacuous if every state is exempt", async () => {
 test("`recovering` must be a function that returns true or false", async () => {
   expect(() => model({}, { ...MINORITY, recovering: true })).toThrow("recovering");
   await expect(resultOf({}, { ...MINORITY, recovering: () => [] })).rejects.toThrow("not true or false");
+});
+
+test("a pass says that some states are exempt", async () => {
+  const account = accountOf(await check(model({}, MINORITY)));
+  expect(JSON.stringify(account)).toContain("states with too many recovering nodes are exempt");
 });

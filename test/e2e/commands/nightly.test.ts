@@ -7,7 +7,7 @@ import { run } from "../../run-cli.ts";
 
 const temp = temporaryFolder("nightly");
 const MODEL = join(import.meta.dirname, "../../fixtures/nightly.ts");
-const LIMITS = { vacuous: "1", warns: "2", passes: "3" };
+const LIMITS = { vacuous: "1", warns: "2", passes: "3", doubts: "4" };
 const QUICK = ["--seed", "1", "--strategy", "uniform", "--workers", "1"];
 
 afterEach(() => vi.unstubAllEnvs());
@@ -46,13 +46,25 @@ test("the --strict of a shard applies to the merged result", async () => {
   expect((await night(["warns"], "--strict")).codes).toEqual([2, 2]);
 });
 
+test("a strict shard fails on a warning that no other shard can refute", async () => {
+  expect((await night(["doubts", "passes"], "--strict")).codes).toEqual([2, 0, 2]);
+});
+
+test("a shard without runs says how many are needed", async () => {
+  const last = (runs: string) => run(temp, ["simulate", `${MODEL}/small`, ...QUICK, "--runs", runs, "--shard", "4/4"]);
+  const { code, stdout } = await last("100");
+  const [, needed = ""] = /need --runs (\d+)/.exec(stdout) ?? [];
+  expect([code, (await last(`${Number(needed) - 1}`)).code, (await last(needed)).code]).toEqual([3, 3, 0]);
+});
+
 test("--unsearched skips the configurations that a check searches, unless there are no others", async () => {
   const namesFor = async (...words: readonly string[]) => {
     const { stdout } = await run(temp, ["simulate", ...words, ...QUICK, "--runs", "1", "--reporter", "json"]);
     return JSON.parse(stdout).models.map(({ name }: { name: string }) => name);
   };
   expect(await namesFor(MODEL)).toEqual(["nightly/small", "nightly/drawn"]);
-  expect(await namesFor(MODEL, "primary-backup", "--unsearched")).toEqual(["nightly/drawn"]);
+  // The unnamed configuration of this model is a seeded bug, which counts as named.
+  expect(await namesFor(MODEL, "primary-backup", "--unsearched")).toEqual(["nightly/drawn", "primary-backup"]);
   expect(await namesFor(MODEL, "--unsearched", "--full")).toEqual(["nightly/large", "nightly/drawn"]);
   expect(await namesFor("primary-backup", "--unsearched")).toEqual(await namesFor("primary-backup"));
 });

@@ -98,14 +98,10 @@ export async function selectionOf(folder: string, options: Options, purpose: Pur
   const named = await entriesFor(folder, options);
   if (words.length === 0 && hasSettings(options) && named.length > 1) throw modelNeededFor(options, named);
   const entries = purpose === "simulate" ? named.flatMap((entry) => withUnnamedBug(entry, options)) : named;
-  const { chosen, skipped } = jobOf(entries, options, purpose, folder);
+  const { chosen, models, skipped } = jobOf(entries, options, purpose, folder);
   if (options.with.length > 0 && chosen.length > 0 && chosen.every(addsNothing)) throw nothingAdded();
   if (chosen.length > 0)
-    return {
-      chosen: properties.length === 0 ? chosen : withOnly(chosen, properties),
-      skipped,
-      models: named.filter(({ configuration }) => configuration === undefined),
-    };
+    return { chosen: properties.length === 0 ? chosen : withOnly(chosen, properties), models, skipped };
   const problem =
     purpose !== "simulate"
       ? "there is nothing to check: all configurations need --full or are for simulation only"

@@ -3,6 +3,7 @@
 import { performance } from "node:perf_hooks";
 import { count, plural, seconds, sum } from "../../../base/numbers.ts";
 import { triaged, warningsIn } from "../../../define/accepted-warnings.ts";
+import { combinationText } from "../../../define/draws.ts";
 import { type Chosen, hasRuns } from "../../../job/chosen.ts";
 import type { Covered } from "../../../job/progress.ts";
 import { type Ending, endingText, modelLine } from "../../../report/ending.ts";
@@ -200,9 +201,10 @@ export function printerFor(
       // Silence would suggest that every property has held.
       const hasCaveat =
         quiet && results.some((each) => !isOfRuns(each) && each.verdict === "held" && skipsLiveness(each));
+      const settings = isBrief ? combinationText(options.set) : "";
       // A single result needs no summary, unless a long trace may have pushed the verdict off the screen.
       if (configurations > 1 || hasCaveat || results.some(({ verdict }) => verdict === "violated"))
-        print(endingText({ ...ending, isOverview }, layout), "block");
+        print(endingText({ ...ending, isOverview, settings }, layout), "block");
       const isAllAsExpected = chosen.length === results.length && results.every(({ asExpected }) => asExpected);
       if (isOverview && isAllAsExpected && !quiet)
         print(layout.style.dim("synod check <model> shows the result of each configuration"), "line");

@@ -94,7 +94,7 @@ export async function runSession(job: Job): Promise<number> {
   const { command, terminal, options, all, chosen = all } = job;
   requireRequestedProperties(command, all, options.properties, terminal.folder);
   const requested = await reportersFor(command, terminal.folder, options);
-  const reporters = [...shardReporter(command, terminal, options, all, chosen), ...requested];
+  const reporters = [...shardReporter(command, terminal, options, all, chosen, job.skips), ...requested];
   const session = new Session(job, options.save ? await import("../../../shrink/keep.ts") : undefined);
   terminal.onLoaded?.();
   return await session.run(reporters);

@@ -1,10 +1,12 @@
 /** Divides configurations into shards, and checks that a set of shard files belongs together. */
+
 import { join, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { plural } from "../../../base/numbers.ts";
 import { jsonIn } from "../../../base/text-in.ts";
 import { SynodError } from "../../../errors.ts";
 import type { Chosen } from "../../../job/chosen.ts";
+import type { Skip } from "../../../report/ending.ts";
 import type { CommandRun } from "../../../report/run.ts";
 import { type MutantsShardFile, type ShardFile, shardFileName, shardText } from "../../../report/shard.ts";
 import type { Shard, SimulationResult } from "../../../simulate/results/result.ts";
@@ -25,6 +27,7 @@ export function shardReporter(
   { shard, set, properties, near, external, limits, strict, ...options }: Options,
   all: readonly Chosen[],
   chosen: readonly Chosen[],
+  skips: readonly Skip[] = [],
 ): readonly NamedReporter[] {
   if (shard === undefined) return [];
   const { part, of } = shard;
@@ -41,7 +44,14 @@ export function shardReporter(
     chosen.toSorted((a, b) => +left.includes(a.name) - +left.includes(b.name)).map((each) => all.indexOf(each));
   const isDeferred = defersStrict(command, { strict, shard });
   const asked = { set, properties, near, external, ...limits };
-  const whole = { part, of, all: names, asked, ...(isDeferred && { defersStrict: isDeferred }) };
+  const whole = {
+    part,
+    of,
+    all: names,
+    asked,
+    ...(isDeferred && { defersStrict: isDeferred }),
+    ...(skips.length > 0 && { skips }),
+  };
   const extent = command === "check" ? `: ${chosen.length} of ${plural(all.length, "configuration")}` : "";
   const onStrict = isDeferred ? "--strict will apply to synod merge too\n" : "";
   const print = `shard ${part} of ${of}${extent}, for synod merge in ${join(options.out, file)}\n${onStrict}`;

@@ -4,7 +4,7 @@ import { quoted, withText } from "../../../base/shell.ts";
 import { SEED } from "../../../check/random-runs.ts";
 import { SynodError } from "../../../errors.ts";
 import { chosenFrom, configurationOf, drawText, selectorOf, settingsText } from "../../../job/chosen.ts";
-import { configuredAmong, hasSettings, runsOf, type Skipped } from "../../../job/job.ts";
+import { asksForSearch, configuredAmong, declaresRuns, hasSettings, runsOf, type Skipped } from "../../../job/job.ts";
 import type { Skip } from "../../../report/ending.ts";
 import { SIMULATE_ONLY } from "../../../report/page/survey.ts";
 import type { Options } from "../cli/options.ts";
@@ -17,22 +17,38 @@ export function skipsOf(skipped: readonly Skipped[], command: Command, terminal:
   const withReason = (wanted: Skipped["reason"]) => skipped.filter(({ reason }) => reason === wanted);
   const unsearchable = withReason("simulateOnly");
   const replaced = withReason("settings").filter(({ entry }) => {
-    const { runs, expect, full } = configurationOf(entry) ?? {};
-    return runs !== undefined && expect === undefined && (options.full || !full);
+    const { runs, expect, full, simulateOnly } = configurationOf(entry) ?? {};
+    const isOfJob = expect === undefined && (options.full || !full) && (runs !== undefined || !simulateOnly);
+    return declaresRuns(entry.model) && isOfJob;
   });
+  const runs = replaced.filter(({ entry }) => configurationOf(entry)?.runs !== undefined);
+  const searches = replaced.filter((each) => !runs.includes(each) && differsFromDefaults(each, options));
+  const groups = [
+    { names: namesOf(searches), reason: command === "check" ? "searches" : "other configurations" },
+    { names: namesOf(runs), reason: "declared runs" },
+  ].filter(({ names }) => names.length > 0);
+  const advice = howToMake([...searches, ...runs], command, terminal, options);
   const bugs = command === "check" && hasSettings(options) ? withReason("seeded bug") : [];
   const skips: Skip[] = [
     { names: namesOf(unsearchable), reason: SIMULATE_ONLY, hint: howToInclude(unsearchable, options) },
-    { names: namesOf(replaced), reason: "declared runs", ...howToMake(replaced, command, terminal, options) },
+    ...groups.map((group) => (group === groups.at(-1) ? { ...group, ...advice } : group)),
+    { names: namesOf(withReason("searched")), reason: "searched by synod check" },
     { names: namesOf(bugs), reason: "seeded bugs, to which --set does not apply" },
   ];
   return {
-    simulateOnly: namesOf([...unsearchable, ...replaced]),
+    simulateOnly: namesOf([...unsearchable, ...runs]),
     skips: skips.filter(({ names }) => names.length > 0),
   };
 }
 
 const namesOf = (skipped: readonly Skipped[]): string[] => skipped.map(({ name }) => name);
+
+/** Returns whether a configuration would be anything but the single check that has replaced it. */
+function differsFromDefaults({ entry }: Skipped, { set, draw }: Options): boolean {
+  return Object.entries(configurationOf(entry)?.set ?? {}).some(
+    ([name, value]) => !Object.hasOwn({ ...set, ...draw }, name) && value !== entry.model.parameters[name]?.default,
+  );
+}
 
 function howToInclude(skipped: readonly Skipped[], { full, limits, external }: Options): string {
   const configurations = skipped.map(({ entry }) => configurationOf(entry));
@@ -45,19 +61,15 @@ function howToInclude(skipped: readonly Skipped[], { full, limits, external }: O
   return `to include the random runs, ${changes.filter((each) => each !== false).join(" and ")}`;
 }
 
-/** Returns the command that makes declared runs with the settings because of which they were skipped. */
+/** Returns the command that checks configurations with the settings because of which they were skipped. */
 function howToMake(skipped: readonly Skipped[], command: Command, terminal: Terminal, options: Options) {
   const { set, draw, limits, properties } = options;
   const possible = skipped.filter((each) => accepts(each, options));
   if (possible.length === 0) return { hint: "they exclude these values" };
-  const configured = [...new Set(skipped.flatMap(({ entry }) => configuredAmong(set, entry.model)))];
-  const cause =
-    configured.length === 0
-      ? "--draw starts from the defaults"
-      : `a configuration sets or draws ${configured.join(", ")}`;
-  const which = possible.length === skipped.length ? "the runs with" : "the runs that allow";
+  const which = possible.length === skipped.length ? "all of them with" : "those that allow";
   // Without an option about runs, a check would search a configuration whose draws are all pinned.
-  const isSearched = command === "check" && possible.some(({ entry }) => runsOf(entry, options) === undefined);
+  const isPinned = ({ entry }: Skipped) => configurationOf(entry)?.runs && runsOf(entry, options) === undefined;
+  const isSearched = command === "check" && possible.some(isPinned);
   const { runs, depth, seed = isSearched ? SEED : undefined } = limits;
   const selection = possible.map(({ entry }) => quoted(selectorOf(entry))).join(" ");
   const line = [
@@ -68,14 +80,20 @@ function howToMake(skipped: readonly Skipped[], command: Command, terminal: Term
     ),
     ...(options.strict ? ["--strict"] : []),
   ];
-  return { hint: `${cause}; to make ${which} your values:`, command: line.join(" ") };
+  return { hint: `${causeOf(skipped, options)}; to ${command} ${which} your values:`, command: line.join(" ") };
 }
 
-/** A configuration's `where` may leave nothing to draw beside the values that are set. */
+function causeOf(skipped: readonly Skipped[], options: Options): string {
+  const configured = [...new Set(skipped.flatMap(({ entry }) => configuredAmong(options.set, entry.model)))];
+  if (configured.length > 0) return `a configuration sets or draws ${configured.join(", ")}`;
+  return `${asksForSearch(options) ? "--set with --engine or --external" : "--draw"} starts from the defaults`;
+}
+
+/** The values that are set may leave `where` nothing to draw, or make a stage wider than its configuration. */
 function accepts({ entry, name }: Skipped, options: Options): boolean {
   try {
-    chosenFrom(entry, name, options);
-    return true;
+    const { outline } = chosenFrom(entry, name, options);
+    return outline !== undefined || configurationOf(entry)?.stages === undefined;
   } catch (thrown) {
     if (thrown instanceof SynodError) return false;
     throw thrown;
