@@ -5,6 +5,7 @@ import { transformSync } from "esbuild";
 import * as fc from "fast-check";
 import * as synod from "synod";
 import { multiPaxos } from "synod/models/multi-paxos";
+import { paxos } from "synod/models/paxos";
 import { raft } from "synod/models/raft";
 import { replicatedLog } from "synod/models/replicated-log";
 import { twoPhaseCommit } from "synod/models/two-phase-commit";
@@ -48,6 +49,9 @@ const scope = {
   ...models,
   fc,
   expect,
+  paxos,
+  // Vitest cannot define tests inside a test.
+  testModel: (model: unknown) => expect(model).toHaveProperty("configurations"),
   consensus: consensus().system,
   nodes: { idle: [idle] },
   network: synod.bag({ noop: "leave" }),
