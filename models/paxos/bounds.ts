@@ -14,7 +14,7 @@ export const parameters = grouped({
     interval: integer({ default: 1, min: 1, needs: { snapshots: true }, about: "the slots between snapshots" }),
   },
   faults: {
-    timeouts: integer({ default: 1, max: 99, about: "how often a timer may fire, by default only those of server 1" }),
+    timeouts: integer({ default: 1, about: "how often a timer may fire, by default only those of server 1" }),
     rivals: flag({ default: false, needs: { lossy: false }, about: "every server may spend the timeouts" }),
     retries: flag({ default: false, needs: { lossy: false }, about: "client 0 may spend them too, to resend" }),
     restarts: integer({ default: 0, max: 99, about: "how often a server may crash" }),
@@ -100,8 +100,8 @@ export const configurations: Configuration<typeof parameters>[] = [
       requests: { min: 1, max: 4 },
       outstanding: { min: 1, max: 3 },
       window: [2, 100, 100],
-      timeouts: { min: 1, max: 16 },
-      restarts: { min: 0, max: 5 },
+      timeouts: [2, 8, 16, 300, 300, 300, 300, 300, 300],
+      restarts: [0, 2, 5, 20],
       losses: [0, 2, 4, 8],
       destroys: [0, 1],
       snapshots: [false, true],
@@ -112,7 +112,7 @@ export const configurations: Configuration<typeof parameters>[] = [
   {
     name: "long",
     about: "Random runs with a long log, wide windows and many faults.",
-    set: { lossy: true, lemmas: true, outage: true, blanks: true, timeouts: 40, restarts: 8, losses: 30 },
+    set: { lossy: true, lemmas: true, outage: true, blanks: true, timeouts: 2000, restarts: 8, losses: 30 },
     exercises: ["server: timeout", "client: resend", "server: snapshot"],
     runs: 5,
     draw: {

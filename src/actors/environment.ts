@@ -123,7 +123,7 @@ export function joinedRequests(
 }
 
 /** The limit on the choices in one run of a reducer. */
-const MOST_CHOICES = 1000;
+export const MOST_CHOICES = 1000;
 
 /** The environment of one run of a reducer. */
 export class Recorder implements Environment {

@@ -73,7 +73,7 @@ function isSetWith(given: object, { option, text }: Ranked, size: number): boole
 }
 
 /** Does not copy an array, and stops reading an endless iterator. */
-function arrayOf<T>(what: string, given: Iterable<T>): readonly T[] {
+export function arrayOf<T>(what: string, given: Iterable<T>): readonly T[] {
   if (typeof given !== "object" || given === null || !(Symbol.iterator in given))
     throw new SynodError("badDefinition", `${what} chooses from ${whatIs(given)}, not from an array or a Set`);
   const options: T[] = Array.isArray(given) ? given : [];

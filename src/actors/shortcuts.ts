@@ -3,10 +3,12 @@
 import { actsOn, isNodeFault } from "../define/event-kinds.ts";
 import type { Network } from "../define/network.ts";
 import type { Group, InPlace, MessageFaults, Splitting, WiredGroup, Wiring } from "../define/system.ts";
+import { wiringOf as declaredWiringOf, type System } from "../define/system.ts";
 import type { Node } from "./actors.ts";
 import type { Budget } from "./faults.ts";
 import { inPlace } from "./in-place.ts";
 import type { NodeGroup } from "./node-groups.ts";
+import type { NodeSteps } from "./node-steps.ts";
 import { firedBy } from "./time/timed.ts";
 
 /** Only the inboxes of `nodes` may be split. Nothing is known about a network that a model has defined, for example. */
@@ -54,6 +56,14 @@ export function wiringOf(ofNodes: readonly NodeGroup[], groups: readonly Group[]
   });
   return { groups: groups.map(({ expand }) => expand), inboxes, ofNodes: wired };
 }
+
+export interface Actors {
+  readonly steps: readonly NodeSteps[];
+  readonly budgets: readonly Budget[];
+}
+
+/** Returns what a system was compiled from, unless its wiring is void. */
+export const actorsOf = (system: System<unknown>) => declaredWiringOf(system)?.actors as Actors | undefined;
 
 export function reducersInPlace(ofNodes: readonly NodeGroup[], groups: readonly Group[]): [Group["expand"], InPlace][] {
   return ofNodes.flatMap((each, at): [Group["expand"], InPlace][] =>

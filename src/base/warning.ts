@@ -76,7 +76,7 @@ export const ACCEPTABLE = [
   "two-state-invariant",
   // A property is created, or the facts for it are recorded, but it is not checked.
   "unchecked-property",
-  // An in-place run seems to fail, but does not when it is replayed.
+  // A run of the simulator seems to fail, but takes another course when it is repeated.
   "unconfirmed-run",
   // A property reads a field that never exists.
   "undefined-field",

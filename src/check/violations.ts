@@ -19,7 +19,7 @@ import {
   type ShrinkOptions,
   shrinkWith,
 } from "../shrink/shrink.ts";
-import type { MetFailure } from "../simulate/round.ts";
+import type { MetFailure } from "../simulate/executor.ts";
 import { resolved } from "../simulate/runner.ts";
 import { ModelError, ThrownAfter, withTrace } from "../trace/exception.ts";
 import type { CheckContext } from "./context.ts";

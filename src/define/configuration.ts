@@ -34,7 +34,8 @@ export interface Configuration<P extends Parameters = Parameters> {
   /** Returns whether a combination may be drawn. It gets the values of all parameters. */
   where?(values: Values<P>): boolean;
   /**
-   * The number of random runs that `synod check` makes instead of a search. It implies `simulateOnly`.
+   * The number of random runs that `synod check` makes instead of a search. Each comes with a batch of runs in the
+   * simulator, of up to about 10,000 steps. It implies `simulateOnly`.
    *
    * Only the limits on time and memory apply to them. `--engine` and `--external` skip such a configuration, or search
    * it if it is named. It is also searched if `--set` pins all of its draws.
@@ -42,7 +43,7 @@ export interface Configuration<P extends Parameters = Parameters> {
   readonly runs?: number;
   /**
    * The maximum number of steps in each of those runs, and in those of `simulate` and `schedules`. Defaults to 300, and
-   * to thousands for steady runs.
+   * to thousands in the simulator.
    */
   readonly depth?: number;
   readonly expect?: Expectation;

@@ -210,7 +210,8 @@ let evaluations = 0;
 
 /** The watchdog reads these labels in every evaluation, which is slow for a string that has just been concatenated. */
 const labels = new Map<string, string>();
-const labelOf = (name: string) => `property ${name}`;
+const newLabel = (name: string) => `property ${name}`;
+export const labelOf = (name: string): string => memoised(labels, name, newLabel);
 
 /** Returns whether a property or its view is running. */
 export const isEvaluating = (): boolean => evaluations > 0;
@@ -218,7 +219,7 @@ export const isEvaluating = (): boolean => evaluations > 0;
 function evaluated<T>(name: string, run: () => T): T {
   evaluations++;
   try {
-    return callUserCode(memoised(labels, name, labelOf), run, BLAME);
+    return callUserCode(labelOf(name), run, BLAME);
   } finally {
     evaluations--;
   }

@@ -3,14 +3,13 @@
 import { withSaved } from "../analysis/conclusion.ts";
 import { settledBy, uncoveredBy, withStaleTraces } from "../analysis/stale-traces.ts";
 import { lookingAt } from "../base/running.ts";
-import { Allowance } from "../check/allowance.ts";
 import { checkWithin } from "../check/check.ts";
 import type { CheckOptions } from "../check/options.ts";
 import { SEED } from "../check/random-runs.ts";
 import type { Checkable } from "../define/model.ts";
 import type { Answer, Simulated } from "../report/run.ts";
 import { withSavedRuns } from "../simulate/results/conclusion.ts";
-import { OPENING, ROUND } from "../simulate/runner.ts";
+import { ROUND } from "../simulate/runner.ts";
 import { type SimulateOptions, simulate } from "../simulate/simulate.ts";
 import type { WorkerOptions } from "../threads/worker-options.ts";
 import type { SavedFailure } from "../trace/saved.ts";
@@ -52,37 +51,6 @@ export async function checkOne(chosen: Chosen, request: CheckRequest, hooks: Hoo
   return await withGuards(await search(chosen, request, hooks), chosen, request);
 }
 
-/** The opening runs are repeated later, and a configuration that declares few runs probably has slow ones. */
-const SHARE_OF_OPENING = 0.1;
-
-/**
- * Returns the answer of `checkOne` if that is cheap, or known to be a failure: after the opening runs, or after a
- * search with so much work. Since both are counted, the same configurations get an answer on every machine.
- */
-export async function checkBriefly(
-  chosen: Chosen,
-  request: CheckRequest,
-  hooks: Hooks,
-  work: number,
-): Promise<Answer | undefined> {
-  const { replays, runs } = chosen;
-  if (replays !== undefined) return await checkOne(chosen, request, hooks);
-  if (runs !== undefined) {
-    const opening = Math.min(OPENING, Math.floor(runs * SHARE_OF_OPENING));
-    if (opening === 0) return undefined;
-    const answer = await makeRuns(chosen, opening, request, hooks);
-    const { verdict, inconclusive } = answer.result;
-    return verdict === "violated" || inconclusive?.kind === "limit" ? answer : undefined;
-  }
-  const allowance = new Allowance(work);
-  const searched = await search(chosen, request, hooks, allowance);
-  if (!allowance.isSpent) return await withGuards(searched, chosen, request);
-  if (searched.found.verdict !== "violated") return undefined;
-  // The complete check may find a shorter trace.
-  const complete = await checkOne(chosen, request, hooks);
-  return complete.result.verdict === "violated" ? complete : searched.answer;
-}
-
 function makeRuns(chosen: Chosen, runs: number, request: CheckRequest, { workers, onViolation, ...hooks }: Hooks) {
   const { seed = SEED, depth, time, maxMemory } = request.options.limits;
   const saved = request.saved.filter(({ path }) => !request.replayedApart.includes(path));
@@ -94,8 +62,8 @@ function makeRuns(chosen: Chosen, runs: number, request: CheckRequest, { workers
       ...(depth !== undefined && { depth }),
       ...(time !== undefined && { time }),
       ...(maxMemory !== undefined && { maxMemory }),
-      // Workers take whole rounds.
-      ...(workers && runs > ROUND && { workers }),
+      // Workers take whole draws or rounds.
+      ...(workers && (runs > ROUND || chosen.outline?.draws) && { workers }),
       runs,
       seed,
       onViolation: (found) => onViolation?.(found, true),
@@ -124,7 +92,7 @@ const isPreviewed = ({ expect }: Checkable, previewed: Request["previewed"]): bo
 const limitsOfSearch = ({ limits: { runs, seed, depth, ...limits } }: JobOptions) => limits;
 
 /** Saved failures that still fail are added to the result, and the rest are returned as `gone`. */
-async function search(chosen: Chosen, request: CheckRequest, { onViolation, ...hooks }: Hooks, allowance?: Allowance) {
+async function search(chosen: Chosen, request: CheckRequest, { onViolation, ...hooks }: Hooks) {
   const { folder, options, saved, previewed } = request;
   lookingAt(chosen.name, options.limits.time);
   const model = chosen.build();
@@ -134,7 +102,7 @@ async function search(chosen: Chosen, request: CheckRequest, { onViolation, ...h
   const statistics = scope === undefined && request.statistics;
   const isShown = isPreviewed(model, previewed);
   const wanted = { ...limitsOfSearch(options), ...hooks, ...(isShown && { onViolation }) };
-  const found = await checkWithin(model, { statistics, ...wanted }, scope, allowance);
+  const found = await checkWithin(model, { statistics, ...wanted }, scope);
   const gone = settledBy(found, model, retried, own).filter(({ outcome }) => outcome !== "fails");
   return { model, own, wanted, found, answer: { result: withSaved(found, retried), gone } };
 }

@@ -8,6 +8,7 @@ import { valuesToDraw } from "../define/draws.ts";
 import type { Model } from "../define/model.ts";
 import { hasEffect, needsIn } from "../define/needs.ts";
 import { resolveParameters, type Settings } from "../define/parameters.ts";
+import { baseOf } from "../trace/saved.ts";
 import { type Chosen, chosenFrom, configurationOf, type Entry, hasRuns, nameAmong } from "./chosen.ts";
 import type { JobOptions } from "./options.ts";
 
@@ -61,9 +62,13 @@ export function jobOf(named: readonly Entry[], options: JobOptions, purpose: Pur
   return { chosen, models: named.filter(isWhole), skipped };
 }
 
-/** Random runs find the most bugs, and take the longest. */
-export function runsFirst(chosen: readonly Chosen[]): Chosen[] {
-  return [...chosen.filter(hasRuns), ...chosen.filter((each) => !hasRuns(each))];
+/** Random runs find the most bugs, and take the longest. Only the saved failures of their models precede them. */
+export function inOrder(chosen: readonly Chosen[]): Chosen[] {
+  const runs = chosen.filter(hasRuns);
+  const saved = chosen.filter(
+    ({ name, replays }) => replays && runs.some((each) => baseOf(each.name) === baseOf(name)),
+  );
+  return [...new Set([...saved, ...runs, ...chosen])];
 }
 
 export const hasSettings = ({ set, draw }: JobOptions): boolean => Object.keys({ ...set, ...draw }).length > 0;

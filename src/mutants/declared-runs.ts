@@ -7,7 +7,7 @@ import type { Checkable } from "../define/model.ts";
 import { isEvaluable, isRecovery } from "../define/property.ts";
 import { SECOND } from "../engine/costs.ts";
 import { nowAndThen } from "../engine/limits.ts";
-import { OPENING } from "../simulate/runner.ts";
+import { OPENING } from "../simulate/draws/sequence.ts";
 import { simulate } from "../simulate/simulate.ts";
 import { Budget, type CommandLimits, isOver } from "./budget.ts";
 import type { Mutant } from "./mutant.ts";
@@ -155,7 +155,7 @@ export class DeclaredRuns {
     }
   }
 
-  /** Recording rules out in-place runs, so these runs are not those of the check, and decide nothing. */
+  /** Recording rules out the simulator, so these runs are not those of the check, and decide nothing. */
   private async record(): Promise<void> {
     const draws = new Set(this.measured.slice(0, RECORDED.draws).map(({ result }) => result.drawn));
     const { limits } = new Budget(Number.POSITIVE_INFINITY, this.limits);

@@ -1,7 +1,8 @@
 /**
- * A *stretch* is the first runs of one draw or round of `synod check`. It depends on no earlier run, so a mutant can be
- * given any stretch alone, and a failure there is one of the check.
+ * A stretch of `synod check` (simulate/stretches.ts) depends on no earlier run. So a mutant can be given the first runs
+ * of any stretch alone, and a failure there is one of the check.
  */
+
 import { reproduced } from "../analysis/counterexample.ts";
 import type { Counterexample } from "../analysis/result.ts";
 import { SEED } from "../check/random-runs.ts";
@@ -9,7 +10,8 @@ import { instanceOf, setToIn } from "../define/instances.ts";
 import { type Checkable, preparedModel } from "../define/model.ts";
 import type { Settings } from "../define/parameters.ts";
 import { DrawSequence } from "../simulate/draws/sequence.ts";
-import { type Failure, ROUND, Runner } from "../simulate/runner.ts";
+import { type Failure, Runner } from "../simulate/runner.ts";
+import { Stretches } from "../simulate/stretches.ts";
 import { withTrace } from "../trace/exception.ts";
 import { replay } from "../trace/replay.ts";
 
@@ -23,10 +25,10 @@ export interface Stretch {
 /** Divides so many runs of a model into whole draws or rounds. */
 export function* stretchesOf({ draws }: Checkable, runs: number): Generator<Stretch> {
   const sequence = draws && new DrawSequence(draws, SEED);
-  for (let first = 0, end = 1; first < runs; first = end++) {
-    const drawn = sequence?.combinationFor(first);
-    while (end < runs && end % ROUND !== 0 && sequence?.combinationFor(end) === drawn) end++;
-    yield { first, runs: end - first, drawn };
+  const stretches = new Stretches(draws, runs);
+  for (let nth = 0; nth < stretches.count; nth++) {
+    const { first, length } = stretches.at(nth);
+    yield { first, runs: length, drawn: sequence?.combinationFor(first) };
   }
 }
 
@@ -48,14 +50,13 @@ export function play(
   const isOfDraw = stretch.drawn !== undefined;
   try {
     const runner = new Runner(instance, { seed: SEED, depth: model.depth, audit: "none", isOfDraw, isOver });
-    const work = () => runner.checked.work + runner.inPlaceTotals.work;
     let runs = 0;
-    while (runs < stretch.runs && work() < mostWork && runner.failures.length === 0) {
+    while (runs < stretch.runs && runner.work < mostWork && runner.failures.length === 0) {
       if (runner.play(stretch.first + runs) === "left") break;
       runs++;
     }
     const [failure] = runner.failures;
-    return { runs, work: work(), counterexample: failure && confirmed(instance, failure) };
+    return { runs, work: runner.work, counterexample: failure && confirmed(instance, failure) };
   } catch (thrown) {
     throw withTrace(instance, thrown);
   }

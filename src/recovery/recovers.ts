@@ -13,7 +13,7 @@ import { validateFields } from "../define/fields.ts";
 import { requireForm } from "../define/form.ts";
 import { isSystem } from "../define/model.ts";
 import { requireKnown } from "../define/names.ts";
-import type { Always, Recovery } from "../define/property.ts";
+import type { Always, Outlook, Recovery } from "../define/property.ts";
 import { type Component, type System, zoneComponentOf } from "../define/system.ts";
 import { SynodError } from "../errors.ts";
 import { isKind, requireKind } from "../values/value.ts";
@@ -90,6 +90,8 @@ export function recovers<View>(
     inFlight,
     anyNodes,
   };
+  const completed = <State>(ofState: Recovery<State>) =>
+    anyNodes?.recovering ? untilRecovered(name, anyNodes, ofState) : ofState;
   const recovery: Recovery<View> = {
     goal,
     down: typeof down === "function" ? down : () => down,
@@ -98,7 +100,8 @@ export function recovers<View>(
     hasSeveralSets: anyNodes !== undefined,
     ...(anyNodes && "minorityOf" in anyNodes && { minorityOf: anyNodes.minorityOf }),
     ...(anyNodes?.recovering && { exemptsRecovering: true }),
-    checkOf: (ofState) => checkOf(settings, anyNodes?.recovering ? untilRecovered(name, anyNodes, ofState) : ofState),
+    checkOf: (ofState) => checkOf(settings, completed(ofState)),
+    outlookOf: (ofState) => outlookOf(settings, completed(ofState)),
   };
   const described = {
     name,
@@ -164,9 +167,7 @@ interface Miss {
 
 const UNEXPLAINED: Evidence = { message: "the fault-free run from here does not reach the goal", details: {} };
 
-function checkOf<State>(settings: Settings, recovery: Recovery<State>): (state: State) => Finding {
-  const { name, anyNodes } = settings;
-  const continueFrom = continuing<State, Outcome>((source) => setupFor(settings, source));
+function outlookOf<State>({ name, anyNodes, within, inFlight }: Settings, recovery: Recovery<State>): Outlook<State> {
   const knownSets = new WeakMap<System<unknown>, (readonly Address[])[]>();
 
   function setsIn(state: State): readonly (readonly Address[])[] {
@@ -179,6 +180,14 @@ function checkOf<State>(settings: Settings, recovery: Recovery<State>): (state: 
     requireKind(`property ${name}: the result of down`, down, "a list");
     return [down];
   }
+
+  return { within, losesMessages: inFlight === "lost", setsIn, goal: recovery.goal };
+}
+
+function checkOf<State>(settings: Settings, recovery: Recovery<State>): (state: State) => Finding {
+  const { name } = settings;
+  const { setsIn } = outlookOf(settings, recovery);
+  const continueFrom = continuing<State, Outcome>((source) => setupFor(settings, source));
 
   function worstMissFrom(state: State): Miss | undefined {
     let undecided: Miss | undefined;

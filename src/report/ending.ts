@@ -17,6 +17,7 @@ import {
   resultsIn,
   statusOf,
 } from "./run.ts";
+import { runsMade } from "./shortcuts.ts";
 
 export interface Ending extends Pick<CommandRun, "command" | "seconds" | "outcomes"> {
   /** The number of configurations skipped because of an interruption. */
@@ -105,7 +106,7 @@ function figuresOf({ outcomes, seconds: elapsed, isOverview = false }: Ending): 
   const ofRuns = results.filter(isOfRuns);
   if (ofRuns.length > 0) {
     const [seed, ...others] = new Set(ofRuns.map((result) => result.seed));
-    const runs = plural(sum(ofRuns.map((result) => result.runs)), "run");
+    const runs = plural(sum(ofRuns.map(runsMade)), "run");
     const steps = plural(sum(ofRuns.map((result) => result.steps)), "step");
     const seeded = `${runs}${others.length === 0 ? ` with seed ${seed}` : ""}`;
     const work = ofRuns.length < results.length ? `${statesIn(results)} and ${seeded}` : `${seeded}, ${steps}`;

@@ -5,11 +5,11 @@ import { count, plural, seconds } from "../base/numbers.ts";
 import { accountOf, assumptionsText, downTexts, reducedText, statesText } from "./account.ts";
 import { drawnText, unsearchedValues, untriedTexts } from "./draws.ts";
 import { furthestText } from "./furthest.ts";
-import { stoppedTrialsText } from "./in-place.ts";
 import { effectiveIn } from "./parts/effective.ts";
 import { columnsOf, flowed, indented, type Layout, padded, present, printable, wrapped } from "./parts/layout.ts";
 import { inColour, type Mark } from "./parts/trace-text.ts";
 import { isOfRuns, type Result, replayIn, statusOf } from "./run.ts";
+import { lostShortcutTexts } from "./shortcuts.ts";
 import { cutText, externalLines, warningLines } from "./text.ts";
 import { uncheckedTexts } from "./unchecked.ts";
 
@@ -36,7 +36,7 @@ export function rowText(result: Result, column: number, layout: Layout): string 
     ...row,
     ...externalLines(result, layout),
     ...indented(
-      present(isOfRuns(result) && result.verdict !== "violated" && cutText(result), stoppedTrialsText(result)),
+      present(isOfRuns(result) && result.verdict !== "violated" && cutText(result), ...lostShortcutTexts(result)),
       width,
       style.yellow,
     ),

@@ -158,7 +158,7 @@ class DrawnShrinker {
   private async findFailure(instance: Checkable, isOver: () => boolean): Promise<InstanceRun<unknown> | undefined> {
     try {
       const runner = new Runner(this.checking(instance), { seed: 1, audit: "none", isOfDraw: true, isOver });
-      for (let run = 0; runner.checked.work + runner.inPlaceTotals.work + run < FOR_FEWER_NODES; run++) {
+      for (let run = 0; runner.work + run < FOR_FEWER_NODES; run++) {
         if (isOver() || (await this.deadline.isOver())) break;
         runner.play(run);
         const [failure] = runner.failures;

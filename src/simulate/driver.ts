@@ -1,8 +1,8 @@
 /**
- * Drives the random runs of `simulate` and `check`. This thread and workers execute rounds in any order, and the caller
+ * Drives the random runs of `simulate` and `check`. This thread and workers execute stretches in any order, and the caller
  * reads them in the order of the plan. Workers therefore save time, but do not change what the caller reads.
  *
- * `simulate` adds the rounds up, whereas `check` accepts a run only once its scheduler has granted the work for it.
+ * `simulate` adds the stretches up, whereas `check` accepts a run only once its scheduler has granted the work for it.
  */
 import { once } from "node:events";
 import { performance } from "node:perf_hooks";
@@ -16,22 +16,14 @@ import { givenData } from "../threads/thread.ts";
 import type { WorkerOptions } from "../threads/worker-options.ts";
 import { joinPool, WorkerPool } from "../threads/worker-pool.ts";
 import type { Subject } from "./checking/checked-walk.ts";
+import { type Executor, type MetFailure, type Plan, prepareStretches, type Run, type Stretch } from "./executor.ts";
 import { type Extent, type InPlaceExtent, totalOf } from "./results/result.ts";
-import {
-  type MetFailure,
-  type Plan,
-  prepareRounds,
-  type Round,
-  type RoundExecutor,
-  type Run,
-  roundsIn,
-} from "./round.ts";
 
 /** How many milliseconds to work before yielding to the event loop, so that messages can be delivered. */
 const SLICE = 50;
-/** How many milliseconds workers have to return their unfinished rounds after a stop request. */
+/** How many milliseconds workers have to return their unfinished stretches after a stop request. */
 const GRACE = 5000;
-/** The number of rounds by which workers may be ahead of the current one. */
+/** The number of stretches by which workers may be ahead of the current one. */
 const MOST_AHEAD = 256;
 
 /** The steps include those of the in-place runs, but the runs do not. */
@@ -50,7 +42,7 @@ export function extentOf(runs: readonly Run[], before = NO_RUNS): Totals {
 }
 
 /** The data passed to a worker at startup. */
-export interface RoundsInput {
+export interface StretchesInput {
   /** Identifies the model. */
   readonly model: unknown;
   readonly plan: Plan;
@@ -59,43 +51,46 @@ export interface RoundsInput {
 }
 
 /** A message from a worker. */
-type Report = Round & { readonly isHeapFull: boolean };
+type Report = Stretch & { readonly isHeapFull: boolean };
 
 export class Driver<State> {
   /** Whether a worker's heap has been nearly full. */
   isOutOfMemory = false;
   private readonly plan: Plan;
-  private readonly begin: (nth: number) => RoundExecutor<State>;
-  /** The current round, which is the first that the caller has not taken, and how many of its runs it has taken. */
+  private readonly count: number;
+  private readonly begin: (nth: number) => Executor<State>;
+  /** The current stretch, which is the first that the caller has not taken, and how many of its runs it has taken. */
   private nth = 0;
   private runsTaken = 0;
-  /** The totals of the rounds before it. */
+  /** The totals of the stretches before it. */
   private before = NO_RUNS;
-  /** The current round and the later ones, as far as any thread has executed them. */
-  private readonly rounds = new Map<number, Round>();
-  /** The last round that this thread has begun. */
-  private own: RoundExecutor<State> | undefined;
+  /** The current stretch and the later ones, as far as any thread has executed them. */
+  private readonly stretches = new Map<number, Stretch>();
+  /** The last stretch that this thread has begun. */
+  private own: Executor<State> | undefined;
   private pool: WorkerPool<Report, Report> | undefined;
   private endWait: (() => void) | undefined;
 
   /** This thread abandons its run when `isOver` returns true. */
   constructor(subject: Subject<State>, plan: Plan, isOver: () => boolean) {
     this.plan = plan;
-    this.begin = prepareRounds(subject, plan, isOver);
+    const { count, begin } = prepareStretches(subject, plan, isOver);
+    this.count = count;
+    this.begin = begin;
   }
 
   get isAtEnd(): boolean {
-    return this.nth >= roundsIn(this.plan);
+    return this.nth >= this.count;
   }
 
   /** The runs and steps of all threads. */
   get extent(): Totals {
-    return [...this.rounds.values()].reduce((before, { runs }) => extentOf(runs, before), this.before);
+    return [...this.stretches.values()].reduce((before, { runs }) => extentOf(runs, before), this.before);
   }
 
-  /** The failures in the current round and beyond it, in order. Earlier runs, which may fail too, may be unfinished. */
+  /** The failures in the current stretch and beyond it, in order. Earlier runs, which may fail too, may be unfinished. */
   get failuresAhead(): MetFailure[] {
-    const runs = [...this.rounds.values()].flatMap(({ runs }) => runs);
+    const runs = [...this.stretches.values()].flatMap(({ runs }) => runs);
     return runs.flatMap(({ failures }) => failures).sort((a, b) => a.run - b.run);
   }
 
@@ -105,42 +100,42 @@ export class Driver<State> {
 
   /** Returns the timers that only the timeout budget may have kept from firing in this thread's runs. */
   stoppedTimers(): readonly StoppedTimer[] {
-    return this.own?.runner?.checked.stoppedTimers() ?? [];
+    return this.own?.runner.checked.stoppedTimers() ?? [];
   }
 
-  /** Returns the next round of the plan, if it has ended. */
-  takeRound(): Round | undefined {
-    const round = this.rounds.get(this.nth);
-    if (!round?.hasEnded) return undefined;
-    this.before = extentOf(round.runs, this.before);
-    this.rounds.delete(this.nth++);
+  /** Returns the next stretch of the plan, if it has ended. */
+  takeStretch(): Stretch | undefined {
+    const stretch = this.stretches.get(this.nth);
+    if (!stretch?.hasEnded) return undefined;
+    this.before = extentOf(stretch.runs, this.before);
+    this.stretches.delete(this.nth++);
     this.runsTaken = 0;
     // The result has arrived through `onEnd`.
-    this.pool?.claim(round.nth);
+    this.pool?.claim(stretch.nth);
     this.pool?.extendTo(this.horizon);
-    return round;
+    return stretch;
   }
 
   /** Returns the next run of the plan, if it has been executed. */
   takeRun(): Run | undefined {
-    const run = this.rounds.get(this.nth)?.runs[this.runsTaken];
-    if (run === undefined) return this.takeRound() && this.takeRun();
+    const run = this.stretches.get(this.nth)?.runs[this.runsTaken];
+    if (run === undefined) return this.takeStretch() && this.takeRun();
     this.runsTaken++;
     return run;
   }
 
-  /** Executes a run. Call it if there is none to take. While a worker has the current round, it plays a later one. */
+  /** Executes a run. Call it if there is none to take. While a worker has the current stretch, it plays a later one. */
   playRun(): void {
-    this.ownRound().playRun();
+    this.ownStretch().playRun();
   }
 
-  /** Executes the current round for one time slice, or waits if a worker has it. It never skips ahead. */
+  /** Executes the current stretch for one time slice, or waits if a worker has it. It never skips ahead. */
   async playOrWait(): Promise<void> {
     if (this.pool?.inProgress.has(this.nth)) await this.wait();
-    else if (!this.rounds.get(this.nth)?.hasEnded) playSlice(this.ownRound());
+    else if (!this.stretches.get(this.nth)?.hasEnded) playSlice(this.ownStretch());
   }
 
-  /** Waits until a worker ends a round, but for at most one time slice. */
+  /** Waits until a worker ends a stretch, but for at most one time slice. */
   wait(): Promise<void> {
     return new Promise((resolve) => {
       this.endWait = resolve;
@@ -148,11 +143,11 @@ export class Driver<State> {
     });
   }
 
-  /** Lets workers take the rounds that follow the current one. Only the first call has an effect. */
+  /** Lets workers take the stretches that follow the current one. Only the first call has an effect. */
   startWorkers(workers: WorkerOptions, secondsLeft: number): void {
-    const data: RoundsInput = { model: workers.data, plan: this.plan, deadline: Date.now() + 1000 * secondsLeft };
+    const data: StretchesInput = { model: workers.data, plan: this.plan, deadline: Date.now() + 1000 * secondsLeft };
     const receive = (nth: number, report: Report) => {
-      this.rounds.set(nth, report);
+      this.stretches.set(nth, report);
       this.isOutOfMemory ||= report.isHeapFull;
     };
     this.pool ??= new WorkerPool({ ...workers, data }, this.horizon, {
@@ -165,16 +160,16 @@ export class Driver<State> {
     });
   }
 
-  /** Ends the rounds of all threads early, and returns those that the caller has not taken, in order. */
-  async endRounds(): Promise<Round[]> {
+  /** Ends the stretches of all threads early, and returns those that the caller has not taken, in order. */
+  async endStretches(): Promise<Stretch[]> {
     const end = performance.now() + GRACE;
     this.own?.end();
     this.pool?.stop();
     while (this.pool?.inProgress.size && performance.now() < end) await this.wait();
-    return [...this.rounds.values()].filter(({ hasEnded }) => hasEnded).sort((a, b) => a.nth - b.nth);
+    return [...this.stretches.values()].filter(({ hasEnded }) => hasEnded).sort((a, b) => a.nth - b.nth);
   }
 
-  /** Frees the memory of this thread's round, and stops the workers. What has been found stays known. */
+  /** Frees the memory of this thread's stretch, and stops the workers. What has been found stays known. */
   async dismiss(): Promise<void> {
     const { pool } = this;
     this.own = undefined;
@@ -182,53 +177,53 @@ export class Driver<State> {
     await pool?.dismiss();
   }
 
-  /** The first round that workers must not begin yet. */
+  /** The first stretch that workers must not begin yet. */
   private get horizon(): number {
-    return Math.min(this.nth + MOST_AHEAD, roundsIn(this.plan));
+    return Math.min(this.nth + MOST_AHEAD, this.count);
   }
 
-  /** Returns the round for this thread. The current one comes first, even if a worker has begun it and given up. */
-  private ownRound(): RoundExecutor<State> {
+  /** Returns the stretch for this thread. The current one comes first, even if a worker has begun it and given up. */
+  private ownStretch(): Executor<State> {
     const { own, pool } = this;
     const isDelegated = pool?.inProgress.has(this.nth) === true;
-    if (own !== undefined && !own.round.hasEnded && (isDelegated || own.round.nth === this.nth)) return own;
+    if (own !== undefined && !own.stretch.hasEnded && (isDelegated || own.stretch.nth === this.nth)) return own;
     const nth = isDelegated ? pool.next : this.nth;
     pool?.claim(nth);
     this.own = this.begin(nth);
-    this.rounds.set(nth, this.own.round);
+    this.stretches.set(nth, this.own.stretch);
     return this.own;
   }
 }
 
-function playSlice<State>(executor: RoundExecutor<State>): void {
+function playSlice<State>(executor: Executor<State>): void {
   const end = performance.now() + SLICE;
-  while (!executor.round.hasEnded && performance.now() < end) executor.playRun();
+  while (!executor.stretch.hasEnded && performance.now() < end) executor.playRun();
 }
 
-/** The worker entry point. Executes rounds for the driver that started the worker, and reports their progress. */
-export async function joinRounds(find: (model: unknown) => Promise<Checkable>): Promise<void> {
-  const { model: given, plan, deadline } = givenData() as RoundsInput;
+/** The worker entry point. Executes stretches for the driver that started the worker, and reports their progress. */
+export async function joinStretches(find: (model: unknown) => Promise<Checkable>): Promise<void> {
+  const { model: given, plan, deadline } = givenData() as StretchesInput;
   const model = await find(given);
   lookingAt(model.name, (deadline - Date.now()) / 1000);
-  const begin = prepareRounds(model, plan, () => isAskedToEnd() || Date.now() > deadline);
+  const { begin } = prepareStretches(model, plan, () => isAskedToEnd() || Date.now() > deadline);
   joinPool<Report, Report>(async (nth, report, signal) => {
     const executor = begin(nth);
-    const { round } = executor;
+    const { stretch } = executor;
     while (!signal.aborted) {
       playSlice(executor);
-      if (round.hasEnded) break;
-      report({ ...round, isHeapFull: heapIsFull() });
+      if (stretch.hasEnded) break;
+      report({ ...stretch, isHeapFull: heapIsFull() });
       await new Promise(setImmediate);
     }
     executor.end();
-    const last = round.runs.at(-1);
-    // An exception cannot be sent to another thread, so the driver has to repeat the round.
+    const last = stretch.runs.at(-1);
+    // An exception cannot be sent to another thread, so the driver has to repeat the stretch.
     if (last?.end === "thrown") throw last.thrown;
-    // A round that a limit has cut short must not pass for a whole one, so it is returned only on request.
+    // A stretch that a limit has cut short must not pass for a whole one, so it is returned only on request.
     if (last?.end === "left" && !signal.aborted) {
-      report({ ...round, hasEnded: false, isHeapFull: heapIsFull() });
+      report({ ...stretch, hasEnded: false, isHeapFull: heapIsFull() });
       await once(signal, "abort");
     }
-    return { ...round, isHeapFull: heapIsFull() };
+    return { ...stretch, isHeapFull: heapIsFull() };
   });
 }

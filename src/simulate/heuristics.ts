@@ -13,12 +13,9 @@ const ALL = {
   waits: true,
   sweeps: true,
   forgottenStates: true,
-  // Guided and in-place runs.
   lateDuplicates: true,
-  // In-place runs.
-  episodes: true,
-  inPlaceWaves: true,
-  steady: true,
+  // The runs of the simulator.
+  simulator: true,
 };
 
 export type Heuristics = Readonly<typeof ALL>;

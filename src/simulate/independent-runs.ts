@@ -9,7 +9,7 @@ import type { Cells } from "../walk/step.ts";
 import type { Position, Schedule } from "../walk/walk.ts";
 import type { Subject } from "./checking/checked-walk.ts";
 import { type Failure, Runner, type RunnerOptions } from "./runner.ts";
-import { GUIDED, STRATEGIES } from "./strategies/strategies.ts";
+import { GUIDED, IN_PLACE, STRATEGIES } from "./strategies/strategies.ts";
 
 /** A guided run that stands alone takes this many steps, doubled a random number of times. */
 const STEPS_ALONE = 1000;
@@ -21,19 +21,20 @@ const MOST_DOUBLINGS = 6;
  */
 const CAMPAIGNS = { oneIn: 16, steps: 4000, nodes: 4 };
 
-/** One run in so many is steady, if the bounds leave room for that. */
-const STEADY = 4;
+/** One run in so many comes from the simulator, and one in so many is followed by a batch of its runs. */
+const SIMULATED = { run: 4, batch: 4 };
 
 export interface IndependentRun<State> {
   readonly schedule: Schedule;
   readonly failure: Failure<State> | undefined;
-  /** Whether the seed calls for a campaign after the run, even if that was skipped. */
+  /** Whether the seed calls for a campaign or a batch after the run, even if that was skipped. */
   readonly hasCampaign: boolean;
 }
 
 export class IndependentRuns<State> {
   readonly runner: Runner<State>;
   private readonly scheduled: readonly string[];
+  private readonly canFail: boolean;
   private readonly hasCampaigns: boolean;
   private readonly campaignSteps: number;
   /** The states of the latest scheduled run, and its steps once it has ended. Most callers ask for these states. */
@@ -46,9 +47,9 @@ export class IndependentRuns<State> {
     };
     this.runner = new Runner(model, { ...options, watch });
     const { strategies } = this.runner;
-    const canFail = model.properties.some(({ kind }) => kind !== "sometimes" && kind !== "possible");
+    this.canFail = model.properties.some(({ kind }) => kind !== "sometimes" && kind !== "possible");
     this.scheduled = strategies.filter((name) => name !== GUIDED);
-    this.hasCampaigns = canFail && this.scheduled.length > 0 && strategies.includes(GUIDED);
+    this.hasCampaigns = this.scheduled.length > 0 && strategies.includes(GUIDED);
     this.campaignSteps = campaignStepsFor(model.system);
   }
 
@@ -59,19 +60,23 @@ export class IndependentRuns<State> {
   play(seed: number, campaigns: "played" | "skipped" = "played"): IndependentRun<State> {
     const { runner, scheduled } = this;
     const random = new Random(seed);
-    const strategy = scheduled.length === 0 ? GUIDED : random.pick(scheduled);
+    // The simulator has its own random numbers, so that it does not affect the other runs.
+    const own = new Random(seedOfRun(seed, 0));
+    const usual = scheduled.length === 0 ? GUIDED : random.pick(scheduled);
+    const strategy = runner.hasSimulator && own.oneIn(SIMULATED.run) ? IN_PLACE : usual;
     runner.startAfresh(seed);
     this.latest = { states: [] };
-    // Separate random numbers decide this, so that it does not affect the other runs.
-    if (new Random(seedOfRun(seed, 0)).oneIn(STEADY) && runner.hasRoomForLongRuns) {
-      runner.playFirstSteady(random);
-      return { schedule: runner.schedule, failure: runner.failures[0], hasCampaign: false };
-    }
     const end = runner.playFirst(strategy, random, guidedSteps(random));
     const { schedule } = runner;
     if (strategy in STRATEGIES) this.latest.steps = schedule.steps;
-    const hasCampaign = this.hasCampaigns && end !== "violated" && random.oneIn(CAMPAIGNS.oneIn);
-    if (hasCampaign && campaigns === "played") runner.playBriefCampaign(random, this.campaignSteps);
+    const mayGoOn = this.canFail && end !== "violated";
+    const hasBatch = mayGoOn && runner.hasSimulator && own.oneIn(SIMULATED.batch);
+    const isGuided = mayGoOn && this.hasCampaigns && random.oneIn(CAMPAIGNS.oneIn);
+    if (campaigns === "played") {
+      const hasFailed = hasBatch && runner.playLoneBatch(own) === "violated";
+      if (isGuided && !hasFailed) runner.playBriefCampaign(random, this.campaignSteps);
+    }
+    const hasCampaign = hasBatch || isGuided;
     return { schedule, failure: runner.failures[0], hasCampaign };
   }
 

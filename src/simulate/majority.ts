@@ -1,4 +1,4 @@
-/** Draws the nodes that may reach each other for a while, for guided and in-place runs alike. */
+/** Draws the nodes that may reach each other for a while, for guided runs and the simulator alike. */
 import type { Random } from "../walk/random.ts";
 
 export const majorityOf = (nodes: number): number => (nodes >> 1) + 1;
@@ -18,8 +18,9 @@ export function drawGroup(
   roles: readonly (readonly number[])[],
   { sizeOf = ({ length }) => majorityOf(length), centre, rival }: GroupShape = {},
 ): boolean[] {
-  const members = roles.flatMap((nodes) => nodes.map(() => true));
+  const members: boolean[] = [];
   for (const nodes of roles) {
+    for (const node of nodes) members[node] = true;
     const others = nodes.filter((node) => node !== centre && node !== rival);
     let outside = nodes.length - sizeOf(nodes);
     if (outside > 0 && rival !== undefined && nodes.includes(rival)) {

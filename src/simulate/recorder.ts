@@ -17,6 +17,7 @@ import type { Inventory } from "./results/inventory.ts";
 import type { ThreadPart, UndecidedRun } from "./results/part.ts";
 import { type RunEnd, Runner, type RunnerOptions, resolved } from "./runner.ts";
 import { GUIDED } from "./strategies/strategies.ts";
+import type { StretchPlace } from "./stretches.ts";
 
 export interface Statistics {
   readonly coverage: RoundCoverage;
@@ -25,21 +26,15 @@ export interface Statistics {
   /** The thread id, and that thread's findings over all its rounds so far. */
   readonly thread: number;
   readonly part: ThreadPart;
-  /** With drawn parameters: the draws of this round, and what their instances have and refute. */
+  /** With drawn parameters: the draw, and what its instance has and refutes. */
   readonly drawn?: { readonly tally: DrawsResult; readonly inventory: Inventory; readonly refuted: readonly string[] };
 }
 
-/** The 0-based position of a round in its shard, and among the rounds of all shards. */
-export interface RoundPlace {
-  readonly nth: number;
-  readonly number: number;
-}
-
-/** Supplies the runner for each run of a thread, and may keep statistics. */
+/** Supplies the runner for each stretch of a thread, and may keep statistics. */
 export interface Recording<State> {
-  runnerFor(run: number, place: RoundPlace): Runner<State>;
+  runnerFor(place: StretchPlace): Runner<State>;
   endRun?(run: number, end: RunEnd): void;
-  endRound?(place: RoundPlace): Statistics;
+  endStretch?(place: StretchPlace): Statistics;
 }
 
 export class Recorder<State> implements Recording<State> {
@@ -88,9 +83,9 @@ export class Recorder<State> implements Recording<State> {
     }
   }
 
-  endRound({ nth, number }: RoundPlace): Statistics {
+  endStretch({ nth, round }: StretchPlace): Statistics {
     const { checked } = this.runner;
-    for (const action of checked.walk.exercised) memoised(this.enabled, action, () => number);
+    for (const action of checked.walk.exercised) memoised(this.enabled, action, () => round);
     const { part } = this;
     return { coverage: this.coverage.take(), warnings: nth === 0 ? checked.warnings() : [], thread: threadId, part };
   }

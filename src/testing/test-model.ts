@@ -13,7 +13,7 @@ import type { Parameters, Settings, Values } from "../define/parameters.ts";
 import { SynodError } from "../errors.ts";
 import type { Chosen } from "../job/chosen.ts";
 import { hasRuns } from "../job/chosen.ts";
-import { configuredAmong, type Job, jobOf, runsFirst, type Skipped } from "../job/job.ts";
+import { configuredAmong, inOrder, type Job, jobOf, type Skipped } from "../job/job.ts";
 import { type JobOptions, PLAIN } from "../job/options.ts";
 import { replaysFor, savedOf } from "../job/saved-failures.ts";
 import { accountOf } from "../report/account.ts";
@@ -98,7 +98,7 @@ function defineTests(model: unknown, given: TestModelOptions, called: Error): vo
 
   // The checks would share one thread, and count against each other's timeouts.
   const settings = { timeout, concurrent: false };
-  for (const each of [...replays, ...runsFirst(chosen)])
+  for (const each of inOrder([...chosen, ...replays]))
     vitest.test(`${each.name}${variant}`, settings, async ({ task }) => {
       const failure = await failureOf(each, model, { ...request, strict }, task as RunningTest).catch((thrown) => {
         throw thrownAt(called, thrown);

@@ -18,11 +18,15 @@ interface Given {
 
 const READY = "ready";
 
+/** The limit on the young generation in megabytes. In a small one, the data of a run survives and has to be copied. */
+const YOUNG = 96;
+
 export class Thread<Message = never> extends Worker {
   state: "loading" | "ready" | "over" = "loading";
 
   constructor(entry: URL, data: unknown, watch: Watch<Message>, settings: Settings = {}, running = takeSlot()) {
-    super(entry, { ...settings, workerData: { data, running } satisfies Given });
+    const resourceLimits = { maxYoungGenerationSizeMb: YOUNG };
+    super(entry, { resourceLimits, ...settings, workerData: { data, running } satisfies Given });
     let error: Error | undefined;
     this.on("message", (message: Message | typeof READY) => {
       if (message !== READY) return watch.onMessage?.(message);

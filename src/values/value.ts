@@ -217,11 +217,16 @@ function sameItems(a: readonly Value[], b: readonly Value[]): boolean {
 }
 
 function sameFields(a: Readonly<Record<string, Value>>, b: Readonly<Record<string, Value>>): boolean {
-  for (const name of Object.keys(a))
-    if (!sameValue(a[name], Object.hasOwn(b, name) ? b[name] : undefined)) return false;
-  // An undefined property counts as absent.
-  for (const name of Object.keys(b)) if (b[name] !== undefined && !Object.hasOwn(a, name)) return false;
-  return true;
+  // An undefined property counts as absent, so `b` must have just as many defined ones.
+  let unmatched = 0;
+  for (const name in a) {
+    const field = a[name];
+    if (field === undefined) continue;
+    if (field !== b[name] && !(Object.hasOwn(b, name) && sameValue(field, b[name]))) return false;
+    unmatched++;
+  }
+  for (const name in b) if (b[name] !== undefined) unmatched--;
+  return unmatched === 0;
 }
 
 function sameEntries(a: ReadonlyMap<Value, Value>, b: ReadonlyMap<Value, Value>): boolean {

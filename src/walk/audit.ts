@@ -8,16 +8,22 @@ import type { Asked, Effect, System } from "../define/system.ts";
 import { Evaluator } from "../engine/evaluation/evaluator.ts";
 import { Layout, MAX_WIDTH } from "../engine/layout.ts";
 import { Space } from "../engine/space.ts";
-import { type Rate, Sampler, withFullAudits } from "../values/purity/sampling.ts";
+import { Sampler, withFullAudits } from "../values/purity/sampling.ts";
 import type { Value } from "../values/value.ts";
 import { type Cells, valuesOf } from "./step.ts";
 import type { Audit } from "./tables.ts";
 
-/** The sample has this many first computations of any type, which is all of them in a small model. */
-const FIRST = 128;
+/**
+ * The sample has some `first` computations of any type, which is all of them in a small model. The rate for each type
+ * is lower than in a search, because there are many types and a step costs far less. A "sparse" audit is for functions
+ * that have been audited with other parameters.
+ */
+const RATES = {
+  sampled: { first: 128, ofEachType: { first: 2, oneIn: 512 } },
+  sparse: { first: 0, ofEachType: { first: 1, oneIn: 512 } },
+};
 
-/** The rate for each type. It is lower than in a search, because there are many types and a step costs far less. */
-const RATE: Rate = { first: 2, oneIn: 512 };
+export type AuditRate = keyof typeof RATES;
 
 /** The audit begins afresh once it has interned this many values. */
 const MOST_VALUES = 20_000;
@@ -27,11 +33,14 @@ export class WalkAudit<State> implements Audit {
   private readonly properties: readonly Evaluable<State>[];
   private space!: Space<State>;
   private evaluator!: Evaluator<State>;
-  private readonly sampler = new Sampler<string>(RATE);
-  private total = 0;
+  private readonly sampler: Sampler<string>;
+  /** The number of computations that are still audited whatever their type. */
+  private unconditional: number;
   private earlierWarnings: readonly string[] = [];
 
-  constructor(system: System<State>, properties: readonly Evaluable<State>[]) {
+  constructor(system: System<State>, properties: readonly Evaluable<State>[], rate: AuditRate = "sampled") {
+    this.sampler = new Sampler(RATES[rate].ofEachType);
+    this.unconditional = RATES[rate].first;
     this.system = system;
     this.properties = properties;
     this.begin();
@@ -46,7 +55,7 @@ export class WalkAudit<State> implements Audit {
 
   samples(kind: string): boolean {
     const isDue = this.sampler.samples(kind);
-    return ++this.total <= FIRST || isDue;
+    return this.unconditional-- > 0 || isDue;
   }
 
   expand(group: number, values: readonly Value[], asked: Asked): readonly Effect[] {

@@ -182,6 +182,11 @@ export class WalkEvaluator<State> implements Reader<End<State>> {
     for (const status of this.properties) status.isDecided = false;
   }
 
+  /** The same for the witnesses alone, each of which is otherwise evaluated only until it is reached. */
+  forgetWitnesses(): void {
+    for (const status of this.properties) if (status.property.kind === "sometimes") status.isDecided = false;
+  }
+
   /** Discards the memoised results, after the walk has replaced its tables. What the parts have read stays known. */
   forget(): void {
     this.before = NOTHING;

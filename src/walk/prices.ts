@@ -14,18 +14,5 @@ export const WALK_PRICE = {
 /** In a fault-free run, which checks no property. */
 export const RECOVERY_PRICE = { step: 5, reaction: 40, update: 35 };
 
-export const IN_PLACE_PRICE = {
-  start: 50,
-  call: 3,
-  /** Comparing one part of a node's state with its snapshot. */
-  part: 0.03,
-  step: 3,
-  draft: 100,
-  update: 3,
-  interning: 20,
-  /** A step of a run that has to be confirmed on the walk. */
-  repeatedStep: 100,
-};
-
-/** The properties of an in-place run. A derived value or a list of messages is computed again for every reader. */
-export const MONITOR_PRICE = { evaluation: 1, read: 1, derived: 20, messages: 3 };
+/** In the simulator. A step includes its share of the samples, and a crash is computed on a draft. */
+export const SIMULATOR_PRICE = { run: 100, step: 10, crash: 150 };

@@ -32,6 +32,9 @@ import {
 import { askingOnlyFor, differsFromAudit, type Tables } from "./tables.ts";
 import { type Edits, type Field, WorkingCopy } from "./working-copy.ts";
 
+/** More changes than this come from more turns of a loop, and not from another path through the reducer. */
+const MANY_CHANGES = 12;
+
 export class Reactions implements Reader<Field | number> {
   private readonly tables: Tables;
   private readonly group: number;
@@ -206,9 +209,9 @@ export class Reactions implements Reader<Field | number> {
     const { audit, moves } = this.tables;
     // A step that chooses audits its outcomes as it computes them.
     if (audit === undefined || step instanceof ChoosingStep) return true;
+    const changes = step && Math.min(step.changes.length, MANY_CHANGES);
     // After one difference, every step is audited. Otherwise an impure reducer would pass at the second attempt.
-    if (this.worksInPlace && !audit.samples(`${move.eventType} ${this.copy.reads.length} ${step?.changes.length}`))
-      return true;
+    if (this.worksInPlace && !audit.samples(`${move.eventType} ${this.copy.reads.length} ${changes}`)) return true;
     const audited = this.stepOf(move, audit.expand(this.group, this.valuesFor(move), askingOnlyFor(move, moves)));
     if (step === null || audited === null) return step === audited;
     const [outcomes, others] = [outcomesOf(step), outcomesOf(audited)];

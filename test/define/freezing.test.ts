@@ -18,7 +18,7 @@ function modelWith(run: Run) {
   return modelOf(system, short);
 }
 
-test("a nested produce does not disturb in-place runs", async () => {
+test("a nested produce does not disturb the simulator", async () => {
   const model = modelWith((self) => {
     self.log.push({ n: 1 });
     self.log = produce(self.log, () => undefined);

@@ -13,13 +13,13 @@ import {
   violation,
 } from "synod";
 import { expect, test } from "vitest";
-import { canRunInPlace } from "../../src/simulate/in-place/run.ts";
 import { Runner } from "../../src/simulate/runner.ts";
+import { obstacleIn } from "../../src/simulate/simulator/obstacle.ts";
 import type { Walk } from "../../src/walk/walk.ts";
 import { choosingPlans, interruptedPlans, timedPlans, untimedPlans } from "../differential/faulty-plans.ts";
 import { definitionOf } from "../differential/faulty-systems.ts";
 import { requireSameSteps } from "../differential/faulty-walks.ts";
-import { compareInPlace } from "../differential/in-place-runs.ts";
+import { compareSimulated } from "../differential/simulated-runs.ts";
 import { fingerprint } from "../engine/fingerprint.ts";
 import { adders } from "../fixtures/adders.ts";
 import { modelOf } from "../model-of.ts";
@@ -106,18 +106,18 @@ test("a system with sequential code is refused", () => {
   );
 });
 
-test("the walk and in-place runs show it the same as the system does", () => {
+test("the walk and the simulator show it the same as the system does", () => {
   const observe = (seen: number, event: unknown, address: string) => fingerprint(seen, canonicalText([event, address]));
   const observers = { everything: { initial: 0, observe, observeMessage: observe } };
   const plans = fc.oneof(untimedPlans, timedPlans, choosingPlans, interruptedPlans);
-  let inPlace = 0;
+  let simulated = 0;
   for (const plan of fc.sample(plans, { seed: 1, numRuns: 24 })) {
     const system = actorSystem({ ...definitionOf(plan), observers }).fresh("trusting");
     const watch = (walk: Walk<unknown>) => requireSameSteps(walk, system);
     new Runner({ system, properties: [] }, { seed: plan.seed, depth: 12, watch }).play(0);
-    if (!canRunInPlace(system)) continue;
-    compareInPlace({ system, properties: [] }, plan.seed, { runs: 3 });
-    inPlace++;
+    if (obstacleIn(system) !== undefined) continue;
+    compareSimulated({ system, properties: [] }, plan.seed, { runs: 3 });
+    simulated++;
   }
-  expect(inPlace).toBeGreaterThan(0);
+  expect(simulated).toBeGreaterThan(0);
 });

@@ -5,7 +5,6 @@ import { confinementFaults } from "./confined.ts";
 import { conformanceFaults } from "./conformance.ts";
 import { diagramLivenessFaults } from "./diagram-liveness.ts";
 import { engineFaults } from "./engines.ts";
-import { inPlaceFaults } from "./in-place-runs.ts";
 import { livenessFaults } from "./liveness.ts";
 import { protocolFaults } from "./protocols.ts";
 import { randomRunFaults } from "./random-runs.ts";
@@ -15,6 +14,7 @@ import { logFaults } from "./replicated-log.ts";
 import { logExtensionFaults } from "./replicated-log-extensions.ts";
 import { savedFailureFaults } from "./saved-failures.ts";
 import { shrinkingFaults } from "./shrinking.ts";
+import { simulatorFaults } from "./simulator.ts";
 import { stateMachineFaults } from "./state-machine.ts";
 
 /** A test must catch each of these. */
@@ -31,7 +31,7 @@ export const checkerFaults = [
   ...savedFailureFaults,
   ...shrinkingFaults,
   ...randomRunFaults,
-  ...inPlaceFaults,
+  ...simulatorFaults,
   ...conformanceFaults,
 ];
 

@@ -1,4 +1,5 @@
 // The quoted edits still fit the code. The full and release suites and the benchmark of the job run them.
+
 import { cpSync, mkdtempSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { expect, test } from "vitest";
@@ -8,12 +9,13 @@ import { blindBugs, knownBugs } from "./paxos-bugs.ts";
 import { applyEdits, edits, named } from "./paxos-edits.ts";
 import { aimedBugs, lectureBugs } from "./paxos-gap-bugs.ts";
 import { EDITS, edited } from "./protocol-edits.ts";
+import { paxosMistakes, raftMistakes } from "./public-mistakes.ts";
 import { raftBugs } from "./raft-bugs.ts";
 
 const parent = temporaryFolder("quotes");
 
 const ofPaxos = [
-  ...[...knownBugs, ...blindBugs, ...lectureBugs, ...aimedBugs].map(({ changes }) => changes),
+  ...[...knownBugs, ...blindBugs, ...lectureBugs, ...aimedBugs, ...paxosMistakes].map(({ changes }) => changes),
   ...[...edits, ...Object.values(named)].map((edit) => [edit]),
 ];
 
@@ -28,7 +30,7 @@ test("every edit of the Paxos project applies", () => {
 });
 
 test("every edit of the Raft example applies", () => {
-  for (const { changes } of raftBugs) {
+  for (const { changes } of [...raftBugs, ...raftMistakes]) {
     const project = mkdtempSync(join(parent, "project-"));
     cpSync(join(root, "starter/raft"), join(project, "raft"), { recursive: true });
     expect(() => applyEdits(project, changes, "raft")).not.toThrow();

@@ -21,7 +21,7 @@ import {
 import { type Fact, type ObservedMachine, replicatedStateMachine } from "synod/properties";
 import { describe, expect, test } from "vitest";
 import { Random } from "../../src/walk/random.ts";
-import { compareInPlace } from "../differential/in-place-runs.ts";
+import { compareSimulated } from "../differential/simulated-runs.ts";
 import { modelOf } from "../model-of.ts";
 
 const LEMMA = "answers-follow-a-round-trip";
@@ -104,7 +104,7 @@ test.for([bag({ noop: "consume" }), fifo({ noop: "consume" }), set()])(
     const faults = { timeout: 5, restart: 2, ...(network.kind !== "set" && { duplication: 3 }) };
     const model = modelWith(undefined, { network, faults });
     expect((await simulate(model, { runs: 20, seed: 1, depth: 60 })).failures).toEqual([]);
-    expect(compareInPlace(model, 1, { runs: 6 })).not.toContain(LEMMA);
+    expect(compareSimulated(model, 1, { runs: 6 })).not.toContain(LEMMA);
   },
 );
 

@@ -5,8 +5,8 @@ import { paxosProject } from "../e2e/commands/paxos-project.ts";
 import { blindBugs, knownBugs } from "../edits/paxos-bugs.ts";
 import { applyEdits, named } from "../edits/paxos-edits.ts";
 import { aimedWithinLimits, lectureBugs } from "../edits/paxos-gap-bugs.ts";
+import { paxosMistakes } from "../edits/public-mistakes.ts";
 
-const FOR_THE_NIGHT = "promise-capped-at-32-votes";
 const FOR_A_TEST = "asks-only-about-single-gaps";
 
 const plainBugs = (["inventsRequest", "adoptsOutdatedVote"] as const).map((name) => ({
@@ -14,12 +14,13 @@ const plainBugs = (["inventsRequest", "adoptsOutdatedVote"] as const).map((name)
   changes: [named[name]],
 }));
 
-const bugs = [...knownBugs, ...blindBugs, ...lectureBugs, ...aimedWithinLimits, ...plainBugs];
-const ofCheck = bugs.map(({ name }) => name).filter((name) => ![FOR_THE_NIGHT, FOR_A_TEST].includes(name));
+const bugs = [...knownBugs, ...blindBugs, ...lectureBugs, ...aimedWithinLimits, ...plainBugs, ...paxosMistakes];
+const ofCheck = bugs.map(({ name }) => name).filter((name) => name !== FOR_A_TEST);
 
 /** Naming the part of the job that catches a bug saves the drawn runs before it. */
 const CAUGHT_BY: Readonly<Record<string, string>> = {
   "last-slot-sorted-as-text": "paxos/long",
+  "promise-capped-at-32-votes": "paxos/long",
   "resend-renumbers": "paxos/long",
   "oldest-request-sorted-as-text": "paxos/long",
   "promise-not-recovered": "paxos/replacement",
@@ -36,12 +37,6 @@ async function projectWith(bug: string) {
 test.each(ofCheck)("synod check fails on %s", async (bug) => {
   const { synod } = await projectWith(bug);
   expect(synod("check", CAUGHT_BY[bug] ?? "paxos", "--bail", "--shrink-time", "0")).toMatchObject(VIOLATED);
-});
-
-test(`more long runs fail on ${FOR_THE_NIGHT}`, async () => {
-  const { synod } = await projectWith(FOR_THE_NIGHT);
-  const bounds = ["servers=3", "snapshots=false", "destroys=0"].flatMap((each) => ["--set", each]);
-  expect(synod("check", "paxos/long", ...bounds, "--runs", "60", "--shrink-time", "0")).toMatchObject(VIOLATED);
 });
 
 test(`a test of the project fails on ${FOR_A_TEST}`, async () => {

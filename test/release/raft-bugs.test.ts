@@ -1,9 +1,11 @@
 // The job of `logModel` passes the guide's Raft, and catches the bugs that were planted in it.
+
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { applyEdits, type Edit } from "../edits/paxos-edits.ts";
+import { raftMistakes } from "../edits/public-mistakes.ts";
 import { raftBugs } from "../edits/raft-bugs.ts";
 import { temporaryFolder } from "../folder.ts";
 import { root } from "../started.ts";
@@ -25,6 +27,6 @@ test("the unchanged server passes", () => {
   expect(checkWith([])).toMatchObject({ status: 0, stdout: expect.stringContaining("1 held, 2 without a failure") });
 });
 
-test.each(raftBugs)("synod check fails on $name", ({ changes }) => {
+test.each([...raftBugs, ...raftMistakes])("synod check fails on $name", ({ changes }) => {
   expect(checkWith(changes)).toMatchObject({ status: 1, stdout: expect.stringMatching(/✗ .* violated/) });
 });

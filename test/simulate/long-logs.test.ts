@@ -4,7 +4,7 @@ import { type Fact, replicatedStateMachine } from "synod/properties";
 import { expect, test } from "vitest";
 import { thawed } from "../../src/walk/interned-value.ts";
 import { ValueInterner } from "../../src/walk/value-interner.ts";
-import { compareInPlace } from "../differential/in-place-runs.ts";
+import { compareSimulated } from "../differential/simulated-runs.ts";
 import { modelOf } from "../model-of.ts";
 
 type Log = Map<number, { epoch: number; voters: number[] }>;
@@ -32,7 +32,7 @@ test.each(Object.entries(EDITS))("the copy of a long Map behaves like any other:
   expect([sameValue(copy, expected), sameValue(old.value, newLog())]).toEqual([true, true]);
 });
 
-test("in-place runs see every change to a large state", () => {
+test("the simulator keeps the fields of a large state apart", () => {
   type Keeper = { log: Log; other: Log };
   const node = defineNode<Keeper, never>({
     name: "keeper",
@@ -47,7 +47,7 @@ test("in-place runs see every change to a large state", () => {
   });
   const system = actorSystem({ nodes: { keeper: [node] }, network: bag({ noop: "leave" }), faults: { timeout: 12 } });
   expect(
-    compareInPlace(
+    compareSimulated(
       modelOf(
         system,
         always("true", () => undefined),

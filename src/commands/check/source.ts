@@ -1,17 +1,12 @@
-/**
- * Decides in which order, and in which threads, `synod check` examines its configurations. A model with declared runs
- * first gets a brief look at each of them, since most bugs show there. Threads then share what is left.
- */
+/** Decides in which order, and in which threads, `synod check` examines its configurations. */
 
-import { SECOND } from "../../engine/costs.ts";
 import { type Chosen, hasRuns } from "../../job/chosen.ts";
-import { type CheckRequest, checkBriefly, checkOne, type Hooks } from "../../job/configuration.ts";
-import { runsFirst } from "../../job/job.ts";
+import { type CheckRequest, checkOne, type Hooks } from "../../job/configuration.ts";
+import { inOrder } from "../../job/job.ts";
 import type { OnProgress } from "../../job/progress.ts";
 import { type ShrinkHooks, shrunkFailures } from "../../job/shrink-failures.ts";
 import { accountOf } from "../../report/account.ts";
 import { type Answer, type ShownResult, statusOf } from "../../report/run.ts";
-import { baseOf } from "../../trace/saved.ts";
 import type { Terminal } from "../shared/cli/terminal.ts";
 import type { Previews } from "../shared/session/previews.ts";
 import { type CommandRequest, workersFor } from "../shared/session/runs.ts";
@@ -25,17 +20,13 @@ export interface CheckInput extends Request {
   readonly names: readonly Pick<Chosen, "name" | "file">[];
 }
 
-/** The work for the brief look at one search, and for that at all of them. It is lost if a search needs more. */
-const BRIEF = { one: SECOND / 2, all: 4 * SECOND };
-
 export class CheckSource implements Source {
-  readonly first: readonly Chosen[];
   readonly order: readonly Chosen[];
   private readonly terminal: Terminal;
   private readonly request: Request;
   private readonly previews: Previews;
-  /** The configurations that the threads share. It no longer changes once they have started. */
-  private open: readonly Chosen[];
+  /** The configurations that the threads share. */
+  private readonly open: readonly Chosen[];
   private threads: ReturnType<typeof inParallel<Answer>> | undefined;
   /** The failures so far, including those that workers have found ahead of their turn. */
   private readonly failures = new Map<Chosen, Answer>();
@@ -48,24 +39,10 @@ export class CheckSource implements Source {
     this.request = request;
     this.previews = previews;
     this.signal = AbortSignal.any([terminal.signal, this.bail.signal]);
-    this.order = runsFirst(chosen);
-    const withRuns = chosen.filter(hasRuns).map(({ name }) => baseOf(name));
-    const first = this.order.filter(({ name }) => withRuns.includes(baseOf(name)));
-    this.first = [...first.filter(({ replays }) => replays), ...first.filter(({ replays }) => !replays)];
+    this.order = inOrder(chosen);
     this.open = this.order.filter(
       ({ name, replays }) => !replays && !previous?.found.has(name) && !previous?.lost.has(name),
     );
-  }
-
-  async findBriefly(chosen: Chosen, onProgress: OnProgress): Promise<Answer | undefined> {
-    const before = this.open;
-    // An error settles a configuration too.
-    this.open = before.filter((each) => each !== chosen);
-    const work = Math.min(BRIEF.one, BRIEF.all / this.first.length);
-    const answer = await checkBriefly(chosen, this.request, this.hooksFor(chosen, onProgress), work);
-    if (answer === undefined) this.open = before;
-    else this.note(chosen, answer);
-    return answer;
   }
 
   async find(chosen: Chosen, onProgress: OnProgress): Promise<Answer | undefined> {

@@ -15,9 +15,6 @@ const LONG = 400;
 
 function tuneForLongCommand(): void {
   const { setFlagsFromString } = process.getBuiltinModule("node:v8");
-  // Objects allocated by a search are either very short-lived or permanent. A fixed-size nursery collects them just as
-  // fast and saves tens of megabytes.
-  setFlagsFromString("--semi-space-growth-factor=1");
   // Parallel scavenger threads wait for each other, which wastes CPU time that the check's other threads could use.
   setFlagsFromString("--no-parallel-scavenge");
   // In a search that lasts a few seconds, the optimising compiler accounts for a quarter of the CPU time. Halving the

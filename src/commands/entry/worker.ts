@@ -5,7 +5,7 @@
 import { startHeartbeat } from "../../base/running.ts";
 import { checkOne } from "../../job/configuration.ts";
 import { type Mutant, madeRow } from "../../mutants/seeded/seeded.ts";
-import { joinRounds, type RoundsInput } from "../../simulate/driver.ts";
+import { joinStretches, type StretchesInput } from "../../simulate/driver.ts";
 import { givenData } from "../../threads/thread.ts";
 import { joinPool } from "../../threads/worker-pool.ts";
 import type { CheckInput } from "../check/source.ts";
@@ -15,12 +15,12 @@ import { choose, entriesFor, sameAmong } from "../shared/loading/selection.ts";
 import type { RunsInput } from "../shared/session/runs.ts";
 import type { News } from "../shared/threads/parallel.ts";
 
-type Input = CheckInput | SeededInput | SourceInput | RoundsInput;
+type Input = CheckInput | SeededInput | SourceInput | StretchesInput;
 
 async function join(input: Input): Promise<void> {
   if ("plan" in input) {
     const { folder, options, purpose, ...wanted } = input.model as RunsInput;
-    await joinRounds(async () => sameAmong(await choose(folder, options, purpose), wanted).build());
+    await joinStretches(async () => sameAmong(await choose(folder, options, purpose), wanted).build());
   } else if ("effort" in input) {
     const mutants = mutantsFor(await entriesFor(input.folder, input.options), input.options);
     joinPool<unknown, News>((at, send, signal) =>

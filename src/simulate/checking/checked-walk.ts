@@ -11,7 +11,7 @@ import { WHOLE } from "../../define/evaluate.ts";
 import type { Checkable } from "../../define/model.ts";
 import { type Evaluable, hasSeveralSets, isEvaluable } from "../../define/property.ts";
 import { hasNodes, type StoppedTimer } from "../../define/system.ts";
-import { WalkAudit } from "../../walk/audit.ts";
+import { type AuditRate, WalkAudit } from "../../walk/audit.ts";
 import { type Status, WalkEvaluator } from "../../walk/evaluator.ts";
 import { WALK_PRICE as PRICE } from "../../walk/prices.ts";
 import type { Step } from "../../walk/step.ts";
@@ -20,9 +20,9 @@ import { type Adopt, type Position, type Schedule, scheduleOf, Walk } from "../.
 import { type Broken, isRunProperty, RunProgress, type Waits } from "./liveness.ts";
 import { type Counted, Meter } from "./meter.ts";
 import { ModelTime } from "./model-time.ts";
-import { type RecoveryRation, RecoverySampler } from "./sampling.ts";
+import { RecoverySampler } from "./sampling.ts";
 
-export type Subject<State> = Pick<Checkable<State>, "system" | "properties">;
+export type Subject<State> = Pick<Checkable<State>, "system" | "properties" | "runs">;
 
 /** A checked state from which a run can continue. */
 export interface Checkpoint extends Position {
@@ -36,8 +36,6 @@ export interface Watchers<State> {
   onViolation(broken: readonly Broken<State>[]): boolean;
   /** Called in every state. */
   readonly watch?: ((walk: Walk<unknown>) => void) | undefined;
-  /** Called after a sample with many fault-free steps, before they are charged to the `ration`. */
-  readonly onLongSample?: () => void;
   /** Called after every step. Returning true abandons the run. */
   readonly isOver?: (() => boolean) | undefined;
   /** The same for a long fault-free run, during which it is called only a few times per second. */
@@ -51,7 +49,8 @@ const LONG = { milliseconds: 1000, share: 0.25 };
 const UNFINISHED =
   "one fault-free run took much of the time without reaching the goal; allow more time, or shorten the longest timeout";
 
-const LONG_SAMPLE = 300;
+/** The limits on the initial states that are tried at once, and on further sets of down nodes and their steps. */
+const INITIAL = { states: 256, sets: 16, steps: 300 };
 
 export class CheckedWalk<State> {
   readonly walk: Walk<State>;
@@ -71,20 +70,18 @@ export class CheckedWalk<State> {
   violated: readonly Evaluable<State>[] = [];
   /** For each `recovers` property, the first run that has left it undecided. */
   readonly undecided = new Map<Evaluable<State>, Schedule>();
-  /** Set while the runs are long. */
-  ration: RecoveryRation | undefined;
   private sampler = new RecoverySampler(0);
   private readonly audit: WalkAudit<State> | undefined;
   private readonly since: number;
   private readonly watchers: Watchers<State>;
 
   /** Leave out the audit only if whatever is found will be confirmed, and the absence of failures claims nothing. */
-  constructor({ system, properties }: Subject<State>, watchers: Watchers<State>, audit: "sampled" | "none") {
+  constructor({ system, properties }: Subject<State>, watchers: Watchers<State>, audit: AuditRate | "none") {
     // A single run cannot decide `possible`, which depends on all continuations.
     const evaluable = properties.filter(isEvaluable);
     this.watchers = watchers;
     this.since = watchers.since ?? performance.now();
-    this.audit = audit === "sampled" ? new WalkAudit(system, evaluable) : undefined;
+    this.audit = audit === "none" ? undefined : new WalkAudit(system, evaluable, audit);
     this.walk = new Walk(system.fresh("uncached"), this.audit);
     this.meter = new Meter(system.components);
     this.time = new ModelTime(this.walk);
@@ -108,8 +105,8 @@ export class CheckedWalk<State> {
   }
 
   /** Makes the sample of the next run independent of earlier runs. */
-  beginSample(offset: number): void {
-    this.sampler = new RecoverySampler(offset);
+  beginSample(offset: number, allowance?: number): void {
+    this.sampler = new RecoverySampler(offset, allowance);
   }
 
   /** Evaluates the `recovers` properties in the current state, unless the run has ended. See `Tally` for `pick`. */
@@ -122,22 +119,37 @@ export class CheckedWalk<State> {
       continuations.pick = hasSeveralSets(property) ? pick : undefined;
       const fails = this.failsToRecover(status);
       if (continuations.undecided !== undefined) memoised(this.undecided, property, () => scheduleOf(this.walk));
-      const steps = continuations.steps - stepsBefore;
-      if (steps >= LONG_SAMPLE) this.watchers.onLongSample?.();
-      this.sampler.charge(steps);
-      this.ration?.charge(steps);
+      this.sampler.charge(continuations.steps - stepsBefore);
       if (!fails) continue;
       this.violated = [...this.violated, property];
       if (this.watchers.onViolation([{ property }])) this.end = "violated";
     }
   }
 
-  sampleIfAffordable(pick?: number): void {
-    if (this.ration?.hasCredit !== false) this.sample(pick);
+  /** Evaluates them in the initial states, which no random sample should miss. `offset` varies the down nodes. */
+  sampleInitialStates(offset: number): void {
+    const { evaluator, walk } = this;
+    const { length } = walk.system.initial;
+    if (evaluator.recoveries.length === 0) return;
+    const sets = evaluator.recoveries.some(({ property }) => hasSeveralSets(property)) ? INITIAL.sets : 1;
+    const end = evaluator.stepsOfRecoveries + INITIAL.steps;
+    for (let nth = 0; nth < Math.min(length, INITIAL.states) && this.end === undefined; nth++) {
+      this.start((offset + nth) % length);
+      this.sample(offset);
+      for (let set = 1; set < sets && evaluator.stepsOfRecoveries < end; set++) this.sample(offset + set);
+    }
+  }
+
+  /** Computes the steps of all timers and actions, so that one of their guards can throw. */
+  tryOwnSteps(): void {
+    const { walk } = this;
+    walk.someMove(({ event: { kind } }, group, index) => {
+      if (kind === "timeout" || kind === "act") walk.stepAt(group, index);
+    });
   }
 
   /** Runs an evaluation. Throws `Abandoned` if a limit is reached during its fault-free runs. */
-  withinLimits(evaluate: () => boolean): boolean {
+  withinLimits<Result>(evaluate: () => Result): Result {
     const poll = () => {
       if (this.watchers.mustStop?.()) throw new Abandoned();
     };
@@ -181,7 +193,6 @@ export class CheckedWalk<State> {
     this.walk.take(group, index, step);
     this.steps++;
     this.counted = this.meter.afterStep(this.counted, step);
-    this.ration?.earn(1);
     if (!this.walk.hasChanged) this.stutters++;
     this.time.look();
     this.check();
@@ -196,8 +207,7 @@ export class CheckedWalk<State> {
     if (violated.length > 0) this.violated = [...this.violated, ...violated];
     for (const property of violated) broken.push({ property });
     if (broken.length > 0 && watchers.onViolation(broken)) this.end = "violated";
-    if (evaluator.recoveries.length > 0 && this.sampler.picks(walk.last))
-      this.sampleIfAffordable(this.sampler.nextPick());
+    if (evaluator.recoveries.length > 0 && this.sampler.picks(walk.last)) this.sample(this.sampler.nextPick());
   }
 
   /** Liveness tries the pending steps. One that throws because of the violation must not hide it. */

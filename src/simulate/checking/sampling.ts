@@ -7,42 +7,22 @@ import type { InternedEvent } from "../../walk/interned-event.ts";
 
 /** Among deliveries, one state in this many is picked. */
 const INTERVAL = 16;
-/** Fault-free runs may take this many steps for each step of the random run. Theirs are far cheaper. */
-const ALLOWANCE = 12;
-
-/** Where runs are long, so are fault-free runs, and few of their steps are memoised. They get only this many. */
-const RATION = { walk: 0.5, inPlace: 0.15 };
-
-/** Limits the fault-free runs of a round with long runs. One of them may overdraw it, and later runs pay the debt. */
-export class RecoveryRation {
-  private credit = 0;
-  private readonly rate: number;
-
-  constructor(runs: keyof typeof RATION) {
-    this.rate = RATION[runs];
-  }
-
-  get hasCredit(): boolean {
-    return this.credit >= 0;
-  }
-
-  earn(steps: number): void {
-    this.credit += this.rate * steps;
-  }
-
-  charge(faultFreeSteps: number): void {
-    this.credit -= faultFreeSteps;
-  }
-}
+/**
+ * Fault-free runs may take this many steps for each step of the random run. Theirs are far cheaper, as long as states
+ * repeat. The first one of a run may overdraw this, so every run has an early state tried.
+ */
+export const ALLOWANCE = { usual: 12, besideSimulator: 1 };
 
 /** It counts only steps, so that the sample does not depend on what a thread has memoised. */
 export class RecoverySampler {
+  private readonly allowance: number;
   private credit = 0;
   private skipped: number;
   private lastPick: number;
 
   /** Runs with different `offset`s pick different states, including the initial one. */
-  constructor(offset: number) {
+  constructor(offset: number, allowance = ALLOWANCE.usual) {
+    this.allowance = allowance;
     this.skipped = offset % INTERVAL;
     this.lastPick = offset;
   }
@@ -55,7 +35,7 @@ export class RecoverySampler {
 
   /** Returns whether to evaluate the state after a move. */
   picks(move: InternedEvent | undefined): boolean {
-    this.credit += ALLOWANCE;
+    this.credit += this.allowance;
     this.skipped++;
     return this.credit > 0 && (move?.isSpontaneous === true || this.skipped >= INTERVAL);
   }

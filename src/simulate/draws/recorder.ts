@@ -2,19 +2,25 @@
 
 import { threadId } from "node:worker_threads";
 import { unknownIdle } from "../../analysis/idle.ts";
-import { DistinctWarnings } from "../../base/warning.ts";
 import type { Domain } from "../../define/draws.ts";
 import { instanceOf, setToIn } from "../../define/instances.ts";
 import { type Checkable, preparedModel } from "../../define/model.ts";
 import type { Settings } from "../../define/parameters.ts";
-import { Recorder, type Recording, type RoundPlace, type Statistics } from "../recorder.ts";
+import { Recorder, type Recording, type Statistics } from "../recorder.ts";
 import type { RoundCoverage } from "../results/coverage.ts";
-import { inventoryOf, unionOf } from "../results/inventory.ts";
+import { inventoryOf } from "../results/inventory.ts";
 import { joinedParts, type ThreadPart } from "../results/part.ts";
-import { addedTallies, tallyOf } from "../results/tally.ts";
+import { tallyOf } from "../results/tally.ts";
 import type { RunEnd, Runner, RunnerOptions } from "../runner.ts";
+import { ROUND } from "../runner.ts";
+import type { StretchPlace } from "../stretches.ts";
 import { refutedBy } from "./refuted.ts";
 import { DrawSequence } from "./sequence.ts";
+
+/** The draws run the same functions, so only those of a round's first runs get the usual audit. */
+const FULLY_AUDITED = 2;
+
+const NO_COVERAGE: RoundCoverage = { runs: [], localStates: [], exercised: [] };
 
 interface CurrentDraw<State> {
   readonly combination: Settings;
@@ -28,80 +34,53 @@ export class DrawRecorder<State> implements Recording<State> {
   private readonly domain: Domain;
   private readonly options: RunnerOptions;
   private readonly sequence: DrawSequence;
-  private current: CurrentDraw<State> | undefined;
-  /** What all finished draws have found, and what those of this round have. */
+  private current!: CurrentDraw<State>;
+  /** What all finished draws have found. */
   private part: ThreadPart = joinedParts([]);
-  private round: ReturnType<typeof newRound>;
 
   constructor(model: Checkable<State>, domain: Domain, options: RunnerOptions & { readonly seed: number }) {
     this.model = model;
     this.domain = domain;
     this.options = { ...options, isOfDraw: true };
     this.sequence = new DrawSequence(domain, options.seed);
-    this.round = newRound(domain);
   }
 
-  /** Throws if the model refuses the run's combination. */
-  runnerFor(run: number, place: RoundPlace): Runner<State> {
-    const combination = this.sequence.combinationFor(run);
-    if (this.current?.combination !== combination) {
-      this.current?.recorder.runner.checked.finishAudit();
-      this.endDraw(place);
-      const instance = preparedModel(instanceOf(this.model, combination), []);
-      const recorder = new Recorder(instance, this.options, setToIn(instance));
-      this.current = { combination, instance, recorder, runs: 0 };
-    }
-    const { runner } = this.current.recorder;
-    // Otherwise a witness would be evaluated only until its first run.
-    for (const status of runner.checked.evaluator.properties)
-      if (status.property.kind === "sometimes") status.isDecided = false;
-    return runner;
+  /** Throws if the model refuses the combination. */
+  runnerFor({ first }: StretchPlace): Runner<State> {
+    const combination = this.sequence.combinationFor(first);
+    const instance = preparedModel(instanceOf(this.model, combination), []);
+    const audit = first % ROUND < FULLY_AUDITED ? "sampled" : "sparse";
+    const recorder = new Recorder(instance, { ...this.options, audit }, setToIn(instance));
+    this.current = { combination, instance, recorder, runs: 0 };
+    return recorder.runner;
   }
 
   endRun(run: number, end: RunEnd): void {
-    this.current!.recorder.endRun(run, end);
-    if (end !== "left") this.current!.runs++;
+    const { current } = this;
+    current.recorder.endRun(run, end);
+    if (end !== "left") current.runs++;
   }
 
-  endRound(place: RoundPlace): Statistics {
-    this.endDraw(place);
-    const { coverages, warnings, tally, inventory, refuted } = this.round;
-    this.round = newRound(this.domain);
-    const coverage = {
-      runs: coverages.flatMap(({ runs }) => runs),
-      localStates: coverages.flatMap(({ localStates }) => localStates),
-      exercised: coverages.flatMap(({ exercised }) => exercised),
-    };
+  endStretch(place: StretchPlace): Statistics {
+    const { combination, instance, recorder, runs } = this.current;
+    if (runs === 0) return { coverage: NO_COVERAGE, warnings: [], thread: threadId, part: this.part };
+    // Each draw is another model, and has a recorder for which this is the first round.
+    const { coverage, warnings, part } = recorder.endStretch({ ...place, nth: 0 });
+    this.part = joinedParts([this.part, part]);
     return {
       coverage,
-      warnings: [...warnings.values()],
+      warnings: [
+        ...(instance.warnings ?? []),
+        ...warnings,
+        ...unknownIdle(instance.idle ?? [], instance.system.actions),
+      ],
       thread: threadId,
       part: this.part,
-      drawn: { tally, inventory, refuted: [...refuted] },
+      drawn: {
+        tally: tallyOf(this.domain, combination, runs, instance),
+        inventory: inventoryOf(instance),
+        refuted: refutedBy(instance),
+      },
     };
   }
-
-  private endDraw(place: RoundPlace): void {
-    const { current, round } = this;
-    this.current = undefined;
-    if (current === undefined || current.runs === 0) return;
-    const { combination, instance, recorder, runs } = current;
-    // Each draw is another model, and has a recorder for which this is the first round.
-    const { coverage, warnings, part } = recorder.endRound({ ...place, nth: 0 });
-    this.part = joinedParts([this.part, part]);
-    round.coverages.push(coverage);
-    round.tally = addedTallies(round.tally, tallyOf(this.domain, combination, runs, instance));
-    round.inventory = unionOf([round.inventory, inventoryOf(instance)]);
-    for (const label of refutedBy(instance)) round.refuted.add(label);
-    const ofIdle = unknownIdle(instance.idle ?? [], instance.system.actions);
-    for (const each of [...(instance.warnings ?? []), ...warnings, ...ofIdle]) round.warnings.add(each);
-  }
 }
-
-const newRound = (domain: Domain) => ({
-  coverages: [] as RoundCoverage[],
-  warnings: new DistinctWarnings(),
-  refuted: new Set<string>(),
-  tally: tallyOf(domain),
-  inventory: unionOf([]),
-});

@@ -8,11 +8,14 @@ import { instanceOf } from "../../define/instances.ts";
 import type { Checkable } from "../../define/model.ts";
 import type { ParameterValue, Settings } from "../../define/parameters.ts";
 import { Random, seedOfRun } from "../../walk/random.ts";
-import { OPENING, ROUND } from "../runner.ts";
+import { ROUND } from "../runner.ts";
+
+/** Most bugs need the right bounds rather than many runs, so this many first runs each have a draw of their own. */
+export const OPENING = 8;
 
 /**
  * The runs of each draw, by quarter of a round. Short draws try more combinations, and long ones let a campaign go
- * deep. Shards and threads get whole rounds, so each of them meets every length. The first round keeps the first one.
+ * deep. Shards get whole rounds, so each of them meets every length. The first round keeps the first one.
  */
 const RUNS = [8, 16, 8, 64];
 /** The first round has draws of this length instead, if a parameter has more than so many values. */
@@ -45,19 +48,16 @@ export class DrawSequence {
   private combinationsIn(round: number): Settings[] {
     // No run has a negative number.
     const urn = new Urn(this.domain, new Random(seedOfRun(this.seed, -1 - round)));
-    const combinations = Array.from({ length: round === 0 ? OPENING : 0 }, () => urn.draw());
-    while (combinations.length < ROUND) {
-      const runs = this.lengthOfDraw(round, combinations.length);
-      combinations.push(...new Array<Settings>(runs).fill(urn.draw()));
-    }
-    return combinations;
+    return lengthsOfDraws(this.domain, round).flatMap((runs) => new Array<Settings>(runs).fill(urn.draw()));
   }
+}
 
-  private lengthOfDraw(round: number, runsBefore: number): number {
-    if (round > 0) return RUNS[Math.floor((runsBefore / ROUND) * RUNS.length)]!;
-    const isShort = Object.values(this.domain.values).some(({ length }) => length > SHORT.values);
-    return isShort ? SHORT.runs : RUNS[0]!;
-  }
+/** Returns the number of runs in each draw of a round. All rounds after the first are alike. */
+export function lengthsOfDraws({ values }: Domain, round: number): number[] {
+  const filling = (total: number, runs: number) => new Array<number>(total / runs).fill(runs);
+  if (round > 0) return RUNS.flatMap((runs) => filling(ROUND / RUNS.length, runs));
+  const isShort = Object.values(values).some(({ length }) => length > SHORT.values);
+  return [...filling(OPENING, 1), ...filling(ROUND - OPENING, isShort ? SHORT.runs : RUNS[0]!)];
 }
 
 /** Draws allowed combinations, and prefers the values that have not had their turn. */

@@ -42,6 +42,7 @@ type Given = "parameters" | "changed" | "needs" | "seed" | "strategy" | "shard" 
 interface Outline extends Defined, Inventory, Pick<SimulationResult, Given | "seconds" | "memory"> {
   readonly warned: Warned;
   readonly hasStoppedTrials: boolean;
+  readonly withoutSimulator?: string | undefined;
   readonly expected?: string | undefined;
   readonly startsFrom?: string | undefined;
   readonly draws?: DrawsResult | undefined;
@@ -75,6 +76,7 @@ export function resultOf(outline: Outline, totals: readonly RoundTotals[], parts
     runs,
     steps,
     ...(rounds.inPlace && { inPlace: totalOf(rounds.inPlace) }),
+    ...(outline.withoutSimulator !== undefined && { withoutSimulator: outline.withoutSimulator }),
     ...(outline.hasStoppedTrials && { hasStoppedTrials: true }),
     depth,
     cut,
@@ -285,7 +287,13 @@ export function merged(parts: readonly [SimulationResult, ...SimulationResult[]]
     rounds.steps.map((steps, nth) => {
       const round = shard.part - 1 + nth * shard.of;
       const inPlace = rounds.inPlace?.[nth] ?? totalOf([]);
-      return { round, steps, inPlace, runs: Math.min(ROUND, runs - nth * ROUND), cut: rounds.cut[nth] ?? 0 };
+      return {
+        round,
+        steps,
+        inPlace,
+        runs: Math.max(0, Math.min(ROUND, runs - nth * ROUND)),
+        cut: rounds.cut[nth] ?? 0,
+      };
     }),
   );
   return resultOf(outline, rounds, parts.map(partIn));

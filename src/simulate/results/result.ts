@@ -80,33 +80,33 @@ export interface Extent {
   readonly steps: number;
 }
 
-/** How many steady runs there were, how many of them a depth limit cut off, and the steps of the longest. */
+/** How many runs the simulator has made, how many of them a depth limit cut off, and the steps of the longest. */
 export interface SteadyRuns {
   readonly runs: number;
   readonly cut: number;
   readonly longest: number;
 }
 
+/** The runs of the simulator. */
 export interface InPlaceExtent extends Extent {
   readonly steady?: SteadyRuns;
+  /** What it has stopped looking for, because a failure did not occur on stored states. */
+  readonly unconfirmed?: readonly string[];
 }
 
 export function totalOf(extents: readonly InPlaceExtent[]): InPlaceExtent {
-  const total = { runs: sum(extents.map(({ runs }) => runs)), steps: sum(extents.map(({ steps }) => steps)) };
-  return withSteady(
-    total,
-    extents.flatMap(({ steady }) => steady ?? []),
-  );
+  const lengths = extents.flatMap(({ steady }) => steady ?? []);
+  const unconfirmed = [...new Set(extents.flatMap((each) => each.unconfirmed ?? []))];
+  return {
+    runs: sum(extents.map(({ runs }) => runs)),
+    steps: sum(extents.map(({ steps }) => steps)),
+    ...(lengths.length > 0 && { steady: lengths.reduce(joinedLengths) }),
+    ...(unconfirmed.length > 0 && { unconfirmed }),
+  };
 }
 
-export function withSteady(extent: Extent, parts: readonly SteadyRuns[]): InPlaceExtent {
-  if (parts.length === 0) return extent;
-  const steady = parts.reduce((a, b) => ({
-    runs: a.runs + b.runs,
-    cut: a.cut + b.cut,
-    longest: Math.max(a.longest, b.longest),
-  }));
-  return { ...extent, steady };
+function joinedLengths(a: SteadyRuns, b: SteadyRuns): SteadyRuns {
+  return { runs: a.runs + b.runs, cut: a.cut + b.cut, longest: Math.max(a.longest, b.longest) };
 }
 
 /** Per-round statistics. Shards may keep running after the earliest failure, but later rounds are not counted. */
@@ -139,11 +139,13 @@ export interface SimulationResult extends CommonResult {
   readonly runs: number;
   /** The number of steps, including those of in-place runs. */
   readonly steps: number;
-  /** The in-place runs, if any. They come on top of `runs`, and check no witnesses or liveness properties. */
+  /** The runs of the simulator, if any. They come on top of `runs`, and only sample the properties. */
   readonly inPlace?: InPlaceExtent;
+  /** Why the simulator cannot run the model, or some of its draws, if it would have had most of the time. */
+  readonly withoutSimulator?: string;
   /** Set if a handler did not return from a probe step. The same seed may then give other runs. */
   readonly hasStoppedTrials?: true;
-  /** The maximum number of steps per run, and how many runs it cut off. For steady runs, see `inPlace`. */
+  /** The maximum number of steps per run, and how many runs it cut off. For the simulator, see `inPlace`. */
   readonly depth: number;
   readonly cut: number;
   /** The maximum of each `measure` of the observers over all runs, unless a failure stopped the simulation. */

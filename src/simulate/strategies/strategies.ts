@@ -282,13 +282,13 @@ export const STRATEGIES: Readonly<Record<string, Strategy>> = {
 /** The name of guided runs (guided/campaign.ts), which need no scheduler. */
 export const GUIDED = "guided";
 
-/** The name of in-place runs (in-place/batches.ts). A model that cannot have them gets the portfolio instead. */
+/** The name of the simulator's runs (simulator/simulator.ts). A model that cannot have them gets the portfolio instead. */
 export const IN_PLACE = "in-place";
 
 /**
  * The pseudo-strategy that alternates between guided runs and the other strategies in turn. The best strategy for a bug
- * is not known in advance, and cycling through N strategies takes at most N times as many runs as the best one. In a
- * large model, a batch of in-place runs follows each guided run.
+ * is not known in advance, and cycling through N strategies takes at most N times as many runs as the best one. The
+ * runner adds those of the simulator.
  */
 export const PORTFOLIO = "portfolio";
 
@@ -300,7 +300,7 @@ export function strategiesNamed(name: string): readonly string[] {
   const scheduled = Object.keys(STRATEGIES);
   const current = scheduled.filter((each) => !RETIRED.includes(each));
   if (name === PORTFOLIO) return current.flatMap((each) => [each, GUIDED]);
-  // In-place runs leave out some faults, so alone they would be vacuous.
+  // The simulator leaves out partitions, so alone it would be vacuous.
   if (name === IN_PLACE) return current.flatMap((each) => [IN_PLACE, each]);
   const all = [GUIDED, IN_PLACE, ...scheduled];
   if (all.includes(name)) return [name];

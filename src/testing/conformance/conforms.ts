@@ -101,8 +101,8 @@ class ConformanceTest {
     this.host = host;
     this.options = options;
     this.deadline = deadline;
-    // Each step costs a call of the implementation, and steady runs would multiply the steps.
-    const heuristics = { ...heuristicsWithout(), steady: false };
+    // Each step costs a call of the implementation, and the simulator would multiply the steps.
+    const heuristics = { ...heuristicsWithout(), simulator: false };
     this.runs = new IndependentRuns(role.model, { depth: options.depth, heuristics });
     this.exercised = new Exercised(role);
   }

@@ -1,8 +1,8 @@
 /** A worker thread for parallel.test.ts. It joins a simulation of basic Paxos and can be made to crash. */
 import { basicPaxos } from "../../../models/basic-paxos/index.ts";
-import { joinRounds } from "../../../src/simulate/driver.ts";
+import { joinStretches } from "../../../src/simulate/driver.ts";
 
-await joinRounds(async (given) => {
+await joinStretches(async (given) => {
   const { diesAfter } = given as { readonly diesAfter: number };
   const model = basicPaxos();
   const [first, ...others] = model.properties;

@@ -139,7 +139,7 @@ const LIMITS = {
   ),
   runs: option("--runs N", "number of runs per configuration", "check simulate", COUNT, {
     check: "as declared",
-    simulate: "1,000",
+    simulate: "as declared, or 1,000",
   }),
   seed: option("--seed N", "random seed, for reproducing an earlier run", "check simulate torture", seed, {
     check: "1",
@@ -150,7 +150,7 @@ const LIMITS = {
     "maximum number of steps per run, apart from waiting for timers",
     "check simulate",
     COUNT,
-    "as declared, or 300, but far more for steady runs",
+    "as declared, or 300, but far more in the simulator",
   ),
   maxStates: option("--max-states N", "maximum number of states, such as 5M", STATE_LIMITED, COUNT, STATES),
   maxDepth: option("--max-depth N", "maximum number of steps from an initial state", "check", COUNT),

@@ -1,7 +1,7 @@
 /** The live output of `synod check` and `synod simulate`: full results, rows, or one line per model. */
 
 import { performance } from "node:perf_hooks";
-import { count, plural, seconds, sum } from "../../../base/numbers.ts";
+import { count, plural, seconds } from "../../../base/numbers.ts";
 import { triaged, warningsIn } from "../../../define/accepted-warnings.ts";
 import { combinationText } from "../../../define/draws.ts";
 import { type Chosen, hasRuns } from "../../../job/chosen.ts";
@@ -108,9 +108,8 @@ export function printerFor(
     /** Announces a check with declared runs, whose first result may be long in coming. */
     start(): void {
       if (!isText || chosen.length < 2 || !chosen.some(hasRuns) || isContinued(terminal)) return;
-      const runs = plural(sum(chosen.map((each) => each.runs ?? 0)), "random run");
       const configurations = plural(chosen.filter(({ replays }) => !replays).length, "configuration");
-      status.keep(`checking ${configurations}, with ${runs}`);
+      status.keep(`checking ${configurations}, ${count(chosen.filter(hasRuns).length)} of them with random runs`);
     },
 
     cover({ name, build }: Chosen, covered: Covered, elapsed: number): void {

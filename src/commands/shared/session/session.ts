@@ -50,10 +50,7 @@ import { unreplayedAmong } from "./unreplayed.ts";
 
 /** Where results come from: searches, random runs, or shard files. */
 export interface Source {
-  /** The configurations for which `findBriefly` is called before all else. It may leave them without an answer. */
-  readonly first?: readonly Chosen[];
-  findBriefly?(chosen: Chosen, onProgress: OnProgress): Promise<Answer | undefined>;
-  /** The order in which `find` is called for the rest, unless it is that of the selection. */
+  /** The order in which `find` is called, unless it is that of the selection. */
   readonly order?: readonly Chosen[];
   /** Returns undefined if `--bail` has stopped the work. */
   find(chosen: Chosen, onProgress: OnProgress): Promise<Answer | undefined>;
@@ -63,8 +60,6 @@ export interface Source {
   shrink?(chosen: Chosen, result: ShownResult, hooks: ShrinkHooks): Promise<readonly ShownFailure[]>;
   end?(): Promise<unknown>;
 }
-
-type Method = "findBriefly" | "find";
 
 export interface Job {
   readonly command: "check" | "simulate";
@@ -177,13 +172,8 @@ class Session {
   /** Afterwards the outcomes are in the order of the selection, whatever the order in which they were found. */
   private async collectAll(source: Source): Promise<void> {
     const { chosen, outcomes, printer } = this;
-    const isSettled = ({ name }: Chosen) => outcomes.some((each) => each.name === name);
-    for (const each of source.first ?? []) {
-      await this.collect(each, source, "findBriefly");
-      if (isSettled(each)) printer.passed(each, outcomes);
-    }
-    for (const each of (source.order ?? chosen).filter((open) => !isSettled(open))) {
-      await this.collect(each, source, "find");
+    for (const each of source.order ?? chosen) {
+      await this.collect(each, source);
       printer.passed(each, outcomes);
     }
     const names = chosen.map(({ name }) => name);
@@ -196,7 +186,7 @@ class Session {
   }
 
   /** Records and prints the outcome of a configuration, reusing the one from an earlier thread if there is one. */
-  private async collect(chosen: Chosen, source: Source, method: Method): Promise<void> {
+  private async collect(chosen: Chosen, source: Source): Promise<void> {
     const { job, outcomes, printer } = this;
     const { previous, signal } = job.terminal;
     const known = previous?.found.get(chosen.name);
@@ -207,7 +197,7 @@ class Session {
       printer.recall();
       if ("error" in known) this.firstError ??= errorFrom(known.error);
     } else if (!isSkipped || previous?.lost.has(chosen.name)) {
-      const outcome = await this.outcomeOf(chosen, source, method);
+      const outcome = await this.outcomeOf(chosen, source);
       if (outcome === undefined) return;
       outcomes.push(outcome);
       printer.outcome(outcome);
@@ -215,7 +205,7 @@ class Session {
     }
   }
 
-  private async outcomeOf(chosen: Chosen, source: Source, method: Method): Promise<AnyOutcome | undefined> {
+  private async outcomeOf(chosen: Chosen, source: Source): Promise<AnyOutcome | undefined> {
     const { terminal, options } = this.job;
     const { name, about, words } = chosen;
     const check = terminal.invocationOf("check");
@@ -231,7 +221,7 @@ class Session {
       const unshrunk = terminal.previous?.unshrunk.get(name) as Simulated | Broken | undefined;
       if (lost !== undefined && unshrunk !== undefined) return await this.outcomeAsFound(chosen, unshrunk, lost);
       if (lost !== undefined) throw lost;
-      const found = await source[method]?.(chosen, (covered, seconds) => this.printer.cover(chosen, covered, seconds));
+      const found = await source.find(chosen, (covered, seconds) => this.printer.cover(chosen, covered, seconds));
       await awaitSignal(terminal.signal);
       // Yield to the event loop so that promises the model did not await have a chance to reject.
       await new Promise(setImmediate);

@@ -14,7 +14,6 @@ import {
 } from "synod";
 import { expect, test } from "vitest";
 import { cutText } from "../../src/report/text.ts";
-import { heuristicsWithout } from "../../src/simulate/heuristics.ts";
 import { ROUND, Runner } from "../../src/simulate/runner.ts";
 import { Random } from "../../src/walk/random.ts";
 import { modelOf } from "../model-of.ts";
@@ -23,7 +22,7 @@ type Player = { count: number; hasQuit: boolean };
 type View = { nodes: { player: readonly Player[] } };
 
 /** Two players count in turns. From `quitsFrom` on, a timeout makes one of them quit. */
-function rally(top: number, { quitsFrom = Number.POSITIVE_INFINITY, modulo = Number.POSITIVE_INFINITY } = {}) {
+function rally(top: number, { quitsFrom = Number.POSITIVE_INFINITY } = {}) {
   const player = defineNode<Player, { type: "ball"; count: number }>({
     name: "player",
     initial: () => ({ count: 0, hasQuit: false }),
@@ -35,7 +34,7 @@ function rally(top: number, { quitsFrom = Number.POSITIVE_INFINITY, modulo = Num
       ball(self, { count }, { from, send }) {
         if (self.hasQuit) return;
         self.count = count;
-        if (count < top) send(from, { type: "ball", count: (count + 1) % modulo });
+        if (count < top) send(from, { type: "ball", count: count + 1 });
       },
     },
   });
@@ -55,7 +54,7 @@ test("the default depth does not hide a late violation", async () => {
   expect(failures).toMatchObject([{ strategy: "in-place", counterexample: { property: "low" } }]);
 });
 
-test("a draw of the opening gets steady runs too", async () => {
+test("a draw of the opening gets simulated runs too", async () => {
   const model = defineModel({
     name: "rally",
     about: "two players",
@@ -66,15 +65,15 @@ test("a draw of the opening gets steady runs too", async () => {
   expect((await simulate(model.configured("drawn"), { seed: 1, runs: 2 })).verdict).toBe("violated");
 });
 
-test("the limit on steady runs grows when it cuts one off", async () => {
-  const { inPlace } = await simulate(modelOf(rally(2100), below(9999)), { seed: 1, runs: 16 });
-  expect(inPlace?.steady).toMatchObject({ cut: 1, longest: 2100 });
+test("the limit on simulated runs grows when it cuts one off", async () => {
+  const { inPlace } = await simulate(modelOf(rally(4100), below(9999)), { seed: 1, runs: 3, strategy: "in-place" });
+  expect(inPlace?.steady).toMatchObject({ cut: 1, longest: 4100 });
 });
 
-test("a given depth cuts steady runs off, and the report says so", async () => {
+test("a given depth cuts simulated runs off, and the report says so", async () => {
   const result = await simulate(modelOf(rally(500), below(500)), { seed: 1, runs: 2, depth: 300 });
   expect(result.failures).toEqual([]);
-  expect(cutText(result)).toMatch(/, and (\d+) of \1 steady runs? after up to 300 steps; unless a depth is set/);
+  expect(cutText(result)).toMatch(/^(\d+) of \1 runs cut off after 300 steps \(--depth\)/);
 });
 
 test.each([
@@ -85,40 +84,43 @@ test.each([
   expect(Math.max(...runs.map(({ events }) => events.length))).toBe(longest);
 });
 
-test.each([
-  ["short", rally(150)],
-  ["endless but repetitive", rally(999, { modulo: 150 })],
-])("a model whose runs are %s keeps them", (_, system) => {
-  const [usual, without] = ["", "steady"].map((list) => {
-    const runner = new Runner(modelOf(system, below(999)), { heuristics: heuristicsWithout(list) });
-    for (let run = 0; run < 4; run++) runner.play(run);
-    return [runner.checked.work, runner.inPlaceTotals];
-  });
-  expect(usual).toEqual(without);
-});
-
 test("fault-free runs start from late states", async () => {
   const model = modelOf(rally(500, { quitsFrom: 400 }), recovers<View>("ends", reaches(500)));
   const { failures } = await simulate(model, { seed: 1, runs: 40 });
   expect(failures).toMatchObject([{ counterexample: { property: "ends" } }]);
 });
 
-test("fault-free runs are rationed, whatever earlier rounds have memoised", () => {
-  const model = modelOf(rally(400), below(999), recovers<View>("ends", reaches(400)));
-  const [first, second] = [[], [0, 1]].map((earlier) => {
-    const runner = new Runner(model, { seed: 1, audit: "none" });
-    const { checked, steadyRuns } = runner;
-    for (const run of earlier) runner.play(run);
-    const [steps, faultFree, { length }] = [checked.steps, checked.evaluator.stepsOfRecoveries, steadyRuns];
-    for (let run = ROUND; run < ROUND + 4; run++) runner.play(run);
-    const ratio = (checked.evaluator.stepsOfRecoveries - faultFree) / (checked.steps - steps);
-    return { ratio, steady: steadyRuns.slice(length) };
-  });
-  expect(first?.ratio).toBeLessThan(1);
-  expect(second).toEqual(first);
+test("the initial state is always tried, however long the fault-free runs are", async () => {
+  const ends = recovers<View>("ends", reaches(500), { down: (state) => (reaches(1)(state) ? [] : ["player 1"]) });
+  for (const seed of [1, 2, 3]) {
+    const { failures } = await simulate(modelOf(rally(500), ends), { seed, runs: 1 });
+    expect(failures).toMatchObject([{ counterexample: { steps: [] } }]);
+  }
 });
 
-test("schedules end a steady run sooner if its states are large, since all of them are stored", () => {
+test("every run has an early state tried, too", async () => {
+  const isEarly = (state: View) => reaches(1)(state) && !reaches(17)(state);
+  const ends = recovers<View>("ends", reaches(500), { down: (state) => (isEarly(state) ? ["player 1"] : []) });
+  for (const seed of [1, 2, 3])
+    expect((await simulate(modelOf(rally(500), ends), { seed, runs: 3 })).verdict).toBe("violated");
+});
+
+test("a declared run costs the same however many come before it", () => {
+  const runner = new Runner({ ...modelOf(rally(100), below(999)), runs: 1 }, { audit: "none" });
+  const stepsOf = (first: number) => {
+    const before = runner.checked.steps + runner.simulatorTotals.extent.steps;
+    for (let run = first; run < first + 4; run++) runner.play(run);
+    return runner.checked.steps + runner.simulatorTotals.extent.steps - before;
+  };
+  const [early, ...later] = [0, 4, 4 * ROUND, 4 * ROUND + 4].map(stepsOf);
+  for (const steps of later) expect(steps / Number(early)).toBeCloseTo(1, 1);
+});
+
+test("a simulation makes the declared number of runs", async () => {
+  expect((await simulate({ ...modelOf(rally(5), below(9)), runs: 3 }, { seed: 1 })).runs).toBe(3);
+});
+
+test("schedules end a simulated run sooner if its states are large, since all of them are stored", () => {
   const node = defineNode<{ count: number; log: number[] }, never>({
     name: "keeper",
     initial: () => ({ count: 0, log: new Array<number>(30_000).fill(0) }),
@@ -128,7 +130,7 @@ test("schedules end a steady run sooner if its states are large, since all of th
   const system = actorSystem({ nodes: { keeper: [node] }, network: bag({ noop: "consume" }) });
   const [byDefault, given] = [undefined, 1500].map((depth) => {
     const runner = new Runner({ system, properties: [] }, { depth, audit: "none" });
-    runner.playFirstSteady(new Random(1));
+    runner.playFirst("in-place", new Random(1), 0);
     return runner.schedule.steps.length;
   });
   expect(byDefault).toBeLessThan(1500);

@@ -1,5 +1,5 @@
 /**
- * Executes runs in batches called rounds. Rounds are independent and their results can be sent between threads, so
+ * Executes stretches of runs (stretches.ts). They are independent and their results can be sent between threads, so
  * reading them in order gives the same findings for any number of threads.
  */
 
@@ -7,16 +7,16 @@ import { performance } from "node:perf_hooks";
 import { ignoringExceptionsIn } from "../define/ignoring-exceptions.ts";
 import { instanceOf } from "../define/instances.ts";
 import type { Checkable } from "../define/model.ts";
-import type { Settings } from "../define/parameters.ts";
 import { nowAndThen } from "../engine/limits.ts";
 import type { Subject } from "./checking/checked-walk.ts";
 import { DrawRecorder } from "./draws/recorder.ts";
 import { DrawSequence } from "./draws/sequence.ts";
-import { Recorder, type Recording, type RoundPlace, type Statistics } from "./recorder.ts";
-import { type InPlaceExtent, type Shard, withSteady } from "./results/result.ts";
-import { type Failure, ROUND, type RunEnd, Runner, type RunnerOptions } from "./runner.ts";
+import { Recorder, type Recording, type Statistics } from "./recorder.ts";
+import { type InPlaceExtent, type Shard, totalOf } from "./results/result.ts";
+import { type Failure, type RunEnd, Runner, type RunnerOptions } from "./runner.ts";
+import { Stretches, type StretchPlace } from "./stretches.ts";
 
-/** Specifies a sequence of rounds. */
+/** Specifies a sequence of runs. */
 export interface Plan {
   /** The runs of a check only look for failures. Those of a simulation are also audited, and keep statistics. */
   readonly purpose: "check" | "simulation";
@@ -31,11 +31,6 @@ export interface Plan {
   readonly limit: number;
 }
 
-/** Returns the number of rounds in a shard, which may be infinite. */
-export function roundsIn({ shard: { part, of }, limit }: Plan): number {
-  return Math.max(0, Math.ceil((limit / ROUND - part + 1) / of));
-}
-
 /** A violation that refers to its property by name. The run number is 0-based. */
 export type MetFailure = Omit<Failure<unknown>, "property"> & { readonly property: string };
 
@@ -47,9 +42,10 @@ export function firstOfEach(failures: readonly MetFailure[]): MetFailure[] {
 export interface Run {
   readonly end: RunEnd | "thrown";
   readonly thrown?: unknown;
-  /** The steps include those of the in-place runs that have followed it. */
+  /** The steps include those of its batch in the simulator. */
   readonly steps: number;
   readonly inPlace: InPlaceExtent;
+  readonly obstacle: string | undefined;
   /** The warnings about those of them that did not replay. */
   readonly warnings: readonly string[];
   /** Whether the runner has had to leave out probe steps so far. */
@@ -64,47 +60,39 @@ export interface Run {
   readonly exercised: readonly string[];
 }
 
-/** What a round has done so far. */
-export interface Round extends RoundPlace {
+/** What a stretch has done so far. */
+export interface Stretch extends StretchPlace {
   readonly runs: Run[];
   hasEnded: boolean;
-  /** A round of a simulation has these once it has ended, unless a run has thrown. */
+  /** A stretch of a simulation has these once it has ended, unless a run has thrown. */
   statistics?: Statistics | undefined;
 }
 
 /**
- * Returns the function with which a thread begins a round. A run is abandoned when `isOver` returns true. The rounds of
- * a simulation share one runner and its memoised results, so a thread must take them in ascending order.
+ * Returns the number of stretches, and the function with which a thread begins one. A run is abandoned when `isOver`
+ * returns true. Without draws, those of a simulation share one runner and its memoised results, so a thread must take
+ * them in ascending order.
  */
-export function prepareRounds<State>(subject: Subject<State> | Checkable<State>, plan: Plan, isOver: () => boolean) {
+export function prepareStretches<State>(subject: Subject<State> | Checkable<State>, plan: Plan, isOver: () => boolean) {
   const options = { ...plan, isOver: nowAndThen(isOver), mustStop: isOver, since: performance.now() };
-  if (plan.purpose === "simulation") {
-    const recorder =
-      "draws" in subject && subject.draws
-        ? new DrawRecorder(subject, subject.draws, options)
-        : new Recorder(subject, options);
-    return (nth: number) => new RoundExecutor(plan, nth, recorder);
-  }
-  // Work counts the functions that had to run, so it is the same in any thread only if each round has a new runner.
-  return (nth: number) => new RoundExecutor(plan, nth, { runnerFor: runnersOfCheck(subject, options) });
+  const stretches = new Stretches("draws" in subject ? subject.draws : undefined, plan.limit, plan.shard);
+  const recording = recordingOf(subject, options);
+  return { count: stretches.count, begin: (nth: number) => new Executor(stretches.at(nth), recording) };
 }
 
-/** Returns the function that gives each run of a check its runner. There is one for each draw. */
-function runnersOfCheck<State>(subject: Subject<State> | Checkable<State>, options: RunnerOptions & Plan) {
-  if (!("draws" in subject && subject.draws)) {
-    const runner = runnerOfCheck(subject, options);
-    return () => runner;
-  }
+function recordingOf<State>(
+  subject: Subject<State> | Checkable<State>,
+  options: RunnerOptions & Plan,
+): Recording<State> {
+  const isOfCheck = options.purpose === "check";
+  // Work counts the functions that had to run, so it is the same in any thread only if each stretch has a new runner.
+  if (!("draws" in subject && subject.draws))
+    return isOfCheck ? { runnerFor: () => runnerOfCheck(subject, options) } : new Recorder(subject, options);
+  if (!isOfCheck) return new DrawRecorder(subject, subject.draws, options);
   const sequence = new DrawSequence(subject.draws, options.seed);
-  let current: { readonly combination: Settings; readonly runner: Runner<State> } | undefined;
-  return (run: number) => {
-    const combination = sequence.combinationFor(run);
-    if (current?.combination !== combination)
-      current = {
-        combination,
-        runner: runnerOfCheck(instanceOf(subject, combination), { ...options, isOfDraw: true }),
-      };
-    return current.runner;
+  return {
+    runnerFor: ({ first }) =>
+      runnerOfCheck(instanceOf(subject, sequence.combinationFor(first)), { ...options, isOfDraw: true }),
   };
 }
 
@@ -116,49 +104,47 @@ function runnerOfCheck<State>(subject: Subject<State>, options: RunnerOptions): 
   return new Runner(lenient, { ...options, audit: "none" });
 }
 
-export class RoundExecutor<State> {
-  readonly round: Round;
-  /** The runner of the last run. */
-  runner: Runner<State> | undefined;
+export class Executor<State> {
+  readonly stretch: Stretch;
+  readonly runner: Runner<State>;
   private readonly recorder: Recording<State>;
-  private readonly limit: number;
 
-  constructor({ shard, limit }: Plan, nth: number, recorder: Recording<State>) {
-    this.round = { nth, number: shard.part - 1 + nth * shard.of, runs: [], hasEnded: false };
+  /** Throws if the model refuses the values that are drawn. */
+  constructor(place: StretchPlace, recorder: Recording<State>) {
+    this.stretch = { ...place, runs: [], hasEnded: false };
     this.recorder = recorder;
-    this.limit = limit;
+    this.runner = recorder.runnerFor(place);
   }
 
   playRun(): void {
-    const { round } = this;
-    const number = round.number * ROUND + round.runs.length;
-    this.runner = this.recorder.runnerFor(number, round);
-    const run = play(this.runner, number);
-    round.runs.push(run);
+    const { stretch, runner } = this;
+    const number = stretch.first + stretch.runs.length;
+    const run = play(runner, number);
+    stretch.runs.push(run);
     if (run.end === "thrown") {
-      round.hasEnded = true;
+      stretch.hasEnded = true;
       return;
     }
     this.recorder.endRun?.(number, run.end);
     if (run.end === "violated" || run.end === "left") return this.end();
-    if (round.runs.length < ROUND && number + 1 < this.limit) return;
-    this.runner.checked.finishAudit();
+    if (stretch.runs.length < stretch.length) return;
+    runner.checked.finishAudit();
     this.end();
   }
 
-  /** Ends the round, even if runs remain. */
+  /** Ends the stretch, even if runs remain. */
   end(): void {
-    if (this.round.hasEnded) return;
-    this.round.statistics = this.recorder.endRound?.(this.round);
-    this.round.hasEnded = true;
+    if (this.stretch.hasEnded) return;
+    this.stretch.statistics = this.recorder.endStretch?.(this.stretch);
+    this.stretch.hasEnded = true;
   }
 }
 
 /** Executes a run. An exception is part of the result, because it counts only if the earlier runs have not failed. */
 function play<State>(runner: Runner<State>, number: number): Run {
-  const { checked, failures, inPlaceTotals } = runner;
-  const { runs, steps, work } = inPlaceTotals;
-  const before = { steps: checked.steps, work: checked.work, failures: failures.length };
+  const { checked, failures, simulatorTotals } = runner;
+  simulatorTotals.extent = totalOf([]);
+  const before = { steps: checked.steps, work: runner.work, failures: failures.length };
   const knownActions = checked.walk.exercised.size;
   let ending: Pick<Run, "end" | "thrown">;
   try {
@@ -166,16 +152,17 @@ function play<State>(runner: Runner<State>, number: number): Run {
   } catch (thrown) {
     ending = { end: "thrown", thrown };
   }
-  const inPlace = { runs: inPlaceTotals.runs - runs, steps: inPlaceTotals.steps - steps };
+  const inPlace = simulatorTotals.extent;
   return {
     ...ending,
     steps: checked.steps - before.steps + inPlace.steps,
-    inPlace: withSteady(inPlace, runner.steadyRuns.splice(0)),
-    warnings: inPlaceTotals.warnings.splice(0),
+    inPlace,
+    obstacle: runner.obstacle,
+    warnings: simulatorTotals.warnings.splice(0),
     hasStoppedTrials: checked.walk.hasStoppedTrials,
     depth: checked.walk.depth - checked.stutters,
     // Even a run in which nothing is enabled must make progress.
-    work: checked.work - before.work + Math.round(inPlaceTotals.work - work) + 1,
+    work: runner.work - before.work + 1,
     failures: failures.slice(before.failures).map((failure) => ({ ...failure, property: failure.property.name })),
     reached: checked.evaluator.properties
       .filter(({ property, isDecided }) => property.kind === "sometimes" && isDecided)

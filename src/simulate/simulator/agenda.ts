@@ -1,0 +1,45 @@
+/** The events that wait for their time. This is a binary heap. */
+
+export interface Due<Item> {
+  readonly time: number;
+  readonly item: Item;
+}
+
+export class Agenda<Item> {
+  /** The time of the latest event that has been taken. */
+  now = 0;
+  private readonly heap: Due<Item>[] = [];
+
+  add(delay: number, item: Item): Due<Item> {
+    const { heap } = this;
+    const due = { time: this.now + delay, item };
+    let at = heap.length;
+    for (; at > 0 && heap[(at - 1) >> 1]!.time > due.time; at = (at - 1) >> 1) heap[at] = heap[(at - 1) >> 1]!;
+    heap[at] = due;
+    return due;
+  }
+
+  /** Removes the earliest event, and advances the time to it. */
+  take(): Due<Item> | undefined {
+    const { heap } = this;
+    const last = heap.pop();
+    if (last === undefined) return undefined;
+    const first = heap.length === 0 ? last : this.replaceFirst(last);
+    this.now = first.time;
+    return first;
+  }
+
+  private replaceFirst(due: Due<Item>): Due<Item> {
+    const { heap } = this;
+    const first = heap[0]!;
+    let at = 0;
+    for (let child = 1; child < heap.length; child = 2 * at + 1) {
+      if (child + 1 < heap.length && heap[child + 1]!.time < heap[child]!.time) child++;
+      if (heap[child]!.time >= due.time) break;
+      heap[at] = heap[child]!;
+      at = child;
+    }
+    heap[at] = due;
+    return first;
+  }
+}

@@ -1,0 +1,101 @@
+/**
+ * The conditions of one run, which it draws as in swarm testing. Time only chooses among the orders that the untimed
+ * model allows. Its unit is such that a message usually takes up to `LATENCY`, and the longest timer `TIMEOUT`.
+ */
+
+import { groupedBy } from "../../base/grouped.ts";
+import type { Duration } from "../../define/node.ts";
+import type { Random } from "../../walk/random.ts";
+import type { LiveNode, Own, Reducer } from "./live-node.ts";
+
+export const LATENCY = 20;
+export const TIMEOUT = 300;
+
+/** With fewer timeouts than this, heartbeats would use up the budget before anything of interest happens. */
+const FEW_TIMEOUTS = 50;
+
+export const isTight = (timeouts: number): boolean => timeouts < FEW_TIMEOUTS;
+
+export interface Conditions {
+  /** The roles among which partitions and takeovers happen. The other nodes reach everybody. */
+  readonly roles: readonly (readonly LiveNode[])[];
+  /** Whether each disturbance forces a takeover, instead of splitting the nodes at random. */
+  readonly hasTakeovers: boolean;
+  /** The time of the first disturbance, the mean time between two, and the time for which they go on. */
+  readonly onset: number;
+  readonly period: number;
+  readonly duration: number;
+  readonly latency: number;
+  // The chances that a message goes missing, is late or is duplicated.
+  readonly loss: number;
+  readonly lateness: number;
+  readonly duplication: number;
+  /** The chance that a missing message turns up much later. */
+  readonly comeback: number;
+  /** The chances that a disturbance crashes a node, or destroys one. */
+  readonly restart: number;
+  readonly destroy: number;
+  /** The factor on declared durations, and the mean delays of the timers and actions that have none. */
+  readonly scale: number;
+  readonly delays: ReadonlyMap<Reducer, number>;
+}
+
+/** The nodes must be in their initial states. */
+export function drawConditions(random: Random, nodes: readonly LiveNode[], timeouts: number): Conditions {
+  const roles = drawRoles(random, nodes);
+  const hasTakeovers = isTight(timeouts) || random.oneIn(2);
+  const length = random.pick([1, 1, 1, 3]);
+  const own = nodes.flatMap((node) => node.own);
+  const delayOf = ({ node, isTimer }: Own) => {
+    const usual = random.pick(isTimer ? [200, 400, 800] : [50, 200, 400]);
+    // A leader that will soon be replaced needs its requests quickly, and no rivals of its own.
+    return hasTakeovers ? usual * (roles.some((role) => role.includes(node)) ? 2 : 0.25) : usual;
+  };
+  return {
+    roles,
+    hasTakeovers,
+    onset: random.oneIn(4) ? 10 * random.magnitude(9) : 0,
+    period: random.pick(hasTakeovers ? [30, 60, 120] : [100, 400, 900]),
+    duration: length * (500 + 3000 * random.fraction()) * (hasTakeovers ? 0.4 : 1),
+    latency: hasTakeovers ? LATENCY : LATENCY * random.pick([1, 1, 4]),
+    loss: random.pick([0, 0.1, 0.3]),
+    lateness: random.pick(hasTakeovers ? [0, 0.1] : [0, 0.1, 0.4]),
+    duplication: random.pick([0.02, 0.1]),
+    comeback: random.pick([0, 0.2, 1]),
+    restart: random.pick([0, 0.3, 1]),
+    destroy: 0.25 / length,
+    scale: drawScale(random, roles.flat()),
+    delays: new Map(own.map((each) => [each.route.reducer, delayOf(each)])),
+  };
+}
+
+/** Prefers the roles that look like servers: they have a disk, or handle many types of message. */
+function drawRoles(random: Random, nodes: readonly LiveNode[]): (readonly LiveNode[])[] {
+  const handlersOf = ({ steps }: LiveNode) => Object.keys(steps.node.definition.on).length;
+  const most = Math.max(...nodes.map(handlersOf));
+  const isDrawn = (node: LiveNode) =>
+    most === 0 ||
+    node.steps.node.definition.durable !== undefined ||
+    random.chance(((2 * handlersOf(node)) / most) ** 2);
+  const busiestOf = (role: readonly LiveNode[]) => role.toSorted((a, b) => handlersOf(b) - handlersOf(a))[0]!;
+  return groupedBy(nodes, ({ steps }) => steps.node.role).filter((role) => isDrawn(busiestOf(role)));
+}
+
+/** The longest timer usually starts elections. If it is a far longer one for housekeeping, another sets the pace. */
+function drawScale(random: Random, nodes: readonly LiveNode[]): number {
+  const durations = nodes
+    .flatMap(({ own }) => own)
+    .filter(({ isEnabled, definition }) => isEnabled || typeof definition.after !== "function")
+    .map(({ duration }) => longestOf(duration))
+    .filter((each) => each > 0);
+  if (durations.length === 0) return 1;
+  const longest = Math.max(...durations);
+  const other = random.pick(durations);
+  return TIMEOUT / (other * (TIMEOUT / LATENCY) < longest ? other : longest);
+}
+
+/** Returns 0 without a duration. An open range counts as ending at twice its start. */
+export function longestOf(duration: Duration | undefined): number {
+  if (typeof duration !== "object") return duration ?? 0;
+  return Number.isFinite(duration[1]) ? duration[1] : 2 * duration[0];
+}

@@ -1,0 +1,363 @@
+/**
+ * The state of a simulated run, and the steps that the model allows from it. It keeps to every budget, so the real
+ * system can repeat its `history`.
+ *
+ * A step usually changes its node in place, and so cannot tell whether it has had any effect. One without an effect
+ * may be no step of the real system, and is then skipped there. A *careful* run copies the node before each step
+ * instead. It knows exactly which messages stay in flight, and only it has the observers of messages.
+ */
+
+import type { PlacedObserver } from "../../actors/actors.ts";
+import { nodeFaults, UnsyncedCrashes } from "../../actors/crashes.ts";
+import { ALL_SYNCED, type Unsynced, written } from "../../actors/disk.ts";
+import { type Budget, mayStrike } from "../../actors/faults.ts";
+import type { Result } from "../../actors/results.ts";
+import { actorsOf } from "../../actors/shortcuts.ts";
+import { memoised } from "../../base/memo.ts";
+import { during } from "../../base/running.ts";
+import { type Address, type Event, sameEvent } from "../../define/event.ts";
+import type { MessageFault, NodeFault } from "../../define/event-kinds.ts";
+import type { Inbox, Network } from "../../define/network.ts";
+import { type Effect, eventFilter, type Read, type System, type Update } from "../../define/system.ts";
+import { startOf, type Values } from "../../trace/interpret.ts";
+import { freeze } from "../../values/purity/freeze.ts";
+import { sameValue, type Value } from "../../values/value.ts";
+import type { Random } from "../../walk/random.ts";
+import type { Counted, Meter } from "../checking/meter.ts";
+import { copy, needsNormalising } from "./copy.ts";
+import { type Activity, LiveNode, Own, type Reducer, type Route } from "./live-node.ts";
+import { Packet, Packets } from "./packets.ts";
+
+/** A run, as the real system can repeat it. If a function of the model has thrown, it did so in the last step. */
+export interface History {
+  readonly initial: number;
+  readonly events: Event[];
+  /** The state that each crash has left, by its position. Its event does not say which unsynced writes survive. */
+  readonly survivors: Map<number, Value>;
+}
+
+/** A run that is "freezing" is careful, and also freezes the constants that handlers store, as a draft would. */
+export type Care = "none" | "careful" | "freezing";
+
+/** What makes a node take a step. */
+export type Cause = Packet | Own;
+
+/** A crash has an outcome for each subset of the unsynced cells. With more of them, it is left to the walk. */
+const MOST_UNSYNCED = 6;
+
+export class LiveSystem<State> {
+  readonly system: System<State>;
+  readonly nodes: readonly LiveNode[];
+  readonly network: Network;
+  /** The timeout budget of a run. */
+  readonly timeouts: number;
+  history!: History;
+  packets!: Packets;
+  /** Makes the following steps keep the state before them. A crash always does. */
+  keepsPast = false;
+  /** The number of times that the real system has had to compute a crash. */
+  crashes = 0;
+  /** It may be lowered during a run. */
+  care: Care = "none";
+  private random!: Random;
+  /** The observers, budgets and disks, by component. */
+  private values: Value[] = [];
+  private past: Values | undefined;
+  /** For each node, a state whose durable fields a crash may bring back. Its disk has only the earlier ones. */
+  private stored: Value[] = [];
+  private counted: Counted;
+  private readonly meter: Meter | undefined;
+  private readonly budgets: Partial<Record<Budget["kind"], Budget>>;
+  private readonly byAddress: ReadonlyMap<Address, LiveNode>;
+  /** For each node, the observers that see its facts in any run. */
+  private readonly observers: readonly (readonly PlacedObserver[])[];
+  private readonly ofMessages: readonly number[];
+  private readonly reducers = new Map<string, Reducer>();
+  private readonly starts = new Map<number, Values>();
+
+  /** The system must have no obstacle (obstacle.ts). Only careful runs are measured. */
+  constructor(system: System<State>, meter?: Meter) {
+    const { steps, budgets } = actorsOf(system)!;
+    const { network, observers } = steps[0]!.shared;
+    this.system = system;
+    this.meter = meter;
+    this.network = network;
+    this.budgets = Object.fromEntries(budgets.map((budget) => [budget.kind, budget]));
+    this.timeouts = this.budgets.timeout?.limit ?? Number.POSITIVE_INFINITY;
+    this.nodes = steps.map((each) => new LiveNode(each, (action) => this.reducerNamed(action)));
+    this.byAddress = new Map(this.nodes.map((node) => [node.address, node]));
+    this.observers = this.nodes.map(({ address }) =>
+      observers.filter(({ definition: { of, observeMessage } }) => (of ?? address) === address && !observeMessage),
+    );
+    this.ofMessages = observers.filter(({ definition }) => definition.observeMessage).map(({ component }) => component);
+  }
+
+  /** The actions that are known to have had an effect in some run. */
+  get exercised(): string[] {
+    return [...this.reducers.values()].filter(({ hasHadEffect }) => hasHadEffect).map(({ action }) => action);
+  }
+
+  start(random: Random, care: Care): void {
+    const { nodes, system } = this;
+    const initial = random.below(system.initial.length);
+    const values = memoised(this.starts, initial, () => startOf(system, initial));
+    this.random = random;
+    this.care = care;
+    this.history = { initial, events: [], survivors: new Map() };
+    this.packets = new Packets(this.network.kind, nodes, this.history.events);
+    this.values = [...values];
+    this.stored = values.slice(0, nodes.length);
+    this.past = undefined;
+    this.counted = undefined;
+    for (const node of nodes) {
+      node.random = random;
+      node.assign(values[node.number]);
+      node.evaluateGuards();
+      for (const own of node.own) own.wasSilent = false;
+      for (const { from, message } of values[node.steps.node.inbox] as Inbox)
+        this.packets.send(this.nodeAt(from), node, message);
+    }
+  }
+
+  /** Reads the present state, until the next step. */
+  readPresent(): Read {
+    return this.reading(this.allValues(), this.history.events.length);
+  }
+
+  /** Reads the state before the last step, if that has kept it. */
+  readPast(): Read | undefined {
+    return this.past && this.reading(this.past, this.history.events.length - 1);
+  }
+
+  /** Returns how often something may still happen in this run. */
+  left(kind: Budget["kind"]): number {
+    const budget = this.budgets[kind];
+    if (budget === undefined) return kind === "timeout" ? Number.POSITIVE_INFINITY : 0;
+    return this.values[budget.component] as number;
+  }
+
+  allows(kind: Budget["kind"], node: LiveNode): boolean {
+    const budget = this.budgets[kind];
+    return this.left(kind) > 0 && (budget === undefined || mayStrike(budget, node.steps.node));
+  }
+
+  /**
+   * Delivers a packet that is in flight and not blocked, or fires an enabled timer or action that is allowed. Returns
+   * undefined if that is known to be no step.
+   */
+  take(cause: Cause): Activity | undefined {
+    const { node, event } = cause;
+    const { events } = this.history;
+    const isOwn = cause instanceof Own;
+    const route = routeOf(cause);
+    const before = node.state;
+    const past = this.keepsPast ? this.allValues() : undefined;
+    const keepsState = this.keepsPast || this.care !== "none" || route.reducer.needsCopy || (isOwn && cause.wasSilent);
+    if (this.care === "freezing") freeze(before, true);
+    const activity = this.react(cause, route, keepsState);
+
+    const { isSilent } = activity;
+    const isNoop = isSilent && keepsState && sameValue(before, node.state);
+    if (isOwn) cause.wasSilent = isSilent;
+    if (activity.hasReachedBound) node.assign(before);
+    if (activity.hasReachedBound || (isNoop && (isOwn || this.network.noop === "leave"))) {
+      events.pop();
+      return undefined;
+    }
+
+    this.past = past;
+    route.reducer.hasHadEffect ||= keepsState ? !isNoop : !isSilent;
+    this.pay(cause);
+    if (!isNoop) this.carryOut(node, activity, event);
+    return activity;
+  }
+
+  /** Loses or duplicates a packet that could be delivered. Like the next two, it returns whether that is allowed. */
+  strike(kind: MessageFault, packet: Packet): boolean {
+    const { node, event } = packet;
+    if (!this.allows(kind, node) || this.budgets[kind]!.messages?.includes(event.message.type) === false) return false;
+    this.beginFault({ ...event, kind });
+    this.spend(kind);
+    this.reducerNamed(this.budgets[kind]!.fault).hasHadEffect = true;
+    if (kind === "lose") this.packets.remove(packet);
+    else this.packets.duplicate(packet);
+    return true;
+  }
+
+  /** Resets the connection of a packet that could be delivered, if its sender has crashed since. */
+  reset(packet: Packet): boolean {
+    if (!this.packets.isOrphan(packet)) return false;
+    this.beginFault({ kind: "reset", node: packet.node.address, peer: packet.sender.address });
+    this.packets.reset(packet);
+    return true;
+  }
+
+  /**
+   * Crashes or destroys a node. With `within`, it crashes while that step waits in `sync()`, if it does. The real system
+   * computes all but the plainest of these steps, which are few and intricate.
+   */
+  crash(kind: NodeFault, node: LiveNode, within?: Cause): boolean {
+    const { events, survivors } = this.history;
+    if (!this.allows(kind, node) || (within !== undefined && !this.wouldSync(within))) return false;
+    const past = this.allValues();
+    const route = kind === "restart" && this.care === "none" ? node.plainRestart : undefined;
+    if (route !== undefined && !route.reducer.needsCopy) {
+      this.past = past;
+      this.restart(node, route);
+      return true;
+    }
+    events.push(node.steps.faults[kind]);
+    const effects = this.crashesOf(kind, node, within).flatMap(({ effect }) => effect ?? []);
+    events.pop();
+    if (effects.length === 0) return false;
+
+    const effect = this.random.pick(effects);
+    const [, local] = effect.writes[0]!;
+    survivors.set(events.length, local);
+    events.push(effect.event);
+    this.past = past;
+    this.reducerNamed(effect.action!).hasHadEffect = true;
+    this.spend(kind);
+    if (within !== undefined) this.pay(within);
+    this.stored[node.number] = local;
+    node.assign(local);
+    this.apply(node, effect.updates);
+    node.evaluateGuards();
+    return true;
+  }
+
+  private restart(node: LiveNode, route: Route): void {
+    const event = node.steps.faults.restart;
+    node.crash();
+    this.spend("restart");
+    this.carryOut(node, this.react({ node, event }, route, false), event);
+  }
+
+  private carryOut(node: LiveNode, activity: Activity, event: Event): void {
+    for (const { to, message } of activity.sent) this.packets.send(node, this.nodeAt(to), message);
+    if (activity.synced !== undefined) this.noteSync(node, activity.synced);
+    this.observe(node, activity, event);
+    node.evaluateGuards();
+  }
+
+  /** Runs the handlers, and appends the event with its choices, even if they throw. */
+  private react({ node, event }: { node: LiveNode; event: Event }, route: Route, keepsState: boolean): Activity {
+    try {
+      return node.react(route, event.kind === "deliver" ? event.message : undefined, keepsState);
+    } finally {
+      const { chose } = node.activity;
+      this.history.events.push(chose === undefined ? event : { ...event, chose });
+    }
+  }
+
+  private wouldSync(cause: Cause): boolean {
+    const { state } = cause.node;
+    const { synced } = this.react(cause, routeOf(cause), true);
+    this.history.events.pop();
+    cause.node.assign(state);
+    return synced !== undefined;
+  }
+
+  private crashesOf(kind: NodeFault, { steps, state, number }: LiveNode, within?: Cause): readonly Result[] {
+    this.crashes++;
+    const local = freeze(copy(state), true);
+    if (kind === "destroy" || steps.disk === undefined) return nodeFaults(steps, kind, local);
+    const earlier = this.values[steps.disk];
+    const unsynced = (written(steps.node.definition, this.stored[number], local, false)?.apply(earlier) ??
+      earlier) as Unsynced;
+    if (unsynced.length > MOST_UNSYNCED) return [];
+    const inbox = within instanceof Packet ? [{ from: within.event.from, message: copy(within.event.message) }] : [];
+    const asked = eventFilter({
+      wants: () => true,
+      interrupts: (event) => (event && within ? sameEvent(event, within.event) : event === within),
+    });
+    const inputs = { local, inbox: freeze(inbox, true), unsynced, left: 1, mayTimeOut: true };
+    return new UnsyncedCrashes(steps).resultsIn(inputs, asked);
+  }
+
+  private beginFault(event: Event): void {
+    this.past = this.keepsPast ? this.allValues() : undefined;
+    this.history.events.push(event);
+  }
+
+  private pay(cause: Cause): void {
+    if (cause instanceof Packet) this.packets.remove(cause);
+    else if (cause.isTimer) this.spend("timeout");
+  }
+
+  private spend(kind: Budget["kind"]): void {
+    const budget = this.budgets[kind];
+    if (budget !== undefined) (this.values[budget.component] as number)--;
+  }
+
+  private noteSync({ number, steps }: LiveNode, durable: Value): void {
+    this.stored[number] = durable;
+    if (steps.disk !== undefined) this.values[steps.disk] = ALL_SYNCED;
+  }
+
+  private observe(node: LiveNode, { recorded, sent }: Activity, event: Event): void {
+    if (this.care !== "none") {
+      const received = event.kind === "deliver" ? event : undefined;
+      this.apply(node, node.steps.observations.ofStep({ received, recorded, sent }));
+    } else if (recorded.length > 0) during("an observer", () => this.observeFacts(node, recorded));
+  }
+
+  private observeFacts({ number, address }: LiveNode, facts: readonly Value[]): void {
+    const { values } = this;
+    for (const { definition, component } of this.observers[number]!)
+      for (const fact of facts) {
+        const seen: Value = definition.observe(values[component], fact, address);
+        if (seen !== undefined) values[component] = seen;
+      }
+  }
+
+  /** Applies updates that the real system has computed for a step of a node. */
+  private apply(node: LiveNode, updates: Effect["updates"]): void {
+    for (const [component, update] of updates) {
+      const { inboxOf } = this.system.components[component]!;
+      if (inboxOf === undefined) this.update(component, update);
+      else if (update.drops !== undefined) this.packets.disconnect(node);
+      else for (const { message } of update.sends ?? []) this.packets.send(node, this.nodeAt(inboxOf), message);
+    }
+  }
+
+  private update(component: number, update: Update): void {
+    if (this.care === "none" && this.ofMessages.includes(component)) return;
+    const old = this.values[component];
+    const value = update.apply(old);
+    this.values[component] = needsNormalising(value, old) ? copy(value) : value;
+    this.counted = this.meter?.afterUpdate(this.counted, component, update);
+  }
+
+  /** Returns the value of every component except the inboxes. */
+  private allValues(): Values {
+    const values = this.values.slice();
+    for (const { number, state } of this.nodes) values[number] = state;
+    return values;
+  }
+
+  /** The inboxes follow the states of the nodes. */
+  private reading(values: Values, steps: number): Read {
+    const { length } = this.nodes;
+    const inboxes = new Map<number, Inbox>();
+    const inboxOf = (node: number) => this.packets.inboxOf(node, steps);
+    return (component, projection) => {
+      const isInbox = component >= length && component < 2 * length;
+      const value = isInbox ? memoised(inboxes, component - length, inboxOf) : values[component];
+      return projection === undefined ? value : projection.of(value);
+    };
+  }
+
+  private nodeAt(address: Address): LiveNode {
+    const node = this.byAddress.get(address);
+    if (node === undefined) throw new Error(`there is no node ${address}`);
+    return node;
+  }
+
+  private reducerNamed(action: string): Reducer {
+    return memoised(this.reducers, action, () => ({ action, needsCopy: false, hasHadEffect: false }));
+  }
+}
+
+const routeOf = (cause: Cause): Route =>
+  cause instanceof Own ? cause.route : cause.node.routeFor(cause.sender, cause.event.message.type);

@@ -1,0 +1,222 @@
+/** Makes single runs, and samples the properties on their live states. All that it finds is a suspicion. */
+
+import { Abandoned } from "../../base/long-work.ts";
+import { memoised } from "../../base/memo.ts";
+import { during } from "../../base/running.ts";
+import { newTally, tallying } from "../../define/continuations.ts";
+import { decides, labelOf, WHOLE } from "../../define/evaluate.ts";
+import type { Address } from "../../define/event.ts";
+import type { Always, Evaluable, Outlook, Recovery, Sometimes } from "../../define/property.ts";
+import type { Read } from "../../define/system.ts";
+import { type Values, viewsOf } from "../../trace/interpret.ts";
+import { Random, SEEDS } from "../../walk/random.ts";
+import { copy } from "./copy.ts";
+import type { LiveNode } from "./live-node.ts";
+import { NeedsCopy } from "./live-node.ts";
+import type { Care, History, LiveSystem } from "./live-system.ts";
+import { Timeline } from "./timeline.ts";
+
+/** Step properties are evaluated on one step in so many, and on each crash. */
+const SAMPLED = 16;
+/** A broken invariant tends to stay broken. They are evaluated in one of so many samples, and at the end. */
+const WITH_INVARIANTS = 2;
+/** One run in so many waits for its goal. The others end after so many timeouts without faults. */
+const PATIENT = 3;
+const BRIEF_CALM = 2;
+
+/** All that determines a run. */
+export interface RunPlan<State> {
+  readonly seed: number;
+  /** The care with which it takes its first steps, and their number. */
+  readonly care: Care;
+  readonly carefulSteps: number;
+  readonly depth: number;
+  /** The invariants and step properties, the `recovers` properties, and the witnesses to look for. */
+  readonly safety: readonly Evaluable<State>[];
+  readonly recoveries: readonly Always<State>[];
+  readonly witnesses: readonly Sometimes<State>[];
+  /** Whether to try the real `recovers` in one state of the faulty phase, and after a missed goal. */
+  readonly probes: boolean;
+  readonly followsMiss: boolean;
+}
+
+/** Without a property, it is about an exception in a step. */
+export interface Suspicion<State> {
+  readonly property: Evaluable<State> | undefined;
+}
+
+export class SimulatedRun<State> {
+  suspicion: Suspicion<State> | undefined;
+  /** It is "void" if it has lost track of its state, and "left" if a limit has ended it. */
+  end: "finished" | "cut" | "void" | "left" = "finished";
+  /** The witnesses that it seems to reach, with the number of steps. */
+  readonly reached = new Map<Sometimes<State>, number>();
+  /** Where the real `recovers` has been tried, and with how many fault-free steps. */
+  readonly attempts: { readonly property: Always<State>; readonly reason: "probe" | "miss"; readonly steps: number }[] =
+    [];
+  readonly continuations = newTally("verdicts");
+  history!: History;
+  private readonly live: LiveSystem<State>;
+  readonly plan: RunPlan<State>;
+  private readonly random: Random;
+  private readonly isOver: (() => boolean) | undefined;
+  /** The property that is being evaluated, which gets the blame for an exception. */
+  private evaluating: Evaluable<State> | undefined;
+
+  constructor(live: LiveSystem<State>, plan: RunPlan<State>, isOver?: () => boolean) {
+    this.live = live;
+    this.plan = plan;
+    this.random = new Random(plan.seed);
+    this.isOver = isOver;
+  }
+
+  play(): this {
+    try {
+      tallying(this.continuations, () => this.playPhases());
+    } catch (thrown) {
+      if (thrown instanceof NeedsCopy) this.end = "void";
+      else if (thrown instanceof Abandoned) this.end = "left";
+      else this.suspicion = { property: this.evaluating };
+    }
+    this.history = this.live.history;
+    return this;
+  }
+
+  private get isOpen(): boolean {
+    return this.suspicion === undefined && this.end === "finished";
+  }
+
+  private get length(): number {
+    return this.live.history.events.length;
+  }
+
+  private playPhases(): void {
+    const { live, random, plan } = this;
+    live.start(random, plan.care);
+    const timeline = new Timeline(live, random);
+    const recovery = plan.recoveries.length > 0 ? random.pick(plan.recoveries) : undefined;
+    this.continuations.pick = random.below(SEEDS);
+
+    // Later steps often undo what keeps a cluster from recovering, so some runs calm down early.
+    const lastFaultyStep = recovery && random.oneIn(4) ? random.magnitude(7) : Number.POSITIVE_INFINITY;
+    const isDone = this.watchForGoal(recovery, []);
+    this.advance(timeline, (isSampled) => this.length >= lastFaultyStep || (isSampled && isDone() && random.oneIn(3)));
+    if (recovery && plan.probes && this.isOpen) this.tryToRecover(recovery, "probe");
+    if (this.isOpen) this.playCalm(timeline, recovery);
+    if (this.suspicion === undefined) this.sample(undefined);
+  }
+
+  /** The fault-free phase resembles the run of `recovers`, but keeps to the budgets, and is checked for safety. */
+  private playCalm(timeline: Timeline, recovery: Always<State> | undefined): void {
+    const { random, live } = this;
+    const outlook = recovery && random.oneIn(PATIENT) ? outlookOf(recovery) : undefined;
+    const sets = outlook ? this.blaming(recovery!, () => outlook.setsIn(this.viewOf(live.readPresent()))) : [];
+    if (outlook === undefined || sets.length === 0) {
+      timeline.calmDown({ down: [], dropsMessages: false, within: recovery ? BRIEF_CALM : random.magnitude(7) });
+      const isDone = this.watchForGoal(recovery, []);
+      this.advance(
+        timeline,
+        (isSampled) => recovery !== undefined && (timeline.isPastDeadline || (isSampled && isDone())),
+      );
+      return;
+    }
+    const down = sets[this.continuations.pick! % sets.length]!;
+    timeline.calmDown({ down, dropsMessages: outlook.losesMessages, within: outlook.within });
+    let isMet = this.meetsGoal(recovery!, down);
+    const isDone = this.watchForGoal(recovery, down);
+    this.advance(timeline, (isSampled) => isSampled && isDone());
+    if (this.suspicion !== undefined) return;
+    isMet ||= this.meetsGoal(recovery!, down);
+    if (!isMet && this.plan.followsMiss) this.tryToRecover(recovery!, "miss");
+  }
+
+  /** Takes steps until the phase is over, or `isEnough` says so. */
+  private advance(timeline: Timeline, isEnough: (isSampled: boolean) => boolean): void {
+    const { live, random, plan, isOver } = this;
+    while (this.isOpen) {
+      if (this.length >= plan.depth) {
+        this.end = "cut";
+        return;
+      }
+      if (this.length === plan.carefulSteps) live.care = "none";
+      live.keepsPast = random.oneIn(SAMPLED);
+      if (!timeline.step()) return;
+      const past = live.readPast();
+      if (past !== undefined) this.sample(past);
+      if (this.suspicion !== undefined) return;
+      if (isOver?.()) throw new Abandoned();
+      if (isEnough(past !== undefined)) return;
+    }
+  }
+
+  /** Returns a test of whether the work is done: the goal is met, and no action could bring more. */
+  private watchForGoal(recovery: Always<State> | undefined, down: readonly Address[]): () => boolean {
+    const hasWork = ({ address, own }: LiveNode) =>
+      !down.includes(address) && own.some((each) => !each.isTimer && each.due);
+    return () => recovery !== undefined && this.meetsGoal(recovery, down) && !this.live.nodes.some(hasWork);
+  }
+
+  /** As in `recovers`, the goal sees the nodes that are down in their initial states. */
+  private meetsGoal(recovery: Always<State>, down: readonly Address[]): boolean {
+    const { nodes, system } = this.live;
+    const read = this.live.readPresent();
+    const isDown = (component: number) => component < nodes.length && down.includes(nodes[component]!.address);
+    const view = this.viewOf((at, projection) => (isDown(at) ? system.initial[0]![at] : read(at, projection)));
+    return this.blaming(recovery, () => outlookOf(recovery).goal(view, down));
+  }
+
+  private sample(past: Read | undefined): void {
+    const { safety, witnesses } = this.plan;
+    const present = this.live.readPresent();
+    const after = this.viewOf(present);
+    const before = past && this.viewOf(past);
+    const hasInvariants = past === undefined || this.random.oneIn(WITH_INVARIANTS);
+    const seemsBroken = (property: Evaluable<State>) => {
+      if (property.kind !== "step") return hasInvariants && property.check(after) !== undefined;
+      // A step property does not apply if nothing that it reads has changed, which takes tracked reads to tell.
+      return (
+        past !== undefined && property.check(before!, after) !== undefined && this.decides(property, past, present)
+      );
+    };
+    const property = safety.find((each) => this.blaming(each, () => seemsBroken(each)));
+    if (property !== undefined) this.suspicion = { property };
+    for (const witness of hasInvariants ? witnesses : [])
+      if (!this.reached.has(witness) && this.blaming(witness, () => witness.check(after)))
+        this.reached.set(witness, this.length);
+  }
+
+  private tryToRecover(property: Always<State>, reason: "probe" | "miss"): void {
+    const { continuations } = this;
+    const { steps } = continuations;
+    const present = this.live.readPresent();
+    const fails = this.blaming(property, () => this.decides(property, present, present));
+    this.attempts.push({ property, reason, steps: continuations.steps - steps });
+    // The walk has to report an undecided run too.
+    if (fails || continuations.undecided !== undefined) this.suspicion = { property };
+  }
+
+  /** Evaluates a property as a replay would, on copies. */
+  private decides(property: Evaluable<State>, before: Read, after: Read): boolean {
+    const { system } = this.live;
+    const valuesIn = (read: Read): Values => system.components.map((_, component) => copy(read(component)));
+    const last = valuesIn(after);
+    return decides(property, WHOLE, viewsOf(system, before === after ? last : valuesIn(before), last));
+  }
+
+  private viewOf(read: Read): State {
+    return this.live.system.state(read, "snapshot");
+  }
+
+  private blaming<Result>(property: Evaluable<State>, evaluate: () => Result): Result {
+    this.evaluating = property;
+    const result = during(labelOf(property.name), evaluate);
+    this.evaluating = undefined;
+    return result;
+  }
+}
+
+const outlooks = new WeakMap<Recovery<unknown>, Outlook<unknown>>();
+
+function outlookOf<State>({ recovery }: Always<State>): Outlook<State> {
+  return memoised(outlooks, recovery!, (each) => each.outlookOf(each));
+}

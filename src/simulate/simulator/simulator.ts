@@ -1,0 +1,240 @@
+/**
+ * The simulator makes runs by calling the handlers directly, and samples the properties. It decides nothing: a run that
+ * seems to fail is repeated on the checked walk, which alone reports violations, exceptions and witnesses. Reports and
+ * options call its runs *in-place* runs.
+ */
+
+import { warning } from "../../base/warning.ts";
+import { type Always, type Evaluable, isRecovery, type Sometimes } from "../../define/property.ts";
+import { sameValue } from "../../values/value.ts";
+import { SIMULATOR_PRICE as PRICE } from "../../walk/prices.ts";
+import { type Random, SEEDS } from "../../walk/random.ts";
+import type { CheckedWalk } from "../checking/checked-walk.ts";
+import { type InPlaceExtent, totalOf } from "../results/result.ts";
+import { isTight } from "./conditions.ts";
+import { type Care, type History, LiveSystem } from "./live-system.ts";
+import { replayOn } from "./replay.ts";
+import { type RunPlan, SimulatedRun } from "./run.ts";
+
+/** The most work of a batch. It has at most the square of their mean length, in these units, as runs. */
+const BATCH = { work: 120_000, unit: 4, leastRuns: 8 };
+
+/** The share of the steps that are in careful runs (live-system.ts). With few timeouts, ignored messages matter more. */
+const CAREFUL = { usually: 0.03, ifTight: 0.3 };
+/** Their steps cost more as states grow, so the care ends after this many, unless it has proved necessary. */
+const CAREFUL_STEPS = 200;
+
+/** Unless a depth is given, the limit doubles whenever it cuts a run off. */
+const DEPTH = { first: 4000, most: 32_000 };
+/** A state may grow with every step, so the steps of a run of this length count twice. */
+const LONG_RUN = 2000;
+
+/** For each of its own steps, the simulator grants so many to the real `recovers`, whose steps cost far more. */
+const RECOVERY_SHARE = { probe: 0.003, miss: 0.01 };
+/** Handing a state over to it costs as much as this many of them. */
+const SETUP = 10;
+
+/** The real system remembers the messages that its crashes send, so it is replaced after so many. */
+const MOST_CRASHES = 20_000;
+
+/** What the simulators of a runner have done. Whoever reports the extent and the warnings resets them. */
+export interface SimulatorTotals {
+  extent: InPlaceExtent;
+  work: number;
+  warnings: string[];
+}
+
+export interface SimulatorOptions {
+  readonly depth?: number | undefined;
+  /** The only properties whose violation is of interest. */
+  readonly until?: readonly string[] | undefined;
+  readonly isOver?: (() => boolean) | undefined;
+}
+
+/** It lasts for one round or draw, since what it learns affects its runs. */
+export class Simulator<State> {
+  /** The latest run in which nothing was suspected. */
+  latest: History | undefined;
+  private runs = 0;
+  private steps = 0;
+  private carefulSteps = 0;
+  /** The work that is left for runs, and the steps for `recovers`. The last one of each may overdraw it. */
+  private readonly credit = { work: 0, probe: -SETUP, miss: 0 };
+  private depth: number;
+  private live: LiveSystem<State>;
+  private properties: readonly Evaluable<State>[];
+  /** Set once the walk has rejected a suspicion. */
+  private isAlwaysCareful = false;
+  /** Set once a step has thrown only here. Such a run merely ends. */
+  private ignoresExceptions = false;
+  /** For each witness, a run that seems to reach it. */
+  private readonly sightings = new Map<Evaluable<State>, { readonly history: History; readonly steps: number }>();
+  private readonly checked: CheckedWalk<State>;
+  private readonly options: SimulatorOptions;
+  private readonly totals: SimulatorTotals;
+
+  /** The walk's system must have no obstacle (obstacle.ts). */
+  constructor(checked: CheckedWalk<State>, options: SimulatorOptions, totals: SimulatorTotals) {
+    this.checked = checked;
+    this.options = options;
+    this.totals = totals;
+    this.depth = options.depth ?? DEPTH.first;
+    this.live = this.newSystem();
+    const all = checked.evaluator.properties.map(({ property }) => property);
+    this.properties = all.filter(({ name }) => options.until?.includes(name) !== false);
+  }
+
+  get meanLength(): number {
+    return this.steps / Math.max(1, this.runs);
+  }
+
+  /** Makes runs for so many microseconds of counted work, or until the walk's `end` is set. */
+  play(random: Random, work: number): void {
+    this.credit.work += work;
+    while (this.credit.work > 0 && this.checked.end === undefined) this.playRun(random);
+  }
+
+  /** Makes one batch of runs. Short runs have few variations, so a small model gets only a few of them. */
+  playBatch(random: Random): void {
+    const { checked, credit } = this;
+    const mostRuns = () => Math.max(BATCH.leastRuns, (this.meanLength / BATCH.unit) ** 2);
+    credit.work = Math.min(credit.work, 0) + BATCH.work;
+    for (let runs = 0; runs < mostRuns() && credit.work > 0 && checked.end === undefined; runs++) this.playRun(random);
+  }
+
+  /** Leads the walk to the witnesses that only the simulator has seen. */
+  showWitnesses(): void {
+    const { checked } = this;
+    const longestFirst = [...this.sightings].sort(([, a], [, b]) => b.steps - a.steps);
+    for (const [witness, { history, steps }] of longestFirst) {
+      const status = this.statusOf(witness);
+      if (checked.end === undefined && !status.isDecided)
+        replayOn(checked, history, (taken) => taken < steps && !status.isDecided);
+      this.drop([witness]);
+    }
+    this.sightings.clear();
+  }
+
+  playRun(random: Random): void {
+    const { checked, live } = this;
+    const { crashes } = live;
+    const plan = this.planFor(random);
+    const run = this.execute(plan);
+    this.account(run, live.crashes - crashes);
+    if (run.end === "left") checked.end = "left";
+    else if (run.suspicion !== undefined) this.confirm(run, plan);
+    else if (run.end !== "void") this.remember(run);
+    for (const action of live.exercised) checked.walk.exercised.add(action);
+    if (live.crashes > MOST_CRASHES) this.live = this.newSystem();
+  }
+
+  private planFor(random: Random): RunPlan<State> {
+    const { properties, credit, care } = this;
+    return {
+      seed: random.below(SEEDS),
+      care,
+      carefulSteps: this.isAlwaysCareful ? this.depth : CAREFUL_STEPS,
+      depth: this.depth,
+      safety: properties.filter((each) => each.kind !== "sometimes" && !isRecovery(each)),
+      recoveries: properties.filter((each): each is Always<State> => isRecovery(each)),
+      witnesses: properties.filter(
+        (each): each is Sometimes<State> => each.kind === "sometimes" && !this.sightings.has(each),
+      ),
+      probes: credit.probe > 0,
+      followsMiss: credit.miss >= 0,
+    };
+  }
+
+  private get care(): Care {
+    if (this.runs === 0) return "freezing";
+    const share = isTight(this.live.timeouts) ? CAREFUL.ifTight : CAREFUL.usually;
+    return this.isAlwaysCareful || this.carefulSteps < share * this.steps ? "careful" : "none";
+  }
+
+  private execute(plan: RunPlan<State>): SimulatedRun<State> {
+    return this.checked.withinLimits(() => new SimulatedRun(this.live, plan, this.options.isOver).play());
+  }
+
+  private account({ plan, history, end, attempts, continuations }: SimulatedRun<State>, crashes: number): void {
+    const { credit, totals, options } = this;
+    const steps = history.events.length;
+    const work = PRICE.run + PRICE.step * steps * (1 + steps / LONG_RUN) + PRICE.crash * crashes;
+    credit.work -= work;
+    totals.work += work + continuations.work;
+    for (const reason of ["probe", "miss"] as const) credit[reason] += RECOVERY_SHARE[reason] * steps;
+    for (const { property, reason, steps: faultFree } of attempts) {
+      credit[reason] -= SETUP + faultFree;
+      this.statusOf(property).evaluations++;
+    }
+    if (end === "void") return;
+    this.runs++;
+    this.steps += steps;
+    if (plan.care !== "none") this.carefulSteps += Math.min(steps, plan.carefulSteps);
+    const isCut = end === "cut";
+    const steady = { runs: 1, cut: Number(isCut), longest: steps };
+    totals.extent = totalOf([totals.extent, { runs: 1, steps, steady }]);
+    if (isCut && options.depth === undefined) this.depth = Math.min(2 * this.depth, DEPTH.most);
+  }
+
+  private remember({ history, reached }: SimulatedRun<State>): void {
+    this.latest = history;
+    for (const [witness, steps] of reached) this.sightings.set(witness, { history, steps });
+  }
+
+  /**
+   * Hands a suspicion to the walk. The first one that the walk rejects makes all runs careful, and each further one
+   * ends the sampling of its property. So a model has few of them, however long it runs.
+   */
+  private confirm(run: SimulatedRun<State>, plan: RunPlan<State>): void {
+    const { checked, totals } = this;
+    const { property } = run.suspicion!;
+    if (property === undefined && this.ignoresExceptions) return;
+    replayOn(checked, run.history);
+    checked.sample();
+    // A guard has thrown after the last step, and the walk calls it only on demand.
+    if (property === undefined && checked.end === undefined) checked.tryOwnSteps();
+    if (checked.end !== undefined) return;
+    this.drop(checked.violated);
+    const isSettled =
+      property &&
+      (checked.violated.includes(property) ||
+        property.kind === "sometimes" ||
+        this.statusOf(property).continuations.undecided);
+    if (isSettled) return this.drop([property]);
+    if (!this.isAlwaysCareful) {
+      this.isAlwaysCareful = true;
+      return;
+    }
+
+    const subject = property?.name ?? "the handlers";
+    totals.extent = totalOf([totals.extent, { runs: 0, steps: 0, unconfirmed: [subject] }]);
+    if (this.isUnrepeatable(run, plan))
+      totals.warnings.push(warning("unconfirmed-run", property ? [subject] : [], unrepeatable(subject)));
+    if (property === undefined) this.ignoresExceptions = true;
+    else this.drop([property]);
+  }
+
+  /** Only an impure model can take another course in a careful run with the same plan. */
+  private isUnrepeatable(first: SimulatedRun<State>, plan: RunPlan<State>): boolean {
+    const second = this.execute(plan);
+    return (
+      second.end !== "left" &&
+      (second.suspicion === undefined || !sameValue(first.history.events, second.history.events))
+    );
+  }
+
+  private drop(properties: readonly Evaluable<State>[]): void {
+    this.properties = this.properties.filter((each) => !properties.includes(each));
+  }
+
+  private statusOf(wanted: Evaluable<State>) {
+    return this.checked.evaluator.properties.find(({ property }) => property === wanted)!;
+  }
+
+  private newSystem(): LiveSystem<State> {
+    return new LiveSystem(this.checked.walk.system.fresh("uncached"), this.checked.meter);
+  }
+}
+
+const unrepeatable = (subject: string) =>
+  `a failure of ${subject} in the simulator does not recur when that run is repeated; look for a function that keeps data between calls`;

@@ -1,0 +1,331 @@
+/**
+ * Chooses the steps of one run, as a discrete-event simulation. It has a faulty phase, in which *disturbances* split
+ * the nodes, force takeovers and cause crashes, and then a fault-free one.
+ *
+ * A partition is only a delay, which needs no budget. A message that goes missing is lost if the budget allows that,
+ * and otherwise stays in flight.
+ */
+
+import type { Address } from "../../define/event.ts";
+import type { NodeFault } from "../../define/event-kinds.ts";
+import type { Random } from "../../walk/random.ts";
+import { drawGroup } from "../majority.ts";
+import { Agenda, type Due } from "./agenda.ts";
+import { type Conditions, drawConditions, isTight, LATENCY, longestOf, TIMEOUT } from "./conditions.ts";
+import { type LiveNode, Own } from "./live-node.ts";
+import type { Cause, LiveSystem } from "./live-system.ts";
+import { Packet } from "./packets.ts";
+
+/** How the fault-free phase goes. */
+export interface Calm {
+  readonly down: readonly Address[];
+  /** Whether the messages of the faulty phase never arrive. */
+  readonly dropsMessages: boolean;
+  /** The number of timeouts after which timers stop. */
+  readonly within: number;
+}
+
+/** What the timeline knows about a node. */
+interface Place {
+  /** Nodes on the sides 1 and -1 cannot reach each other. */
+  side: number;
+  isDown: boolean;
+  crashesInSync: boolean;
+  /** The messages that it is known to have ignored, and that are still in flight. */
+  ignored: Packet[];
+}
+
+/** The longest delays of a late message, and of one that has gone missing. */
+const LATE = 3 * TIMEOUT;
+const MISSING = 7 * TIMEOUT;
+
+/** These happen once in so many times. */
+const ONE_IN = {
+  /** The previous leader returns without a timeout, or may be on the side of the next one. */
+  comeback: 4,
+  reconciliation: 5,
+  /** A takeover begins with any timer or action, and not with the longest timer. */
+  anyStep: 6,
+  /** With few timeouts, a timer fires although no takeover has forced it to. */
+  unforcedTimeout: 12,
+  /** A node that takes a step gets a message that it has ignored. */
+  retry: 2,
+};
+
+/** The faulty phase leaves this share of a generous timeout budget to the fault-free one. */
+const RESERVE = 1 / 3;
+/** A takeover fires a timer that sends nothing up to so many times, in case it counts ticks. */
+const MOST_TICKS = 20;
+
+/** Most messages that a node ignores are obsolete, so it is offered each one only so many times. */
+const MOST_ATTEMPTS = 3;
+
+type Item = Cause | "disturbance" | "calm";
+
+export class Timeline {
+  private readonly live: LiveSystem<unknown>;
+  private readonly random: Random;
+  private readonly conditions: Conditions;
+  private readonly agenda = new Agenda<Item>();
+  private readonly places: readonly Place[];
+  private readonly isTight: boolean;
+  private readonly reserve: number;
+  private phase: "before" | "faulty" | "calm" = "before";
+  /** The packets that will be lost on arrival, and those that are held back until the faults are over. */
+  private readonly doomed = new Set<Packet>();
+  private readonly held: Packet[] = [];
+  private leader: LiveNode | undefined;
+  private rival: LiveNode | undefined;
+  private forced: { readonly own: Own; ticks: number } | undefined;
+  /** In the fault-free phase: the time at which timers stop, and the last step whose messages never arrive. */
+  private deadline = Number.POSITIVE_INFINITY;
+  private droppedUpTo = -1;
+  /** The number of steps when all ignored messages were last offered again. */
+  private retriedAt = -1;
+
+  /** The system must have just started. */
+  constructor(live: LiveSystem<unknown>, random: Random) {
+    const timeouts = live.left("timeout");
+    this.live = live;
+    this.random = random;
+    this.conditions = drawConditions(random, live.nodes, timeouts);
+    this.isTight = isTight(timeouts);
+    this.reserve = this.isTight || !Number.isFinite(timeouts) ? -1 : RESERVE * timeouts;
+    this.places = live.nodes.map(() => ({ side: 0, isDown: false, crashesInSync: false, ignored: [] }));
+    const { onset, duration } = this.conditions;
+    this.agenda.add(onset, "disturbance");
+    this.agenda.add(onset + duration, "calm");
+    if (onset === 0) this.phase = "faulty";
+    else if (random.oneIn(2)) this.split();
+    for (const node of live.nodes) this.restartTimers(node);
+  }
+
+  /** Whether the fault-free phase has had all of its time. */
+  get isPastDeadline(): boolean {
+    return this.agenda.now > this.deadline;
+  }
+
+  /** Takes a step. Returns false instead if the faulty phase is over, and after `calmDown` if the run is. */
+  step(): boolean {
+    const { agenda, live } = this;
+    if (this.phase !== "calm" && live.left("timeout") < this.reserve) return false;
+    for (;;) {
+      this.dispatch();
+      const due = agenda.take() ?? this.retryAll();
+      if (due === undefined || (due.item === "calm" && this.phase !== "calm")) return false;
+      if (this.happens(due)) return true;
+    }
+  }
+
+  /** Begins the fault-free phase. */
+  calmDown({ down, dropsMessages, within }: Calm): void {
+    const { live, agenda } = this;
+    this.phase = "calm";
+    this.deadline = agenda.now + within * TIMEOUT;
+    this.doomed.clear();
+    // On a FIFO network, a message that never arrives would block its link.
+    if (dropsMessages && live.network.kind !== "fifo") this.droppedUpTo = live.history.events.length;
+    else live.packets.unscheduled.push(...this.held);
+    for (const node of live.nodes) {
+      Object.assign(this.placeOf(node), { side: 0, isDown: down.includes(node.address), crashesInSync: false });
+      this.restartTimers(node);
+    }
+  }
+
+  private happens(due: Due<Item>): boolean {
+    const { item } = due;
+    if (item instanceof Packet) return this.arrive(item);
+    if (item instanceof Own) return item.due === due && this.fire(item);
+    return this.phase !== "calm" && this.disturb();
+  }
+
+  private placeOf({ number }: LiveNode): Place {
+    return this.places[number]!;
+  }
+
+  // Messages
+
+  private dispatch(): void {
+    const { unscheduled } = this.live.packets;
+    for (let packet = unscheduled.pop(); packet !== undefined; packet = unscheduled.pop()) {
+      const longest = this.longestDelayOf(packet);
+      if (longest === undefined) this.held.push(packet);
+      else this.agenda.add(1 + longest * this.random.fraction(), packet);
+    }
+  }
+
+  /** Returns undefined for a packet that is held back. */
+  private longestDelayOf(packet: Packet): number | undefined {
+    const { random, conditions, live } = this;
+    const isFaulty = this.phase === "faulty";
+    if (packet.isWaiting) return 0;
+    const isCut = this.placeOf(packet.sender).side * this.placeOf(packet.node).side < 0;
+    if (!isCut && !(isFaulty && random.chance(conditions.loss)))
+      return !isFaulty ? LATENCY : random.chance(conditions.lateness) ? LATE : conditions.latency;
+    if (random.chance(conditions.comeback)) return live.network.kind === "fifo" ? undefined : MISSING;
+    if (live.left("lose") === 0) return undefined;
+    this.doomed.add(packet);
+    return LATENCY;
+  }
+
+  private arrive(packet: Packet): boolean {
+    const { live, random } = this;
+    const place = this.placeOf(packet.node);
+    if (!packet.isInFlight || place.isDown || packet.sentAt <= this.droppedUpTo) return false;
+    packet.isWaiting = packet.isBlocked;
+    if (packet.isWaiting) return false;
+    if (this.doomed.size > 0 && this.doomed.delete(packet)) {
+      if (live.strike("lose", packet)) return true;
+      this.held.push(packet);
+      return false;
+    }
+    if (live.packets.isOrphan(packet) && random.oneIn(2)) return live.reset(packet);
+    if (this.phase === "faulty" && random.chance(this.conditions.duplication)) {
+      const isDuplicated = live.strike("duplicate", packet);
+      // A set keeps its messages, so it needs no step to deliver one twice.
+      if (isDuplicated || live.network.kind === "set") this.agenda.add(random.magnitude(10), packet);
+      if (isDuplicated) return true;
+    }
+    if (this.take(packet)) return true;
+    if (++packet.attempts < MOST_ATTEMPTS) place.ignored.push(packet);
+    return false;
+  }
+
+  /** Before the run ends for lack of events, offers every ignored message again. */
+  private retryAll(): Due<Item> | undefined {
+    const { length } = this.live.history.events;
+    if (this.retriedAt === length) return undefined;
+    this.retriedAt = length;
+    for (const node of this.live.nodes) this.retryAt(node, 0);
+    return this.agenda.take();
+  }
+
+  private retryAt(node: LiveNode, delay: number): void {
+    for (const packet of this.placeOf(node).ignored.splice(0))
+      this.agenda.add(delay + 4 * LATENCY * this.random.fraction(), packet);
+  }
+
+  // Timers and actions
+
+  private fire(own: Own): boolean {
+    const { live, forced } = this;
+    const isForced = own === forced?.own;
+    own.due = undefined;
+    if (isForced) this.forced = undefined;
+    if (this.placeOf(own.node).isDown || (own.isTimer && !this.mayTimeOut(own, isForced))) return false;
+    if (!this.take(own)) return false;
+    const isTicking = isForced && own.isTimer && own.isEnabled && live.packets.unscheduled.length === 0;
+    if (isTicking && forced.ticks < MOST_TICKS) this.force(own, forced.ticks + 1);
+    return true;
+  }
+
+  private mayTimeOut({ node }: Own, isForced: boolean): boolean {
+    if (!this.live.allows("timeout", node) || this.isPastDeadline) return false;
+    return isForced || !this.isTight || this.phase === "calm" || this.random.oneIn(ONE_IN.unforcedTimeout);
+  }
+
+  private force(own: Own, ticks: number): void {
+    this.forced = { own, ticks };
+    own.due = this.agenda.add(0, own);
+  }
+
+  private take(cause: Cause): boolean {
+    const { live, random } = this;
+    const { node } = cause;
+    const place = this.placeOf(node);
+    if (place.crashesInSync && live.crash("restart", node, cause)) {
+      place.crashesInSync = false;
+      this.restartTimers(node);
+      return true;
+    }
+    const activity = live.take(cause);
+    if (activity === undefined) return false;
+    if (activity.resets !== undefined) for (const timer of activity.resets) timer.due = undefined;
+    this.updateTimers(node);
+    if (place.ignored.length > 0 && random.oneIn(ONE_IN.retry))
+      live.packets.unscheduled.push(random.remove(place.ignored));
+    return true;
+  }
+
+  private restartTimers(node: LiveNode): void {
+    for (const own of node.own) own.due = undefined;
+    this.updateTimers(node);
+  }
+
+  /** Something that has turned out to be no step waits for the next call of this. */
+  private updateTimers(node: LiveNode): void {
+    for (const own of node.own)
+      if (!own.isEnabled) own.due = undefined;
+      else own.due ??= this.agenda.add(this.delayOf(own), own);
+  }
+
+  private delayOf(own: Own): number {
+    const { duration } = own;
+    const share = this.random.fraction();
+    const most = longestOf(duration);
+    if (most > 0) {
+      const least = typeof duration === "object" ? duration[0] : most;
+      return this.conditions.scale * (least + share * (most - least));
+    }
+    if (this.phase === "faulty") return 2 * share * this.conditions.delays.get(own.route.reducer)!;
+    return own.isTimer ? TIMEOUT * (1 + share) : 4 * LATENCY * share;
+  }
+
+  // Disturbances
+
+  /** Returns whether a node has crashed, which is a step. */
+  private disturb(): boolean {
+    const { random, conditions, live } = this;
+    this.phase = "faulty";
+    this.agenda.add(2 * conditions.period * random.fraction(), "disturbance");
+    if (conditions.hasTakeovers) this.takeOver();
+    else this.split();
+    // A link with order cannot leave a message behind, so it resumes as soon as it may.
+    if (live.network.kind === "fifo") live.packets.unscheduled.push(...this.held.splice(0));
+    return this.mayCrash("destroy") || this.mayCrash("restart");
+  }
+
+  private split(): void {
+    for (const node of this.conditions.roles.flat()) this.placeOf(node).side = this.random.chance(0.3) ? -1 : 1;
+  }
+
+  /** One node's longest timer fires now. A bare majority is on its side, usually without the previous leader. */
+  private takeOver(): void {
+    const { random, live } = this;
+    const { roles } = this.conditions;
+    const members = roles.flat();
+    const candidates = members.filter(({ own }) => own.length > 0);
+    const isComeback = this.rival !== undefined && random.oneIn(ONE_IN.comeback);
+    const leader = isComeback ? this.rival! : random.pick(candidates.length > 0 ? candidates : live.nodes);
+    if (leader !== this.leader) this.rival = this.leader;
+    this.leader = leader;
+
+    const rival = random.oneIn(ONE_IN.reconciliation) ? undefined : this.rival?.number;
+    const numbers = roles.map((role) => role.map(({ number }) => number));
+    const group = drawGroup(random, numbers, { centre: leader.number, rival });
+    for (const node of members) this.placeOf(node).side = group[node.number] ? 1 : -1;
+
+    const enabled = leader.own.filter(({ isEnabled }) => isEnabled);
+    const [longest] = enabled
+      .filter(({ isTimer }) => isTimer)
+      .sort((a, b) => longestOf(b.duration) - longestOf(a.duration));
+    if (!isComeback && enabled.length > 0)
+      this.force(longest === undefined || random.oneIn(ONE_IN.anyStep) ? random.pick(enabled) : longest, 0);
+    this.retryAt(leader, LATENCY);
+  }
+
+  private mayCrash(kind: NodeFault): boolean {
+    const { live, random } = this;
+    if (live.left(kind) === 0 || !random.chance(this.conditions[kind])) return false;
+    const mortal = live.nodes.filter((node) => live.allows(kind, node));
+    if (mortal.length === 0) return false;
+    const node = random.pick(mortal);
+    if (kind === "restart" && node.steps.disk !== undefined && random.oneIn(2)) {
+      this.placeOf(node).crashesInSync = true;
+      return false;
+    }
+    if (!live.crash(kind, node)) return false;
+    this.restartTimers(node);
+    return true;
+  }
+}

@@ -1,0 +1,75 @@
+/** The simulator on random definitions. Each of its runs must replay on the real system to the same final state. */
+import assert from "node:assert/strict";
+import fc from "fast-check";
+import { actorSystem, canonicalText } from "synod";
+import { actorsOf } from "../../src/actors/shortcuts.ts";
+import { isEvaluable, isRecovery } from "../../src/define/property.ts";
+import { CheckedWalk, type Subject } from "../../src/simulate/checking/checked-walk.ts";
+import { type Care, LiveSystem } from "../../src/simulate/simulator/live-system.ts";
+import { obstacleIn } from "../../src/simulate/simulator/obstacle.ts";
+import { replayOn } from "../../src/simulate/simulator/replay.ts";
+import { SimulatedRun } from "../../src/simulate/simulator/run.ts";
+import { seedOfRun } from "../../src/walk/random.ts";
+import type { FaultyPlan } from "./faulty-plans.ts";
+import { definitionOf } from "./faulty-systems.ts";
+import { about, type Plan } from "./subjects.ts";
+
+/** Returns the kinds of the events that were taken, and the names of the properties that were violated. */
+export function compareSimulated<State>(subject: Subject<State>, seed: number, { runs = 24, depth = 40 } = {}) {
+  const { system } = subject;
+  const properties = subject.properties
+    .filter(isEvaluable)
+    .filter((each) => each.kind !== "sometimes" && !isRecovery(each));
+  const checked = new CheckedWalk({ system, properties }, { onViolation: () => false }, "none");
+  const live = new LiveSystem(system.fresh("uncached"));
+  const seen = new Set<string>();
+  for (let number = 0; number < runs; number++) {
+    const care = number % 2 === 0 ? "none" : "careful";
+    // Otherwise a property that fails at once would end every run.
+    const safety = properties.filter(({ name }) => !seen.has(name));
+    const plan = { depth, carefulSteps: depth, safety, recoveries: [], witnesses: [], probes: false, followsMiss: false };
+    const { end, history, suspicion } = new SimulatedRun(live, { ...plan, care, seed: seedOfRun(seed, number) }).play();
+    if (end === "void") continue;
+    assert.ok(history.events.length <= depth, "the run keeps to its depth");
+    replayOn(checked, history);
+    requireSameState(live, checked, care);
+    for (const event of history.events) {
+      seen.add(event.kind);
+      for (const trait of ["within", "lost", "chose"]) if (trait in event) seen.add(trait);
+    }
+    if (suspicion === undefined) continue;
+    assert.ok(suspicion.property, "no step throws");
+    const isConfirmed = checked.violated.includes(suspicion.property);
+    assert.ok(isConfirmed || care === "none", `${suspicion.property.name} holds on the walk`);
+    if (isConfirmed) seen.add(suspicion.property.name);
+  }
+  return seen;
+}
+
+/** Only a careful run knows which steps have no effect, and so leave their message and their budget. */
+function requireSameState<State>(live: LiveSystem<State>, { walk }: CheckedWalk<State>, care: Care): void {
+  const read = live.readPresent();
+  const observers = actorsOf(live.system)?.steps[0]?.shared.observers ?? [];
+  const ofMessages = observers.filter(({ definition }) => definition.observeMessage).map(({ component }) => component);
+  if (care !== "none") assert.equal(walk.depth, live.history.events.length, "the real system takes every step");
+  for (const [at, { name, internal, isBudget, isExact }] of live.system.components.entries()) {
+    const [own, real] = [read(at), walk.cells[at]?.value];
+    if (internal !== undefined || (care === "none" && (isExact || ofMessages.includes(at)))) continue;
+    if (care === "none" && isBudget) assert.ok(Number(own) >= 0 && Number(own) <= Number(real), name);
+    else assert.equal(canonicalText(own), canonicalText(real), name);
+  }
+}
+
+export function simulatedAlike(plan: Plan, seed: number): void {
+  about(plan, (subject) => {
+    const system = subject.system();
+    fc.pre(obstacleIn(system) === undefined);
+    compareSimulated({ system, properties: subject.properties() }, seed);
+  });
+}
+
+export function faultySimulatedAlike(plan: FaultyPlan): void {
+  const system = actorSystem(definitionOf(plan));
+  fc.pre(obstacleIn(system) === undefined);
+  compareSimulated({ system, properties: [] }, plan.seed);
+}

@@ -1,0 +1,349 @@
+// The simulator takes the same steps as the checked walk, and leaves every verdict to it.
+
+import fc from "fast-check";
+import {
+  actorSystem,
+  always,
+  bag,
+  check,
+  defineNode,
+  fifo,
+  type Property,
+  schedules,
+  set,
+  simulate,
+  sometimes,
+  step,
+  violation,
+} from "synod";
+import { expect, test } from "vitest";
+import { paxos } from "../../../models/paxos/index.ts";
+import { accountOf } from "../../../src/report/account.ts";
+import { lostShortcutTexts, simulatorText } from "../../../src/report/shortcuts.ts";
+import { heuristicsWithout } from "../../../src/simulate/heuristics.ts";
+import { merged } from "../../../src/simulate/results/conclusion.ts";
+import { ROUND, Runner } from "../../../src/simulate/runner.ts";
+import { compareSimulated } from "../../differential/simulated-runs.ts";
+import { modelOf } from "../../model-of.ts";
+
+type Peer = { log: number[]; copy: number[]; seen: Map<number, { times: number }>; mark?: number | undefined };
+type Log = { type: "log"; log: number[] };
+type View = { nodes: { peer: readonly Peer[] } };
+
+/** Its handlers have the habits that go wrong on mutable objects, unless those are copied. */
+function peers({ network = bag({ noop: "leave" }), onLog = (_: Peer) => {}, timeouts = 9 } = {}) {
+  const peer = defineNode<Peer, Log, { length: number }>({
+    name: "peer",
+    initial: () => ({ log: [], copy: [], seen: new Map() }),
+    durable: ["log"],
+    timers: {
+      append: {
+        run(self, { broadcast, index }) {
+          self.log.push(index);
+          broadcast("peer", { type: "log", log: self.log });
+        },
+      },
+    },
+    actions: {
+      alias: { run: (self) => void Object.assign(self, { copy: self.log, mark: undefined }) },
+    },
+    on: {
+      log(self, { log }, { record, choose }) {
+        onLog(self);
+        if (log.length < self.log.length) return;
+        const seen = self.seen.get(log.length);
+        if (seen === undefined) self.seen.set(log.length, { times: 1 });
+        else seen.times++;
+        self.log = log;
+        if (log.length === 2) self.mark = choose([1, 2]);
+        record({ length: log.length });
+      },
+    },
+  });
+  const lengths = {
+    initial: new Set<object>(),
+    observe: (old: Set<object>, event: object) => new Set([...old, event]),
+  };
+  const faults = { timeout: timeouts, restart: 2, ...(network.kind !== "set" && { loss: 2, duplication: 2 }) };
+  return actorSystem({ nodes: { peer: [peer, peer, peer] }, network, faults, observers: { lengths } });
+}
+
+const shorterThan = (limit: number) =>
+  always<View>("short", ({ nodes }) =>
+    nodes.peer.some(({ log }) => log.length >= limit) ? violation("long") : undefined,
+  );
+const remembers = step<View>("remembers", (before, after) =>
+  (after.nodes.peer[1]?.seen.size ?? 0) < (before.nodes.peer[1]?.seen.size ?? 0) ? violation("forgot") : undefined,
+);
+const large = (onLog?: (self: Peer) => void) =>
+  modelOf(peers({ timeouts: 60, ...(onLog && { onLog }) }), shorterThan(99));
+
+/** Its invariant fails once in a while, but only on the simulator's live states, which are not frozen. */
+function overflowing() {
+  let calls = 0;
+  const isLive = ({ nodes }: View) => !Object.isFrozen(nodes);
+  const flaky = always<View>("short", (state) => (isLive(state) && ++calls % 97 === 1 ? violation("long") : undefined));
+  return modelOf(peers({ timeouts: 60 }), flaky);
+}
+
+const SIMULATED = { seed: 1, runs: 2, strategy: "in-place" };
+
+test.each([
+  ["bag", bag({ noop: "leave" }), "duplicate"],
+  ["consuming bag", bag({ noop: "consume" }), "duplicate"],
+  ["fifo", fifo(), "lose"],
+  ["set", set(), "deliver"],
+])("every run agrees with the walk, on a %s", (_, network, kind) => {
+  const system = peers({ network });
+  const quiet = always<ReturnType<typeof system.state>>("quiet", (state) =>
+    state.network.ofType("log").length > 4 ? violation("busy") : undefined,
+  );
+  const few = always<ReturnType<typeof system.state>>("few", ({ observed }) =>
+    observed.lengths.size > 2 ? violation("many lengths") : undefined,
+  );
+  const seen = compareSimulated(modelOf(system, shorterThan(3), remembers, quiet, few), 1, { runs: 60 });
+  expect([...seen]).toEqual(expect.arrayContaining([kind, "restart", "short", "remembers", "quiet"]));
+});
+
+/** It announces each write before or after it has synced it, and a peer keeps the highest announcement. */
+function writers(unsynced: "prefix" | "subset", order: "early" | "late" = "late") {
+  const writer = defineNode<{ log: number[]; count: number; heard: number }, { type: "wrote"; count: number }>({
+    name: "writer",
+    initial: () => ({ log: [], count: 0, heard: 0 }),
+    durable: ["log", "count"],
+    unsynced,
+    timers: {
+      write: {
+        run(self, { broadcast, sync, choose }) {
+          self.log.push(choose([1, 2]));
+          const message = { type: "wrote", count: ++self.count } as const;
+          if (order === "early") broadcast("writer", message);
+          sync();
+          if (order === "late") broadcast("writer", message);
+          self.log.push(0);
+        },
+      },
+    },
+    on: { wrote: (self, { count }) => ({ ...self, heard: Math.max(self.heard, count) }) },
+  });
+  const faults = { timeout: 60, restart: { times: 4, disconnects: true }, loss: 2, duplication: 2 };
+  const system = actorSystem({ nodes: { writer: [writer, writer] }, network: fifo(), faults });
+  const kept = always<ReturnType<typeof system.state>>("kept", ({ nodes: { writer } }) =>
+    (writer[0]?.heard ?? 0) > (writer[1]?.count ?? 0) ? violation("an announced write is gone") : undefined,
+  );
+  return modelOf(system, kept);
+}
+
+test.each(["prefix", "subset"] as const)("disks (%s) and connections agree with the walk", (unsynced) => {
+  const seen = [...compareSimulated(writers(unsynced), 1, { runs: 80 })];
+  expect(seen).toEqual(expect.arrayContaining(["within", "lost", "reset", "chose", "lose", "duplicate"]));
+  expect(seen).not.toContain("kept");
+});
+
+test("it finds a crash between a message and its sync", () => {
+  expect(compareSimulated(writers("prefix", "early"), 1, { runs: 200 })).toContain("kept");
+});
+
+test("a handler may store a part of a message, and change it later", () => {
+  const node = defineNode<{ logs: number[][] }, Log>({
+    name: "keeper",
+    initial: () => ({ logs: [] }),
+    timers: { tell: { run: (_, { broadcast }) => broadcast("keeper", { type: "log", log: [] }) } },
+    on: {
+      log({ logs }, { log }) {
+        logs.at(-1)?.push(1);
+        logs.push(log);
+      },
+    },
+  });
+  const system = actorSystem({ nodes: { keeper: [node, node, node] }, network: fifo() });
+  expect(compareSimulated(modelOf(system), 1)).toContain("deliver");
+});
+
+test("Paxos takes the same steps", () => {
+  expect(compareSimulated(paxos.configured("large"), 1, { runs: 4, depth: 60 })).toContain("timeout");
+});
+
+test("a pass counts its runs too, and they leave the other runs as they are", async () => {
+  const result = await simulate(large(), { seed: 1, runs: 6 });
+  const without = new Runner(large(), { seed: 1, heuristics: heuristicsWithout("simulator") });
+  for (let run = 0; run < 6; run++) without.play(run);
+  const { runs = 0, steps = 0 } = result.inPlace ?? {};
+  expect(without.simulatorTotals.extent.runs).toBe(0);
+  expect(result.steps - steps).toBe(without.checked.steps);
+  expect(accountOf(result).words).toBe(`no failure in ${6 + runs} runs`);
+  expect(simulatorText(result)).toBe(`6 runs checked in every step, and ${runs} sampled in the simulator`);
+});
+
+test("a model that cannot use it is told why", async () => {
+  const system = actorSystem({ nodes: { counter: [counter(() => {})] }, network: fifo(), time: { delay: 1 } });
+  const result = await simulate({ ...modelOf(system), runs: 2 }, { seed: 1 });
+  expect(lostShortcutTexts(result)).toEqual(["far fewer runs without the simulator: it does not support `time`"]);
+});
+
+type Counter = { count: number; parts: { first: number[]; second: number[] } };
+type Counting = { nodes: { counter: readonly Counter[] } };
+
+/** Counts to 400, which is beyond the first careful run and the runs on the walk. */
+function counter(onCount: (self: Counter) => void, isEnabled = ({ count }: Counter) => count < 400) {
+  return defineNode<Counter, never>({
+    name: "counter",
+    initial: () => ({ count: 0, parts: { first: [], second: [] } }),
+    actions: {
+      count: {
+        enabled: isEnabled,
+        run(self) {
+          self.count++;
+          onCount(self);
+        },
+      },
+    },
+    on: {},
+  });
+}
+
+const counting = (node: ReturnType<typeof counter>, ...properties: Property<Counting>[]) =>
+  modelOf<Counting>(actorSystem({ nodes: { counter: [node] }, network: fifo() }), ...properties);
+
+const secondIsEmpty = always<Counting>("empty", ({ nodes }) =>
+  nodes.counter[0]?.parts.second.length ? violation("the second array has an item") : undefined,
+);
+
+test("a suspicion that comes from a shared object neither fails the model nor ends the sampling", async () => {
+  function share({ count, parts }: Counter) {
+    if (count === 350) parts.second = parts.first;
+    if (count === 351) parts.first.push(1);
+  }
+  const { failures, inPlace } = await simulate(counting(counter(share), secondIsEmpty), SIMULATED);
+  expect(failures).toEqual([]);
+  expect(inPlace).not.toHaveProperty("unconfirmed");
+});
+
+test("a constant that a handler assigns to a field is never changed", async () => {
+  const constant = { first: [], second: [] };
+  function assign(self: Counter) {
+    if (self.count === 350) self.parts = constant;
+    if (self.count === 351) self.parts.first.push(1);
+  }
+  await simulate(counting(counter(assign), secondIsEmpty), SIMULATED);
+  expect(constant).toEqual({ first: [], second: [] });
+});
+
+test("a property that misleads it every time is given up, with a remark instead of a warning", async () => {
+  const misleading = always<Counting>("frozen", ({ nodes }) =>
+    Object.isFrozen(nodes) ? undefined : violation("live"),
+  );
+  const result = await simulate(
+    counting(
+      counter(() => {}),
+      misleading,
+      secondIsEmpty,
+    ),
+    SIMULATED,
+  );
+  expect(result).toMatchObject({ verdict: "no-failure", warnings: [], inPlace: { steady: { longest: 400 } } });
+  expect(lostShortcutTexts(result).join()).toContain("stopped looking for failures of frozen");
+});
+
+test("a guard that throws in a late state is reported", async () => {
+  const node = counter(
+    () => {},
+    ({ count }) => count < 350 || JSON.parse(""),
+  );
+  await expect(simulate(counting(node, secondIsEmpty), SIMULATED)).rejects.toMatchObject({ code: "SYN010" });
+});
+
+test("a witness that only the simulator reaches is confirmed on the walk", async () => {
+  const late = sometimes<Counting>("late", ({ nodes }) => nodes.counter[0]?.count === 400);
+  const { witnesses } = await simulate(
+    counting(
+      counter(() => {}),
+      secondIsEmpty,
+      late,
+    ),
+    SIMULATED,
+  );
+  expect(witnesses).toMatchObject([{ run: 1 }]);
+});
+
+test("a small model gets none", async () => {
+  const result = await simulate(modelOf(peers({ timeouts: 1 }), shorterThan(9)), { seed: 1, runs: 20 });
+  expect(result.inPlace).toBeUndefined();
+});
+
+test("a round has the same simulated runs after other rounds", () => {
+  const [first, second] = [[], [0, 1, 2, 3]].map((earlier) => {
+    const runner = new Runner(large(), { seed: 1, audit: "none" });
+    for (const run of earlier) runner.play(run);
+    const { steps } = runner.simulatorTotals.extent;
+    for (let run = ROUND; run < ROUND + 6; run++) runner.play(run);
+    return runner.simulatorTotals.extent.steps - steps;
+  });
+  expect(first).toBeGreaterThan(0);
+  expect(second).toBe(first);
+});
+
+test("a violation is reported with its trace and its strategy", async () => {
+  const { failures } = await simulate(modelOf(peers(), shorterThan(6)), { seed: 1, runs: 1, strategy: "in-place" });
+  expect(failures).toMatchObject([{ run: 1, strategy: "in-place", counterexample: { property: "short" } }]);
+});
+
+test.each([
+  ["throws", () => JSON.parse(""), "SYN010"],
+  ["stores an invalid value", (self: Peer) => Object.assign(self, { copy: [Number.NaN] }), "SYN012"],
+])("a handler that %s fails with its run", async (_, misbehave, code) => {
+  const model = large((self) => void (self.log.length > 5 && misbehave(self)));
+  await expect(simulate(model, { seed: 1, runs: 1, strategy: "in-place" })).rejects.toMatchObject({
+    code,
+    run: { random: { strategy: "in-place" } },
+  });
+});
+
+test("a limit stops a batch within a run", () => {
+  let steps = 0;
+  const runner = new Runner(large(), { strategy: "in-place", isOver: () => ++steps >= 300 });
+  expect([runner.play(0), steps]).toEqual(["left", 300]);
+});
+
+test("a suspect run that does not replay is a warning, in any shard", async () => {
+  const unconfirmed = expect.objectContaining({ name: "unconfirmed-run", subject: "short" });
+  const first = await simulate(large(), { seed: 1, runs: 1, shard: { part: 1, of: 2 } });
+  const second = await simulate(overflowing(), { seed: 1, runs: ROUND + 6, shard: { part: 2, of: 2 } });
+  expect(second.failures).toEqual([]);
+  expect(second.namedWarnings).toContainEqual(unconfirmed);
+  expect(merged([first, second]).namedWarnings).toContainEqual(unconfirmed);
+});
+
+test("a property whose run does not replay leaves the others their runs", async () => {
+  const { inPlace } = await simulate(overflowing(), { seed: 1, runs: 5, strategy: "in-place" });
+  expect(inPlace?.runs).toBeGreaterThan(10);
+});
+
+test("a limit that strikes while a failure is being confirmed does not lose it", () => {
+  const isOver = () => runner.checked.steps > 0;
+  const runner: Runner<View> = new Runner<View>(modelOf(peers(), shorterThan(2)), { strategy: "in-place", isOver });
+  expect(runner.play(0)).toBe("violated");
+});
+
+test("a check reports a suspect run that does not replay", async () => {
+  const stop = new AbortController();
+  const { namedWarnings } = await check(overflowing(), {
+    signal: stop.signal,
+    onProgress: ({ guided }) => void ((guided?.runs ?? 0) > 8 && stop.abort()),
+  });
+  expect(namedWarnings?.map(({ name }) => name)).toContain("unconfirmed-run");
+});
+
+test("strict schedules fail on a suspect run that does not replay", () => {
+  const runs = schedules(overflowing(), { strict: true });
+  expect(() => fc.sample(runs, { seed: 1, numRuns: 400 })).toThrow("[unconfirmed-run: short]");
+});
+
+test("guided runs say when they are cut off", async () => {
+  const { cut } = await simulate(large(), { seed: 1, runs: 3, depth: 3, strategy: "guided" });
+  expect(cut).toBe(3);
+});
+
+test("an unknown heuristic is refused", () => {
+  expect(() => heuristicsWithout("forgottenStates,sweep")).toThrow('there is no heuristic "sweep"');
+});
