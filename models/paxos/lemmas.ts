@@ -114,9 +114,9 @@ export function catchUpLemma(bounds: Bounds) {
 /** How the servers relate to each other. `enough` votes are too many for any quorum of promises to miss. */
 export const clusterLemmas = (enough: number) => [
   always<StateWithVotes>("latest-votes-are-stored", ({ nodes, observed }) => {
-    for (const [index, server] of nodes.server.entries())
+    for (const [address, server] of nodes.server.map((each, index) => [`server ${index}`, each] as const))
       for (const [slot, all] of isRecovering(server) ? [] : observed.cast) {
-        const latest = all.find(({ by, isLost }) => by === `server ${index}` && !isLost);
+        const latest = all.find(({ by, isLost }) => by === address && !isLost);
         if (latest === undefined || slot < server.snapshot.executed) continue;
         // A replacement may have recovered a later vote from another server.
         if (!all.some((vote) => vote.epoch >= latest.epoch && isSame(vote, server.votes.get(slot))))

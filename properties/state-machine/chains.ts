@@ -94,6 +94,7 @@ export function chainObserver(role: string, quorum: number): Observer<Chains, An
       if (fact?.type === "submitted") return afterSubmission(chains, fact, node);
       return fact?.type === "answered" ? afterAnswer(chains, fact.id, node) : chains;
     },
+    sampled: true,
     observeMessage: (chains, passage) => (passage.kind === "sent" ? afterSend : afterReceipt)(chains, passage),
   };
 }

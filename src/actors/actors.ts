@@ -47,6 +47,11 @@ export interface Observer<Seen, Recorded = never> {
    */
   observeMessage?(seen: Seen, passage: InFlight<Message> & { readonly kind: "received" | "sent" }, node: Address): Seen;
   /**
+   * `observeMessage` slows the simulator down. With this, it updates the observer only at the start of a few runs, so
+   * the properties that read it must hold for an outdated value too.
+   */
+  readonly sampled?: boolean;
+  /**
    * Returns a table for the HTML page of a run, given the observation after a step and the events received up to then.
    * A search never calls it, so the table may show more than the observation stores.
    */

@@ -2,8 +2,16 @@
 
 import { actsOn, isNodeFault } from "../define/event-kinds.ts";
 import type { Network } from "../define/network.ts";
-import type { Group, InPlace, MessageFaults, Splitting, WiredGroup, Wiring } from "../define/system.ts";
-import { wiringOf as declaredWiringOf, type System } from "../define/system.ts";
+import {
+  wiringOf as declaredWiringOf,
+  type Group,
+  type InPlace,
+  type MessageFaults,
+  type Splitting,
+  type System,
+  type WiredGroup,
+  type Wiring,
+} from "../define/system.ts";
 import type { Node } from "./actors.ts";
 import type { Budget } from "./faults.ts";
 import { inPlace } from "./in-place.ts";

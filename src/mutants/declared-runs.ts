@@ -7,7 +7,6 @@ import type { Checkable } from "../define/model.ts";
 import { isEvaluable, isRecovery } from "../define/property.ts";
 import { SECOND } from "../engine/costs.ts";
 import { nowAndThen } from "../engine/limits.ts";
-import { OPENING } from "../simulate/draws/sequence.ts";
 import { simulate } from "../simulate/simulate.ts";
 import { Budget, type CommandLimits, isOver } from "./budget.ts";
 import type { Mutant } from "./mutant.ts";
@@ -23,7 +22,7 @@ export interface RunsTarget extends Target {
 }
 
 /** The number of stretches that are measured, and the work after which each of them ends. */
-const MEASURED = { stretches: OPENING + 2, work: SECOND / 4 };
+const MEASURED = { stretches: 10, work: SECOND / 4 };
 /** Steps are recorded in so many draws, and in so many runs in all. */
 const RECORDED = { draws: 4, runs: 8 };
 

@@ -28,7 +28,7 @@ export interface IndependentRun<State> {
   readonly schedule: Schedule;
   readonly failure: Failure<State> | undefined;
   /** Whether the seed calls for a campaign or a batch after the run, even if that was skipped. */
-  readonly hasCampaign: boolean;
+  readonly hasFurtherRuns: boolean;
 }
 
 export class IndependentRuns<State> {
@@ -76,8 +76,8 @@ export class IndependentRuns<State> {
       const hasFailed = hasBatch && runner.playLoneBatch(own) === "violated";
       if (isGuided && !hasFailed) runner.playBriefCampaign(random, this.campaignSteps);
     }
-    const hasCampaign = hasBatch || isGuided;
-    return { schedule, failure: runner.failures[0], hasCampaign };
+    const hasFurtherRuns = hasBatch || isGuided;
+    return { schedule, failure: runner.failures[0], hasFurtherRuns };
   }
 
   /** Returns the states of a run, by repeating its memoised steps if necessary. Throws SYN023 if one is not enabled. */

@@ -32,8 +32,8 @@ export class Stretches {
   constructor(draws: Domain | undefined, limit: number, shard: Shard = { part: 1, of: 1 }) {
     this.limit = limit;
     this.shard = shard;
-    this.early = draws ? lengthsOfDraws(draws, shard.part - 1) : [ROUND];
-    this.later = draws ? lengthsOfDraws(draws, 1) : [ROUND];
+    this.early = draws ? lengthsOfDraws(shard.part - 1) : [ROUND];
+    this.later = draws ? lengthsOfDraws(1) : [ROUND];
     const rounds = Math.ceil((limit / ROUND - shard.part + 1) / shard.of);
     let count = rounds <= 0 ? 0 : this.early.length + (rounds - 1) * this.later.length;
     while (count > 0 && Number.isFinite(count) && this.at(count - 1).length <= 0) count--;

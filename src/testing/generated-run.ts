@@ -104,10 +104,10 @@ export class GeneratedRun<State> {
   /** Throws SYN023 if the run's violation does not reproduce. */
   static of<State>(
     source: Source<State>,
-    { schedule, failure, hasCampaign }: IndependentRun<State>,
+    { schedule, failure, hasFurtherRuns }: IndependentRun<State>,
   ): GeneratedRun<State> {
     const candidate = { ...(failure?.schedule ?? schedule), loop: failure?.loop, violated: failure?.property };
-    const scheduled = hasCampaign ? schedule : undefined;
+    const scheduled = hasFurtherRuns ? schedule : undefined;
     return new GeneratedRun(source, candidate, { lengthAtFirst: candidate.steps.length, scheduled });
   }
 

@@ -98,7 +98,7 @@ function defineTests(model: unknown, given: TestModelOptions, called: Error): vo
 
   // The checks would share one thread, and count against each other's timeouts.
   const settings = { timeout, concurrent: false };
-  for (const each of inOrder([...chosen, ...replays]))
+  for (const each of [...replays, ...inOrder(chosen)])
     vitest.test(`${each.name}${variant}`, settings, async ({ task }) => {
       const failure = await failureOf(each, model, { ...request, strict }, task as RunningTest).catch((thrown) => {
         throw thrownAt(called, thrown);

@@ -5,7 +5,7 @@ import { actorSystem, canonicalText } from "synod";
 import { actorsOf } from "../../src/actors/shortcuts.ts";
 import { isEvaluable, isRecovery } from "../../src/define/property.ts";
 import { CheckedWalk, type Subject } from "../../src/simulate/checking/checked-walk.ts";
-import { type Care, LiveSystem } from "../../src/simulate/simulator/live-system.ts";
+import { LiveSystem } from "../../src/simulate/simulator/live-system.ts";
 import { obstacleIn } from "../../src/simulate/simulator/obstacle.ts";
 import { replayOn } from "../../src/simulate/simulator/replay.ts";
 import { SimulatedRun } from "../../src/simulate/simulator/run.ts";
@@ -24,15 +24,23 @@ export function compareSimulated<State>(subject: Subject<State>, seed: number, {
   const live = new LiveSystem(system.fresh("uncached"));
   const seen = new Set<string>();
   for (let number = 0; number < runs; number++) {
-    const care = number % 2 === 0 ? "none" : "careful";
+    const isCareful = number % 2 === 1;
     // Otherwise a property that fails at once would end every run.
     const safety = properties.filter(({ name }) => !seen.has(name));
-    const plan = { depth, carefulSteps: depth, safety, recoveries: [], witnesses: [], probes: false, followsMiss: false };
-    const { end, history, suspicion } = new SimulatedRun(live, { ...plan, care, seed: seedOfRun(seed, number) }).play();
+    const plan = {
+      depth,
+      carefulSteps: isCareful ? depth : 0,
+      safety,
+      recoveries: [],
+      witnesses: [],
+      probes: false,
+      followsMiss: false,
+    };
+    const { end, history, suspicion } = new SimulatedRun(live, { ...plan, seed: seedOfRun(seed, number) }).play();
     if (end === "void") continue;
     assert.ok(history.events.length <= depth, "the run keeps to its depth");
     replayOn(checked, history);
-    requireSameState(live, checked, care);
+    requireSameState(live, checked, isCareful);
     for (const event of history.events) {
       seen.add(event.kind);
       for (const trait of ["within", "lost", "chose"]) if (trait in event) seen.add(trait);
@@ -40,22 +48,22 @@ export function compareSimulated<State>(subject: Subject<State>, seed: number, {
     if (suspicion === undefined) continue;
     assert.ok(suspicion.property, "no step throws");
     const isConfirmed = checked.violated.includes(suspicion.property);
-    assert.ok(isConfirmed || care === "none", `${suspicion.property.name} holds on the walk`);
+    assert.ok(isConfirmed || !isCareful, `${suspicion.property.name} holds on the walk`);
     if (isConfirmed) seen.add(suspicion.property.name);
   }
   return seen;
 }
 
 /** Only a careful run knows which steps have no effect, and so leave their message and their budget. */
-function requireSameState<State>(live: LiveSystem<State>, { walk }: CheckedWalk<State>, care: Care): void {
+function requireSameState<State>(live: LiveSystem<State>, { walk }: CheckedWalk<State>, isCareful: boolean): void {
   const read = live.readPresent();
   const observers = actorsOf(live.system)?.steps[0]?.shared.observers ?? [];
   const ofMessages = observers.filter(({ definition }) => definition.observeMessage).map(({ component }) => component);
-  if (care !== "none") assert.equal(walk.depth, live.history.events.length, "the real system takes every step");
+  if (isCareful) assert.equal(walk.depth, live.history.events.length, "the real system takes every step");
   for (const [at, { name, internal, isBudget, isExact }] of live.system.components.entries()) {
     const [own, real] = [read(at), walk.cells[at]?.value];
-    if (internal !== undefined || (care === "none" && (isExact || ofMessages.includes(at)))) continue;
-    if (care === "none" && isBudget) assert.ok(Number(own) >= 0 && Number(own) <= Number(real), name);
+    if (internal !== undefined || (!isCareful && (isExact || ofMessages.includes(at)))) continue;
+    if (!isCareful && isBudget) assert.ok(Number(own) >= 0 && Number(own) <= Number(real), name);
     else assert.equal(canonicalText(own), canonicalText(real), name);
   }
 }

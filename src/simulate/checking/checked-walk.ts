@@ -50,7 +50,7 @@ const UNFINISHED =
   "one fault-free run took much of the time without reaching the goal; allow more time, or shorten the longest timeout";
 
 /** The limits on the initial states that are tried at once, and on further sets of down nodes and their steps. */
-const INITIAL = { states: 256, sets: 16, steps: 300 };
+const INITIAL = { states: 256, sets: 16, steps: 100 };
 
 export class CheckedWalk<State> {
   readonly walk: Walk<State>;

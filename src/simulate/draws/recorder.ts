@@ -11,8 +11,7 @@ import type { RoundCoverage } from "../results/coverage.ts";
 import { inventoryOf } from "../results/inventory.ts";
 import { joinedParts, type ThreadPart } from "../results/part.ts";
 import { tallyOf } from "../results/tally.ts";
-import type { RunEnd, Runner, RunnerOptions } from "../runner.ts";
-import { ROUND } from "../runner.ts";
+import { ROUND, type RunEnd, type Runner, type RunnerOptions } from "../runner.ts";
 import type { StretchPlace } from "../stretches.ts";
 import { refutedBy } from "./refuted.ts";
 import { DrawSequence } from "./sequence.ts";
@@ -41,7 +40,7 @@ export class DrawRecorder<State> implements Recording<State> {
   constructor(model: Checkable<State>, domain: Domain, options: RunnerOptions & { readonly seed: number }) {
     this.model = model;
     this.domain = domain;
-    this.options = { ...options, isOfDraw: true };
+    this.options = { ...options, isOfDraw: true, confirmedWitnesses: new Set() };
     this.sequence = new DrawSequence(domain, options.seed);
   }
 

@@ -11,15 +11,13 @@ import { Random, seedOfRun } from "../../walk/random.ts";
 import { ROUND } from "../runner.ts";
 
 /** Most bugs need the right bounds rather than many runs, so this many first runs each have a draw of their own. */
-export const OPENING = 8;
+const OPENING = 48;
 
 /**
  * The runs of each draw, by quarter of a round. Short draws try more combinations, and long ones let a campaign go
  * deep. Shards get whole rounds, so each of them meets every length. The first round keeps the first one.
  */
 const RUNS = [8, 16, 8, 64];
-/** The first round has draws of this length instead, if a parameter has more than so many values. */
-const SHORT = { runs: 4, values: 8 };
 
 /** The attempts to find an allowed combination with fresh values of all parameters, of a random one, and of any. */
 const TRIES = { all: 16, one: 256, any: 10_000 };
@@ -48,16 +46,15 @@ export class DrawSequence {
   private combinationsIn(round: number): Settings[] {
     // No run has a negative number.
     const urn = new Urn(this.domain, new Random(seedOfRun(this.seed, -1 - round)));
-    return lengthsOfDraws(this.domain, round).flatMap((runs) => new Array<Settings>(runs).fill(urn.draw()));
+    return lengthsOfDraws(round).flatMap((runs) => new Array<Settings>(runs).fill(urn.draw()));
   }
 }
 
 /** Returns the number of runs in each draw of a round. All rounds after the first are alike. */
-export function lengthsOfDraws({ values }: Domain, round: number): number[] {
+export function lengthsOfDraws(round: number): number[] {
   const filling = (total: number, runs: number) => new Array<number>(total / runs).fill(runs);
   if (round > 0) return RUNS.flatMap((runs) => filling(ROUND / RUNS.length, runs));
-  const isShort = Object.values(values).some(({ length }) => length > SHORT.values);
-  return [...filling(OPENING, 1), ...filling(ROUND - OPENING, isShort ? SHORT.runs : RUNS[0]!)];
+  return [...filling(OPENING, 1), ...filling(ROUND - OPENING, RUNS[0]!)];
 }
 
 /** Draws allowed combinations, and prefers the values that have not had their turn. */

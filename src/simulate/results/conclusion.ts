@@ -278,6 +278,7 @@ export function merged(parts: readonly [SimulationResult, ...SimulationResult[]]
     stoppedTimers: () => parts.flatMap(stoppedTimersIn),
     refuted,
     warned: mergedWarnings(parts, refuted),
+    withoutSimulator: parts.flatMap(({ withoutSimulator }) => withoutSimulator ?? [])[0],
     hasStoppedTrials: parts.some(({ hasStoppedTrials }) => hasStoppedTrials),
     engine: { threads: Math.max(...parts.map(({ engine }) => engine.threads)) },
     seconds: sum(parts.map(({ seconds }) => seconds)),

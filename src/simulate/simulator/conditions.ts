@@ -4,6 +4,7 @@
  */
 
 import { groupedBy } from "../../base/grouped.ts";
+import type { NodeFault } from "../../define/event-kinds.ts";
 import type { Duration } from "../../define/node.ts";
 import type { Random } from "../../walk/random.ts";
 import type { LiveNode, Own, Reducer } from "./live-node.ts";
@@ -21,6 +22,8 @@ export interface Conditions {
   readonly roles: readonly (readonly LiveNode[])[];
   /** Whether each disturbance forces a takeover, instead of splitting the nodes at random. */
   readonly hasTakeovers: boolean;
+  /** The chance that a takeover has two candidates, and no partition. */
+  readonly duel: number;
   /** The time of the first disturbance, the mean time between two, and the time for which they go on. */
   readonly onset: number;
   readonly period: number;
@@ -35,6 +38,9 @@ export interface Conditions {
   /** The chances that a disturbance crashes a node, or destroys one. */
   readonly restart: number;
   readonly destroy: number;
+  /** The chance that a message has the aftermath of its type, and whether its sender is then cut off. */
+  readonly aftermath: number;
+  readonly isolatesSenders: boolean;
   /** The factor on declared durations, and the mean delays of the timers and actions that have none. */
   readonly scale: number;
   readonly delays: ReadonlyMap<Reducer, number>;
@@ -49,23 +55,43 @@ export function drawConditions(random: Random, nodes: readonly LiveNode[], timeo
   const delayOf = ({ node, isTimer }: Own) => {
     const usual = random.pick(isTimer ? [200, 400, 800] : [50, 200, 400]);
     // A leader that will soon be replaced needs its requests quickly, and no rivals of its own.
-    return hasTakeovers ? usual * (roles.some((role) => role.includes(node)) ? 2 : 0.25) : usual;
+    if (!hasTakeovers) return usual;
+    return usual * (roles.some((role) => role.includes(node)) ? 4 : isTimer ? 1 : 0.25);
   };
   return {
     roles,
     hasTakeovers,
+    duel: random.pick([0, 0, 0.2, 0.7]),
     onset: random.oneIn(4) ? 10 * random.magnitude(9) : 0,
     period: random.pick(hasTakeovers ? [30, 60, 120] : [100, 400, 900]),
     duration: length * (500 + 3000 * random.fraction()) * (hasTakeovers ? 0.4 : 1),
     latency: hasTakeovers ? LATENCY : LATENCY * random.pick([1, 1, 4]),
-    loss: random.pick([0, 0.1, 0.3]),
-    lateness: random.pick(hasTakeovers ? [0, 0.1] : [0, 0.1, 0.4]),
+    loss: random.pick([0, 0, 0.1, 0.3]),
+    lateness: random.pick(hasTakeovers ? [0, 0, 0.1] : [0, 0.1, 0.4]),
     duplication: random.pick([0.02, 0.1]),
     comeback: random.pick([0, 0.2, 1]),
-    restart: random.pick([0, 0.3, 1]),
-    destroy: 0.25 / length,
+    restart: random.pick([0, 0, 0.3, 1]),
+    destroy: 0.1 / length,
+    aftermath: random.pick([0.2, 0.7]),
+    isolatesSenders: random.oneIn(2),
     scale: drawScale(random, roles.flat()),
     delays: new Map(own.map((each) => [each.route.reducer, delayOf(each)])),
+  };
+}
+
+/** How one run treats the messages of one type. Many bugs need the same misfortune to strike at one place. */
+export interface Treatment {
+  readonly loss: number;
+  readonly lateness: number;
+  /** What may happen to a node just after it has answered one. */
+  readonly aftermath: NodeFault | undefined;
+}
+
+export function drawTreatment(random: Random, { loss, lateness }: Conditions): Treatment {
+  return {
+    loss: random.oneIn(6) ? 0.5 : loss,
+    lateness: random.oneIn(4) ? 0.6 : lateness,
+    aftermath: random.oneIn(4) ? "destroy" : random.oneIn(3) ? "restart" : undefined,
   };
 }
 

@@ -24,6 +24,9 @@ type Fields = Record<string, Value>;
 /** A handler, a timer or an action. The nodes of a role share it. */
 export interface Reducer {
   readonly action: string;
+  /** The number of its steps, up to now and before the current run. */
+  calls: number;
+  earlierCalls: number;
   /** Set once it has done something that takes the earlier state to make sense of. */
   needsCopy: boolean;
   hasHadEffect: boolean;

@@ -36,11 +36,14 @@ export interface History {
   readonly survivors: Map<number, Value>;
 }
 
-/** A run that is "freezing" is careful, and also freezes the constants that handlers store, as a draft would. */
-export type Care = "none" | "careful" | "freezing";
-
 /** What makes a node take a step. */
 export type Cause = Packet | Own;
+
+/**
+ * The first calls of each reducer freeze the constants that it stores, as a draft would. A later step that changes one
+ * then throws, instead of corrupting the model.
+ */
+const FREEZING_CALLS = 16;
 
 /** A crash has an outcome for each subset of the unsynced cells. With more of them, it is left to the walk. */
 const MOST_UNSYNCED = 6;
@@ -57,8 +60,10 @@ export class LiveSystem<State> {
   keepsPast = false;
   /** The number of times that the real system has had to compute a crash. */
   crashes = 0;
-  /** It may be lowered during a run. */
-  care: Care = "none";
+  /** It may be unset during a run. */
+  isCareful = false;
+  /** Whether an observer needs every run to be careful. */
+  readonly needsCare: boolean;
   private random!: Random;
   /** The observers, budgets and disks, by component. */
   private values: Value[] = [];
@@ -89,6 +94,7 @@ export class LiveSystem<State> {
     this.observers = this.nodes.map(({ address }) =>
       observers.filter(({ definition: { of, observeMessage } }) => (of ?? address) === address && !observeMessage),
     );
+    this.needsCare = observers.some(({ definition }) => definition.observeMessage && !definition.sampled);
     this.ofMessages = observers.filter(({ definition }) => definition.observeMessage).map(({ component }) => component);
   }
 
@@ -97,18 +103,19 @@ export class LiveSystem<State> {
     return [...this.reducers.values()].filter(({ hasHadEffect }) => hasHadEffect).map(({ action }) => action);
   }
 
-  start(random: Random, care: Care): void {
+  start(random: Random, isCareful: boolean): void {
     const { nodes, system } = this;
     const initial = random.below(system.initial.length);
     const values = memoised(this.starts, initial, () => startOf(system, initial));
     this.random = random;
-    this.care = care;
+    this.isCareful = isCareful;
     this.history = { initial, events: [], survivors: new Map() };
     this.packets = new Packets(this.network.kind, nodes, this.history.events);
     this.values = [...values];
     this.stored = values.slice(0, nodes.length);
     this.past = undefined;
     this.counted = undefined;
+    for (const reducer of this.reducers.values()) reducer.earlierCalls = reducer.calls;
     for (const node of nodes) {
       node.random = random;
       node.assign(values[node.number]);
@@ -117,6 +124,11 @@ export class LiveSystem<State> {
       for (const { from, message } of values[node.steps.node.inbox] as Inbox)
         this.packets.send(this.nodeAt(from), node, message);
     }
+  }
+
+  /** Lets the next run repeat the last one exactly. */
+  rewind(): void {
+    for (const reducer of this.reducers.values()) reducer.calls = reducer.earlierCalls;
   }
 
   /** Reads the present state, until the next step. */
@@ -152,8 +164,7 @@ export class LiveSystem<State> {
     const route = routeOf(cause);
     const before = node.state;
     const past = this.keepsPast ? this.allValues() : undefined;
-    const keepsState = this.keepsPast || this.care !== "none" || route.reducer.needsCopy || (isOwn && cause.wasSilent);
-    if (this.care === "freezing") freeze(before, true);
+    const keepsState = this.keepsPast || this.isCareful || route.reducer.needsCopy || (isOwn && cause.wasSilent);
     const activity = this.react(cause, route, keepsState);
 
     const { isSilent } = activity;
@@ -166,6 +177,7 @@ export class LiveSystem<State> {
     }
 
     this.past = past;
+    if (route.reducer.calls++ < FREEZING_CALLS) node.assign(freeze(node.state, true));
     route.reducer.hasHadEffect ||= keepsState ? !isNoop : !isSilent;
     this.pay(cause);
     if (!isNoop) this.carryOut(node, activity, event);
@@ -200,7 +212,7 @@ export class LiveSystem<State> {
     const { events, survivors } = this.history;
     if (!this.allows(kind, node) || (within !== undefined && !this.wouldSync(within))) return false;
     const past = this.allValues();
-    const route = kind === "restart" && this.care === "none" ? node.plainRestart : undefined;
+    const route = kind === "restart" && !this.isCareful ? node.plainRestart : undefined;
     if (route !== undefined && !route.reducer.needsCopy) {
       this.past = past;
       this.restart(node, route);
@@ -296,7 +308,7 @@ export class LiveSystem<State> {
   }
 
   private observe(node: LiveNode, { recorded, sent }: Activity, event: Event): void {
-    if (this.care !== "none") {
+    if (this.isCareful) {
       const received = event.kind === "deliver" ? event : undefined;
       this.apply(node, node.steps.observations.ofStep({ received, recorded, sent }));
     } else if (recorded.length > 0) during("an observer", () => this.observeFacts(node, recorded));
@@ -322,7 +334,7 @@ export class LiveSystem<State> {
   }
 
   private update(component: number, update: Update): void {
-    if (this.care === "none" && this.ofMessages.includes(component)) return;
+    if (!this.isCareful && this.ofMessages.includes(component)) return;
     const old = this.values[component];
     const value = update.apply(old);
     this.values[component] = needsNormalising(value, old) ? copy(value) : value;
@@ -355,7 +367,13 @@ export class LiveSystem<State> {
   }
 
   private reducerNamed(action: string): Reducer {
-    return memoised(this.reducers, action, () => ({ action, needsCopy: false, hasHadEffect: false }));
+    return memoised(this.reducers, action, () => ({
+      action,
+      calls: 0,
+      earlierCalls: 0,
+      needsCopy: false,
+      hasHadEffect: false,
+    }));
   }
 }
 

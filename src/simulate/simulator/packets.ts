@@ -21,6 +21,8 @@ export class Packet {
   next: Packet | undefined;
   /** Set by the timeline while it has arrived, but waits for `previous`. */
   isWaiting = false;
+  /** Set by the timeline if it takes so long that a new partition does not stop it. */
+  isLate = false;
   /** The number of times that its receiver has ignored it. */
   attempts = 0;
 

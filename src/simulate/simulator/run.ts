@@ -11,24 +11,24 @@ import type { Read } from "../../define/system.ts";
 import { type Values, viewsOf } from "../../trace/interpret.ts";
 import { Random, SEEDS } from "../../walk/random.ts";
 import { copy } from "./copy.ts";
-import type { LiveNode } from "./live-node.ts";
-import { NeedsCopy } from "./live-node.ts";
-import type { Care, History, LiveSystem } from "./live-system.ts";
+import { type LiveNode, NeedsCopy } from "./live-node.ts";
+import type { History, LiveSystem } from "./live-system.ts";
 import { Timeline } from "./timeline.ts";
 
 /** Step properties are evaluated on one step in so many, and on each crash. */
 const SAMPLED = 16;
 /** A broken invariant tends to stay broken. They are evaluated in one of so many samples, and at the end. */
 const WITH_INVARIANTS = 2;
-/** One run in so many waits for its goal. The others end after so many timeouts without faults. */
-const PATIENT = 3;
-const BRIEF_CALM = 2;
+/**
+ * One run in so many waits for its goal. The others end once an action, such as a client's next request, shows that
+ * the nodes are at work again. Those of the first timeout may be left over from before.
+ */
+const PATIENT = 4;
 
 /** All that determines a run. */
 export interface RunPlan<State> {
   readonly seed: number;
-  /** The care with which it takes its first steps, and their number. */
-  readonly care: Care;
+  /** So many of its first steps are careful (live-system.ts). */
   readonly carefulSteps: number;
   readonly depth: number;
   /** The invariants and step properties, the `recovers` properties, and the witnesses to look for. */
@@ -92,7 +92,7 @@ export class SimulatedRun<State> {
 
   private playPhases(): void {
     const { live, random, plan } = this;
-    live.start(random, plan.care);
+    live.start(random, plan.carefulSteps > 0);
     const timeline = new Timeline(live, random);
     const recovery = plan.recoveries.length > 0 ? random.pick(plan.recoveries) : undefined;
     this.continuations.pick = random.below(SEEDS);
@@ -109,44 +109,41 @@ export class SimulatedRun<State> {
   /** The fault-free phase resembles the run of `recovers`, but keeps to the budgets, and is checked for safety. */
   private playCalm(timeline: Timeline, recovery: Always<State> | undefined): void {
     const { random, live } = this;
-    const outlook = recovery && random.oneIn(PATIENT) ? outlookOf(recovery) : undefined;
-    const sets = outlook ? this.blaming(recovery!, () => outlook.setsIn(this.viewOf(live.readPresent()))) : [];
-    if (outlook === undefined || sets.length === 0) {
-      timeline.calmDown({ down: [], dropsMessages: false, within: recovery ? BRIEF_CALM : random.magnitude(7) });
-      const isDone = this.watchForGoal(recovery, []);
-      this.advance(
-        timeline,
-        (isSampled) => recovery !== undefined && (timeline.isPastDeadline || (isSampled && isDone())),
-      );
+    const sets = recovery && this.blaming(recovery, () => outlookOf(recovery).setsIn(this.viewOf(live.readPresent())));
+    if (recovery === undefined || !sets?.length) {
+      timeline.calmDown({ down: [], dropsMessages: false, within: random.magnitude(7) });
+      this.advance(timeline, () => false);
       return;
     }
+    const { losesMessages, within } = outlookOf(recovery);
     const down = sets[this.continuations.pick! % sets.length]!;
-    timeline.calmDown({ down, dropsMessages: outlook.losesMessages, within: outlook.within });
-    let isMet = this.meetsGoal(recovery!, down);
+    timeline.calmDown({ down, dropsMessages: losesMessages, within });
+    const isPatient = random.oneIn(PATIENT);
+    const hasResumed = () => !isPatient && timeline.calmFor > 1 && live.history.events.at(-1)?.kind === "act";
     const isDone = this.watchForGoal(recovery, down);
-    this.advance(timeline, (isSampled) => isSampled && isDone());
-    if (this.suspicion !== undefined) return;
-    isMet ||= this.meetsGoal(recovery!, down);
-    if (!isMet && this.plan.followsMiss) this.tryToRecover(recovery!, "miss");
+    const isSatisfied = this.advance(timeline, (isSampled) => hasResumed() || (isSampled && isDone()));
+    if (isSatisfied || this.suspicion !== undefined || !this.plan.followsMiss) return;
+    if (!this.meetsGoal(recovery, down)) this.tryToRecover(recovery, "miss");
   }
 
-  /** Takes steps until the phase is over, or `isEnough` says so. */
-  private advance(timeline: Timeline, isEnough: (isSampled: boolean) => boolean): void {
+  /** Takes steps until the phase is over, or `isEnough` says so. Returns whether it has. */
+  private advance(timeline: Timeline, isEnough: (isSampled: boolean) => boolean): boolean {
     const { live, random, plan, isOver } = this;
     while (this.isOpen) {
       if (this.length >= plan.depth) {
         this.end = "cut";
-        return;
+        return false;
       }
-      if (this.length === plan.carefulSteps) live.care = "none";
+      if (this.length === plan.carefulSteps) live.isCareful = false;
       live.keepsPast = random.oneIn(SAMPLED);
-      if (!timeline.step()) return;
+      if (!timeline.step()) return false;
       const past = live.readPast();
       if (past !== undefined) this.sample(past);
-      if (this.suspicion !== undefined) return;
+      if (this.suspicion !== undefined) return false;
       if (isOver?.()) throw new Abandoned();
-      if (isEnough(past !== undefined)) return;
+      if (isEnough(past !== undefined)) return true;
     }
+    return false;
   }
 
   /** Returns a test of whether the work is done: the goal is met, and no action could bring more. */

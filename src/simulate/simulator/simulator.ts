@@ -6,13 +6,14 @@
 
 import { warning } from "../../base/warning.ts";
 import { type Always, type Evaluable, isRecovery, type Sometimes } from "../../define/property.ts";
+import { SynodError } from "../../errors.ts";
 import { sameValue } from "../../values/value.ts";
 import { SIMULATOR_PRICE as PRICE } from "../../walk/prices.ts";
 import { type Random, SEEDS } from "../../walk/random.ts";
-import type { CheckedWalk } from "../checking/checked-walk.ts";
+import { CheckedWalk } from "../checking/checked-walk.ts";
 import { type InPlaceExtent, totalOf } from "../results/result.ts";
 import { isTight } from "./conditions.ts";
-import { type Care, type History, LiveSystem } from "./live-system.ts";
+import { type History, LiveSystem } from "./live-system.ts";
 import { replayOn } from "./replay.ts";
 import { type RunPlan, SimulatedRun } from "./run.ts";
 
@@ -20,7 +21,7 @@ import { type RunPlan, SimulatedRun } from "./run.ts";
 const BATCH = { work: 120_000, unit: 4, leastRuns: 8 };
 
 /** The share of the steps that are in careful runs (live-system.ts). With few timeouts, ignored messages matter more. */
-const CAREFUL = { usually: 0.03, ifTight: 0.3 };
+const CAREFUL = { usually: 0.02, ifTight: 0.15 };
 /** Their steps cost more as states grow, so the care ends after this many, unless it has proved necessary. */
 const CAREFUL_STEPS = 200;
 
@@ -30,7 +31,7 @@ const DEPTH = { first: 4000, most: 32_000 };
 const LONG_RUN = 2000;
 
 /** For each of its own steps, the simulator grants so many to the real `recovers`, whose steps cost far more. */
-const RECOVERY_SHARE = { probe: 0.003, miss: 0.01 };
+const RECOVERY_SHARE = { probe: 0.002, miss: 0.01 };
 /** Handing a state over to it costs as much as this many of them. */
 const SETUP = 10;
 
@@ -49,6 +50,13 @@ export interface SimulatorOptions {
   /** The only properties whose violation is of interest. */
   readonly until?: readonly string[] | undefined;
   readonly isOver?: (() => boolean) | undefined;
+  /** The names of the witnesses that a walk has reached in any draw. The simulator adds to them. */
+  readonly confirmedWitnesses?: Set<string>;
+}
+
+interface Sighting {
+  readonly history: History;
+  readonly steps: number;
 }
 
 /** It lasts for one round or draw, since what it learns affects its runs. */
@@ -68,7 +76,8 @@ export class Simulator<State> {
   /** Set once a step has thrown only here. Such a run merely ends. */
   private ignoresExceptions = false;
   /** For each witness, a run that seems to reach it. */
-  private readonly sightings = new Map<Evaluable<State>, { readonly history: History; readonly steps: number }>();
+  private readonly sightings = new Map<Evaluable<State>, Sighting>();
+  private readonly confirmedWitnesses: Set<string>;
   private readonly checked: CheckedWalk<State>;
   private readonly options: SimulatorOptions;
   private readonly totals: SimulatorTotals;
@@ -78,6 +87,7 @@ export class Simulator<State> {
     this.checked = checked;
     this.options = options;
     this.totals = totals;
+    this.confirmedWitnesses = options.confirmedWitnesses ?? new Set();
     this.depth = options.depth ?? DEPTH.first;
     this.live = this.newSystem();
     const all = checked.evaluator.properties.map(({ property }) => property);
@@ -102,15 +112,17 @@ export class Simulator<State> {
     for (let runs = 0; runs < mostRuns() && credit.work > 0 && checked.end === undefined; runs++) this.playRun(random);
   }
 
-  /** Leads the walk to the witnesses that only the simulator has seen. */
-  showWitnesses(): void {
-    const { checked } = this;
-    const longestFirst = [...this.sightings].sort(([, a], [, b]) => b.steps - a.steps);
-    for (const [witness, { history, steps }] of longestFirst) {
+  /** Lifts the limit on the steps at once, for a draw that ends before it could grow. */
+  allowLongestRuns(): void {
+    this.depth = this.options.depth ?? DEPTH.most;
+  }
+
+  /** Counts the witnesses that only the simulator has seen, provided that a walk has confirmed them once. */
+  creditWitnesses(): void {
+    for (const [witness, sighting] of this.sightings) {
       const status = this.statusOf(witness);
-      if (checked.end === undefined && !status.isDecided)
-        replayOn(checked, history, (taken) => taken < steps && !status.isDecided);
-      this.drop([witness]);
+      status.isDecided ||= this.confirmedWitnesses.has(witness.name) || this.isReached(witness, sighting);
+      if (status.isDecided) this.confirmedWitnesses.add(witness.name);
     }
     this.sightings.clear();
   }
@@ -129,26 +141,26 @@ export class Simulator<State> {
   }
 
   private planFor(random: Random): RunPlan<State> {
-    const { properties, credit, care } = this;
+    const { properties, credit } = this;
     return {
       seed: random.below(SEEDS),
-      care,
-      carefulSteps: this.isAlwaysCareful ? this.depth : CAREFUL_STEPS,
+      carefulSteps: this.nextCarefulSteps,
       depth: this.depth,
       safety: properties.filter((each) => each.kind !== "sometimes" && !isRecovery(each)),
       recoveries: properties.filter((each): each is Always<State> => isRecovery(each)),
       witnesses: properties.filter(
-        (each): each is Sometimes<State> => each.kind === "sometimes" && !this.sightings.has(each),
+        (each): each is Sometimes<State> =>
+          each.kind === "sometimes" && !this.sightings.has(each) && !this.statusOf(each).isDecided,
       ),
       probes: credit.probe > 0,
       followsMiss: credit.miss >= 0,
     };
   }
 
-  private get care(): Care {
-    if (this.runs === 0) return "freezing";
+  private get nextCarefulSteps(): number {
+    if (this.isAlwaysCareful || this.live.needsCare) return this.depth;
     const share = isTight(this.live.timeouts) ? CAREFUL.ifTight : CAREFUL.usually;
-    return this.isAlwaysCareful || this.carefulSteps < share * this.steps ? "careful" : "none";
+    return this.carefulSteps <= share * this.steps ? CAREFUL_STEPS : 0;
   }
 
   private execute(plan: RunPlan<State>): SimulatedRun<State> {
@@ -164,12 +176,14 @@ export class Simulator<State> {
     for (const reason of ["probe", "miss"] as const) credit[reason] += RECOVERY_SHARE[reason] * steps;
     for (const { property, reason, steps: faultFree } of attempts) {
       credit[reason] -= SETUP + faultFree;
-      this.statusOf(property).evaluations++;
+      const status = this.statusOf(property);
+      status.evaluations++;
+      status.continuations.hasWaited ||= continuations.hasWaited;
     }
     if (end === "void") return;
     this.runs++;
     this.steps += steps;
-    if (plan.care !== "none") this.carefulSteps += Math.min(steps, plan.carefulSteps);
+    this.carefulSteps += Math.min(steps, plan.carefulSteps);
     const isCut = end === "cut";
     const steady = { runs: 1, cut: Number(isCut), longest: steps };
     totals.extent = totalOf([totals.extent, { runs: 1, steps, steady }]);
@@ -193,13 +207,11 @@ export class Simulator<State> {
     checked.sample();
     // A guard has thrown after the last step, and the walk calls it only on demand.
     if (property === undefined && checked.end === undefined) checked.tryOwnSteps();
+    if (property !== undefined && checked.violated.length > 0) this.requireIntactConstants(plan);
     if (checked.end !== undefined) return;
     this.drop(checked.violated);
     const isSettled =
-      property &&
-      (checked.violated.includes(property) ||
-        property.kind === "sometimes" ||
-        this.statusOf(property).continuations.undecided);
+      property && (checked.violated.includes(property) || property.kind === "sometimes" || run.continuations.undecided);
     if (isSettled) return this.drop([property]);
     if (!this.isAlwaysCareful) {
       this.isAlwaysCareful = true;
@@ -214,6 +226,20 @@ export class Simulator<State> {
     else this.drop([property]);
   }
 
+  /** The walk has frozen the constants that the run stores. If it now throws, it has changed one for the walk too. */
+  private requireIntactConstants(plan: RunPlan<State>): void {
+    this.live.rewind();
+    const { suspicion } = this.execute(plan);
+    if (suspicion === undefined || suspicion.property !== undefined) return;
+    throw new SynodError(
+      "notReproduced",
+      "a failing run of the simulator seems to have changed a constant of the model",
+      {
+        hint: "Look for a handler that stores a shared object in its state, and store a copy instead.",
+      },
+    );
+  }
+
   /** Only an impure model can take another course in a careful run with the same plan. */
   private isUnrepeatable(first: SimulatedRun<State>, plan: RunPlan<State>): boolean {
     const second = this.execute(plan);
@@ -221,6 +247,19 @@ export class Simulator<State> {
       second.end !== "left" &&
       (second.suspicion === undefined || !sameValue(first.history.events, second.history.events))
     );
+  }
+
+  /** This takes a walk of its own, since nothing else may depend on what the thread has already confirmed. */
+  private isReached(witness: Evaluable<State>, { history, steps }: Sighting): boolean {
+    const subject = { system: this.checked.walk.system, properties: [witness] };
+    const aside = new CheckedWalk(subject, { onViolation: () => false }, "none");
+    try {
+      replayOn(aside, history, (taken) => taken < steps);
+    } catch {
+      // Only the runner's walk can report an exception with its run.
+      replayOn(this.checked, history, (taken) => taken < steps);
+    }
+    return aside.evaluator.properties[0]!.isDecided;
   }
 
   private drop(properties: readonly Evaluable<State>[]): void {

@@ -6,15 +6,25 @@
  * and otherwise stays in flight.
  */
 
+import { memoised } from "../../base/memo.ts";
 import type { Address } from "../../define/event.ts";
 import type { NodeFault } from "../../define/event-kinds.ts";
 import type { Random } from "../../walk/random.ts";
-import { drawGroup } from "../majority.ts";
 import { Agenda, type Due } from "./agenda.ts";
-import { type Conditions, drawConditions, isTight, LATENCY, longestOf, TIMEOUT } from "./conditions.ts";
+import {
+  type Conditions,
+  drawConditions,
+  drawTreatment,
+  isTight,
+  LATENCY,
+  longestOf,
+  TIMEOUT,
+  type Treatment,
+} from "./conditions.ts";
 import { type LiveNode, Own } from "./live-node.ts";
 import type { Cause, LiveSystem } from "./live-system.ts";
 import { Packet } from "./packets.ts";
+import { Sides } from "./sides.ts";
 
 /** How the fault-free phase goes. */
 export interface Calm {
@@ -27,23 +37,20 @@ export interface Calm {
 
 /** What the timeline knows about a node. */
 interface Place {
-  /** Nodes on the sides 1 and -1 cannot reach each other. */
-  side: number;
   isDown: boolean;
   crashesInSync: boolean;
+  /** What a takeover is about to fire, and how often it has done so. */
+  forced: { readonly own: Own; readonly ticks: number } | undefined;
   /** The messages that it is known to have ignored, and that are still in flight. */
   ignored: Packet[];
 }
 
-/** The longest delays of a late message, and of one that has gone missing. */
-const LATE = 3 * TIMEOUT;
-const MISSING = 7 * TIMEOUT;
+/** The longest delays of a late message, and of one that has gone missing. Quick disturbances shorten them. */
+const LATE = { timeouts: 3, periods: 4 };
+const MISSING = { timeouts: 7, periods: 10 };
 
 /** These happen once in so many times. */
 const ONE_IN = {
-  /** The previous leader returns without a timeout, or may be on the side of the next one. */
-  comeback: 4,
-  reconciliation: 5,
   /** A takeover begins with any timer or action, and not with the longest timer. */
   anyStep: 6,
   /** With few timeouts, a timer fires although no takeover has forced it to. */
@@ -60,13 +67,19 @@ const MOST_TICKS = 20;
 /** Most messages that a node ignores are obsolete, so it is offered each one only so many times. */
 const MOST_ATTEMPTS = 3;
 
-type Item = Cause | "disturbance" | "calm";
+interface Crash {
+  readonly kind: NodeFault;
+  readonly node: LiveNode;
+}
+
+type Item = Cause | Crash | "disturbance" | "calm";
 
 export class Timeline {
   private readonly live: LiveSystem<unknown>;
   private readonly random: Random;
   private readonly conditions: Conditions;
   private readonly agenda = new Agenda<Item>();
+  private readonly sides: Sides;
   private readonly places: readonly Place[];
   private readonly isTight: boolean;
   private readonly reserve: number;
@@ -74,10 +87,9 @@ export class Timeline {
   /** The packets that will be lost on arrival, and those that are held back until the faults are over. */
   private readonly doomed = new Set<Packet>();
   private readonly held: Packet[] = [];
-  private leader: LiveNode | undefined;
-  private rival: LiveNode | undefined;
-  private forced: { readonly own: Own; ticks: number } | undefined;
-  /** In the fault-free phase: the time at which timers stop, and the last step whose messages never arrive. */
+  private readonly treatments = new Map<string, Treatment>();
+  /** In the fault-free phase: its start, the time at which timers stop, and the last step whose messages never arrive. */
+  private calmSince = Number.POSITIVE_INFINITY;
   private deadline = Number.POSITIVE_INFINITY;
   private droppedUpTo = -1;
   /** The number of steps when all ignored messages were last offered again. */
@@ -89,19 +101,24 @@ export class Timeline {
     this.live = live;
     this.random = random;
     this.conditions = drawConditions(random, live.nodes, timeouts);
+    this.sides = new Sides(live.nodes, this.conditions, random);
     this.isTight = isTight(timeouts);
     this.reserve = this.isTight || !Number.isFinite(timeouts) ? -1 : RESERVE * timeouts;
-    this.places = live.nodes.map(() => ({ side: 0, isDown: false, crashesInSync: false, ignored: [] }));
+    this.places = live.nodes.map(() => ({ isDown: false, crashesInSync: false, forced: undefined, ignored: [] }));
     const { onset, duration } = this.conditions;
     this.agenda.add(onset, "disturbance");
     this.agenda.add(onset + duration, "calm");
     if (onset === 0) this.phase = "faulty";
-    else if (random.oneIn(2)) this.split();
+    else if (random.oneIn(2)) this.sides.split();
     for (const node of live.nodes) this.restartTimers(node);
   }
 
-  /** Whether the fault-free phase has had all of its time. */
-  get isPastDeadline(): boolean {
+  /** The time since the faults have ended, in timeouts. */
+  get calmFor(): number {
+    return (this.agenda.now - this.calmSince) / TIMEOUT;
+  }
+
+  private get isPastDeadline(): boolean {
     return this.agenda.now > this.deadline;
   }
 
@@ -121,13 +138,15 @@ export class Timeline {
   calmDown({ down, dropsMessages, within }: Calm): void {
     const { live, agenda } = this;
     this.phase = "calm";
+    this.calmSince = agenda.now;
     this.deadline = agenda.now + within * TIMEOUT;
+    this.sides.heal();
     this.doomed.clear();
     // On a FIFO network, a message that never arrives would block its link.
     if (dropsMessages && live.network.kind !== "fifo") this.droppedUpTo = live.history.events.length;
     else live.packets.unscheduled.push(...this.held);
     for (const node of live.nodes) {
-      Object.assign(this.placeOf(node), { side: 0, isDown: down.includes(node.address), crashesInSync: false });
+      Object.assign(this.placeOf(node), { isDown: down.includes(node.address), crashesInSync: false });
       this.restartTimers(node);
     }
   }
@@ -136,7 +155,8 @@ export class Timeline {
     const { item } = due;
     if (item instanceof Packet) return this.arrive(item);
     if (item instanceof Own) return item.due === due && this.fire(item);
-    return this.phase !== "calm" && this.disturb();
+    if (this.phase === "calm") return false;
+    return typeof item === "object" ? this.crash(item) : this.disturb();
   }
 
   private placeOf({ number }: LiveNode): Place {
@@ -149,6 +169,7 @@ export class Timeline {
     const { unscheduled } = this.live.packets;
     for (let packet = unscheduled.pop(); packet !== undefined; packet = unscheduled.pop()) {
       const longest = this.longestDelayOf(packet);
+      packet.isLate = packet.isWaiting || (longest ?? 0) > this.conditions.latency;
       if (longest === undefined) this.held.push(packet);
       else this.agenda.add(1 + longest * this.random.fraction(), packet);
     }
@@ -159,13 +180,24 @@ export class Timeline {
     const { random, conditions, live } = this;
     const isFaulty = this.phase === "faulty";
     if (packet.isWaiting) return 0;
-    const isCut = this.placeOf(packet.sender).side * this.placeOf(packet.node).side < 0;
-    if (!isCut && !(isFaulty && random.chance(conditions.loss)))
-      return !isFaulty ? LATENCY : random.chance(conditions.lateness) ? LATE : conditions.latency;
-    if (random.chance(conditions.comeback)) return live.network.kind === "fifo" ? undefined : MISSING;
+    const isCut = this.sides.separate(packet.sender, packet.node);
+    if (!isCut && !isFaulty) return LATENCY;
+    const { loss, lateness } = this.treatmentOf(packet);
+    if (!isCut && !random.chance(loss)) return random.chance(lateness) ? this.timeOf(LATE) : conditions.latency;
+    if (random.chance(conditions.comeback)) return live.network.kind === "fifo" ? undefined : this.timeOf(MISSING);
     if (live.left("lose") === 0) return undefined;
     this.doomed.add(packet);
     return LATENCY;
+  }
+
+  private timeOf({ timeouts, periods }: typeof LATE): number {
+    return Math.min(timeouts * TIMEOUT, periods * this.conditions.period);
+  }
+
+  private treatmentOf({ event }: Packet): Treatment {
+    const { type } = event.message;
+    const { treatments, random, conditions } = this;
+    return treatments.get(type) ?? memoised(treatments, type, () => drawTreatment(random, conditions));
   }
 
   private arrive(packet: Packet): boolean {
@@ -177,6 +209,10 @@ export class Timeline {
     if (this.doomed.size > 0 && this.doomed.delete(packet)) {
       if (live.strike("lose", packet)) return true;
       this.held.push(packet);
+      return false;
+    }
+    if (!packet.isLate && this.sides.separate(packet.sender, packet.node)) {
+      live.packets.unscheduled.push(packet);
       return false;
     }
     if (live.packets.isOrphan(packet) && random.oneIn(2)) return live.reset(packet);
@@ -208,11 +244,13 @@ export class Timeline {
   // Timers and actions
 
   private fire(own: Own): boolean {
-    const { live, forced } = this;
+    const { live } = this;
+    const place = this.placeOf(own.node);
+    const { forced } = place;
     const isForced = own === forced?.own;
     own.due = undefined;
-    if (isForced) this.forced = undefined;
-    if (this.placeOf(own.node).isDown || (own.isTimer && !this.mayTimeOut(own, isForced))) return false;
+    if (isForced) place.forced = undefined;
+    if (place.isDown || (own.isTimer && !this.mayTimeOut(own, isForced))) return false;
     if (!this.take(own)) return false;
     const isTicking = isForced && own.isTimer && own.isEnabled && live.packets.unscheduled.length === 0;
     if (isTicking && forced.ticks < MOST_TICKS) this.force(own, forced.ticks + 1);
@@ -225,7 +263,7 @@ export class Timeline {
   }
 
   private force(own: Own, ticks: number): void {
-    this.forced = { own, ticks };
+    this.placeOf(own.node).forced = { own, ticks };
     own.due = this.agenda.add(0, own);
   }
 
@@ -242,6 +280,7 @@ export class Timeline {
     if (activity === undefined) return false;
     if (activity.resets !== undefined) for (const timer of activity.resets) timer.due = undefined;
     this.updateTimers(node);
+    if (cause instanceof Packet && this.phase === "faulty" && !activity.isSilent) this.planAftermath(cause);
     if (place.ignored.length > 0 && random.oneIn(ONE_IN.retry))
       live.packets.unscheduled.push(random.remove(place.ignored));
     return true;
@@ -279,39 +318,42 @@ export class Timeline {
     this.phase = "faulty";
     this.agenda.add(2 * conditions.period * random.fraction(), "disturbance");
     if (conditions.hasTakeovers) this.takeOver();
-    else this.split();
+    else this.sides.split();
     // A link with order cannot leave a message behind, so it resumes as soon as it may.
     if (live.network.kind === "fifo") live.packets.unscheduled.push(...this.held.splice(0));
     return this.mayCrash("destroy") || this.mayCrash("restart");
   }
 
-  private split(): void {
-    for (const node of this.conditions.roles.flat()) this.placeOf(node).side = this.random.chance(0.3) ? -1 : 1;
+  private takeOver(): void {
+    const { leader, candidates } = this.sides.takeOver();
+    for (const node of candidates) this.provoke(node);
+    this.retryAt(leader, LATENCY);
+
+    // A leader that will soon be replaced needs a request as soon as it is elected.
+    const requests = this.sides.outsiders.flatMap(({ own }) => own).filter(({ isEnabled }) => isEnabled);
+    if (requests.length === 0 || this.isTight) return;
+    const request = this.random.pick(requests);
+    request.due = this.agenda.add(candidates.length > 0 ? 1.5 * LATENCY : 0, request);
   }
 
-  /** One node's longest timer fires now. A bare majority is on its side, usually without the previous leader. */
-  private takeOver(): void {
-    const { random, live } = this;
-    const { roles } = this.conditions;
-    const members = roles.flat();
-    const candidates = members.filter(({ own }) => own.length > 0);
-    const isComeback = this.rival !== undefined && random.oneIn(ONE_IN.comeback);
-    const leader = isComeback ? this.rival! : random.pick(candidates.length > 0 ? candidates : live.nodes);
-    if (leader !== this.leader) this.rival = this.leader;
-    this.leader = leader;
-
-    const rival = random.oneIn(ONE_IN.reconciliation) ? undefined : this.rival?.number;
-    const numbers = roles.map((role) => role.map(({ number }) => number));
-    const group = drawGroup(random, numbers, { centre: leader.number, rival });
-    for (const node of members) this.placeOf(node).side = group[node.number] ? 1 : -1;
-
-    const enabled = leader.own.filter(({ isEnabled }) => isEnabled);
+  /** Usually fires a node's longest timer. */
+  private provoke(node: LiveNode): void {
+    const { random } = this;
+    const enabled = node.own.filter(({ isEnabled }) => isEnabled);
+    if (enabled.length === 0) return;
     const [longest] = enabled
       .filter(({ isTimer }) => isTimer)
       .sort((a, b) => longestOf(b.duration) - longestOf(a.duration));
-    if (!isComeback && enabled.length > 0)
-      this.force(longest === undefined || random.oneIn(ONE_IN.anyStep) ? random.pick(enabled) : longest, 0);
-    this.retryAt(leader, LATENCY);
+    this.force(longest === undefined || random.oneIn(ONE_IN.anyStep) ? random.pick(enabled) : longest, 0);
+  }
+
+  private planAftermath(packet: Packet): void {
+    const { random } = this;
+    const { node, sender } = packet;
+    const kind = this.treatmentOf(packet).aftermath;
+    if (kind === undefined || !this.live.allows(kind, node) || !random.chance(this.conditions.aftermath)) return;
+    this.agenda.add(0, { kind, node });
+    if (this.conditions.isolatesSenders) this.sides.isolate(sender);
   }
 
   private mayCrash(kind: NodeFault): boolean {
@@ -324,7 +366,11 @@ export class Timeline {
       this.placeOf(node).crashesInSync = true;
       return false;
     }
-    if (!live.crash(kind, node)) return false;
+    return this.crash({ kind, node });
+  }
+
+  private crash({ kind, node }: Crash): boolean {
+    if (!this.live.crash(kind, node)) return false;
     this.restartTimers(node);
     return true;
   }

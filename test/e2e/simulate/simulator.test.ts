@@ -347,3 +347,48 @@ test("guided runs say when they are cut off", async () => {
 test("an unknown heuristic is refused", () => {
   expect(() => heuristicsWithout("forgottenStates,sweep")).toThrow('there is no heuristic "sweep"');
 });
+
+type Tally = { steps: number; slots: { votes: number }[] };
+
+/** Stores a constant after so many steps, and changes it in the next. That is correct on a draft. */
+function storingConstant(steps: number) {
+  const empty = { votes: 0 };
+  const node = defineNode<Tally, never, number>({
+    initial: () => ({ steps: 0, slots: [] }),
+    on: {},
+    actions: {
+      go: {
+        enabled: (self) => self.steps <= steps,
+        run(self, { record, choose }) {
+          record(++self.steps);
+          for (const slot of self.slots) slot.votes++;
+          if (self.steps === steps && choose([1, 2, 3]) === 1) self.slots.push(empty);
+        },
+      },
+    },
+  });
+  const hasOneVote = always<{ nodes: { tally: readonly Tally[] } }>("one-vote", ({ nodes }) =>
+    nodes.tally[0]?.slots.some(({ votes }) => votes > 1) ? violation("two votes") : undefined,
+  );
+  return modelOf(actorSystem({ nodes: { tally: [node] }, network: bag({ noop: "consume" }) }), hasOneVote);
+}
+
+test.each([1, 2, 3, 4])("a constant that a handler stores causes no violation (seed %i)", async (seed) => {
+  const options = { seed, runs: 4, strategy: "in-place" };
+  expect((await simulate(storingConstant(1), options)).verdict).toBe("no-failure");
+  await expect(simulate(storingConstant(400), options)).rejects.toThrow("changed a constant");
+});
+
+test("an observer of messages is updated throughout a run", async () => {
+  const node = defineNode<{ steps: number }, never, number>({
+    initial: () => ({ steps: 0 }),
+    on: {},
+    actions: { go: { enabled: ({ steps }) => steps < 500, run: (self, { record }) => record(++self.steps) } },
+  });
+  const last = { initial: 0, observe: (_: number, steps: number) => steps, observeMessage: (seen: number) => seen };
+  const system = actorSystem({ nodes: { counter: [node] }, network: bag({ noop: "consume" }), observers: { last } });
+  const isLow = always<{ observed: { last: number } }>("low", ({ observed }) =>
+    observed.last > 400 ? violation("too high") : undefined,
+  );
+  expect((await simulate(modelOf(system, isLow), { seed: 1, runs: 1, strategy: "in-place" })).verdict).toBe("violated");
+});

@@ -1,0 +1,94 @@
+/** Says which nodes can reach each other during one run, and draws the changes. */
+
+import type { Random } from "../../walk/random.ts";
+import { drawGroup, majorityOf } from "../majority.ts";
+import type { Conditions } from "./conditions.ts";
+import type { LiveNode } from "./live-node.ts";
+
+/** These happen once in so many takeovers. */
+const ONE_IN = {
+  /** The previous leader returns, or else the present one stays. Either gets other followers, but no timeout. */
+  comeback: 4,
+  stay: 4,
+  /** The previous leader may be on the side of the next one. */
+  reconciliation: 3,
+  /** The leader's side is one short of a majority. */
+  minority: 5,
+};
+
+export interface Takeover {
+  readonly leader: LiveNode;
+  /** The nodes that are to time out now. */
+  readonly candidates: readonly LiveNode[];
+}
+
+export class Sides {
+  /** The nodes that reach everybody, which are usually the clients. */
+  readonly outsiders: readonly LiveNode[];
+  private readonly members: readonly LiveNode[];
+  private readonly eligible: readonly LiveNode[];
+  private readonly conditions: Conditions;
+  private readonly random: Random;
+  /** By node. Those on the sides 1 and -1 cannot reach each other. */
+  private readonly sides: number[];
+  private leader: LiveNode | undefined;
+  private rival: LiveNode | undefined;
+
+  constructor(nodes: readonly LiveNode[], conditions: Conditions, random: Random) {
+    this.conditions = conditions;
+    this.random = random;
+    this.members = conditions.roles.flat();
+    this.outsiders = nodes.filter((node) => !this.members.includes(node));
+    const active = this.members.filter(({ own }) => own.length > 0);
+    this.eligible = active.length > 0 ? active : nodes;
+    this.sides = nodes.map(() => 0);
+  }
+
+  separate(a: LiveNode, b: LiveNode): boolean {
+    return this.sides[a.number]! * this.sides[b.number]! < 0;
+  }
+
+  heal(): void {
+    this.sides.fill(0);
+  }
+
+  split(): void {
+    this.divide(() => this.random.chance(0.3));
+  }
+
+  isolate(node: LiveNode): void {
+    if (this.members.includes(node)) this.divide((each) => each === node);
+  }
+
+  /** Usually puts a bare majority on the side of a new leader, without the previous one. */
+  takeOver(): Takeover {
+    const { random, eligible, conditions } = this;
+    if (eligible.length > 1 && random.chance(conditions.duel)) return this.duel();
+    const known = random.oneIn(ONE_IN.comeback) ? this.rival : random.oneIn(ONE_IN.stay) ? this.leader : undefined;
+    const leader = known ?? random.pick(eligible);
+    if (leader !== this.leader) this.rival = this.leader;
+    this.leader = leader;
+
+    const missing = Number(random.oneIn(ONE_IN.minority));
+    const roles = conditions.roles.map((role) => role.map(({ number }) => number));
+    const group = drawGroup(random, roles, {
+      centre: leader.number,
+      rival: random.oneIn(ONE_IN.reconciliation) ? undefined : this.rival?.number,
+      sizeOf: ({ length }) => Math.max(1, majorityOf(length) - missing),
+    });
+    this.divide(({ number }) => group[number]!);
+    return { leader, candidates: known === undefined ? [leader] : [] };
+  }
+
+  private duel(): Takeover {
+    const eligible = [...this.eligible];
+    this.leader = this.random.remove(eligible);
+    this.rival = this.random.remove(eligible);
+    this.heal();
+    return { leader: this.leader, candidates: [this.leader, this.rival] };
+  }
+
+  private divide(isInside: (node: LiveNode) => boolean): void {
+    for (const node of this.members) this.sides[node.number] = isInside(node) ? 1 : -1;
+  }
+}
