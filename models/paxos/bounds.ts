@@ -95,7 +95,7 @@ export const configurations: Configuration<typeof parameters>[] = [
     exercises: ["server: timeout", "client: resend", "server: snapshot"],
     runs: 48,
     draw: {
-      servers: [3, 3, 3, 4, 5, 5],
+      servers: [3, 3, 3, 4, 5, 5, 5],
       clients: [1, 2, 2, 3],
       requests: [1, 2, 3, 3, 4, 4],
       outstanding: [1, 2, 3, 3],
@@ -114,7 +114,7 @@ export const configurations: Configuration<typeof parameters>[] = [
     about: "Random runs with a long log, wide windows and many faults.",
     set: { lossy: true, lemmas: true, outage: true, blanks: true, timeouts: 2000, restarts: 8, losses: 30 },
     exercises: ["server: timeout", "client: resend", "server: snapshot"],
-    runs: 8,
+    runs: 6,
     draw: {
       servers: [3, 3, 3, 5],
       clients: [1, 1, 2],

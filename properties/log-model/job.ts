@@ -45,8 +45,8 @@ const JOB: readonly Configuration[] = [
     runs: 40,
     draw: {
       servers: [3, 3, 3, 4, 5],
-      clients: { min: 1, max: 3 },
-      requests: [1, 3, 4, 4, 4],
+      clients: [1, 2, 3, 3],
+      requests: [1, 3, 4, 4, 6],
       timeouts: [8, 300, 300, 300, 300, 300],
       restarts: [0, 2, 20, 20],
       losses: [0, 2, 6],

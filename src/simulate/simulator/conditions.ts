@@ -14,6 +14,8 @@ export const TIMEOUT = 300;
 
 /** With fewer timeouts than this, heartbeats would use up the budget before anything of interest happens. */
 const FEW_TIMEOUTS = 50;
+/** With this many, the faults usually begin late, so that they meet long logs too. */
+const MANY_TIMEOUTS = 1000;
 
 export const isTight = (timeouts: number): boolean => timeouts < FEW_TIMEOUTS;
 
@@ -24,7 +26,7 @@ export interface Conditions {
   readonly hasTakeovers: boolean;
   /** The chance that a takeover has two candidates, and no partition. */
   readonly duel: number;
-  /** The time of the first disturbance, the mean time between two, and the time for which they go on. */
+  /** The steps before the first disturbance, the mean time between two, and the time for which they go on. */
   readonly onset: number;
   readonly period: number;
   readonly duration: number;
@@ -44,6 +46,8 @@ export interface Conditions {
   /** The factor on declared durations, and the mean delays of the timers and actions that have none. */
   readonly scale: number;
   readonly delays: ReadonlyMap<Reducer, number>;
+  /** A further factor on declared durations during the faults. Heartbeats repair many an interesting state. */
+  readonly slowness: number;
 }
 
 /** The nodes must be in their initial states. */
@@ -62,8 +66,8 @@ export function drawConditions(random: Random, nodes: readonly LiveNode[], timeo
     roles,
     hasTakeovers,
     duel: random.pick([0, 0, 0.2, 0.7]),
-    onset: random.oneIn(4) ? 10 * random.magnitude(9) : 0,
-    period: random.pick(hasTakeovers ? [30, 60, 120] : [100, 400, 900]),
+    onset: drawOnset(random, timeouts),
+    period: random.pick(hasTakeovers ? [40, 80, 160] : [100, 400, 900]),
     duration: length * (500 + 3000 * random.fraction()) * (hasTakeovers ? 0.4 : 1),
     latency: hasTakeovers ? LATENCY : LATENCY * random.pick([1, 1, 4]),
     loss: random.pick([0, 0, 0.1, 0.3]),
@@ -74,9 +78,17 @@ export function drawConditions(random: Random, nodes: readonly LiveNode[], timeo
     destroy: 0.1 / length,
     aftermath: random.pick([0.2, 0.7]),
     isolatesSenders: random.oneIn(2),
+    slowness: hasTakeovers ? random.pick([1, 6, 6]) : 1,
     scale: drawScale(random, roles.flat()),
     delays: new Map(own.map((each) => [each.route.reducer, delayOf(each)])),
   };
+}
+
+/** The timeout budget is the only hint at the length of the workload. */
+function drawOnset(random: Random, timeouts: number): number {
+  if (timeouts > 10 * MANY_TIMEOUTS) return random.oneIn(3) ? random.magnitude(12) : 0;
+  const isLate = random.chance(timeouts < MANY_TIMEOUTS ? 1 / 3 : 4 / 5);
+  return isLate ? Math.floor(random.fraction() * Math.max(FEW_TIMEOUTS, timeouts / 3)) : 0;
 }
 
 /** How one run treats the messages of one type. Many bugs need the same misfortune to strike at one place. */
@@ -84,14 +96,14 @@ export interface Treatment {
   readonly loss: number;
   readonly lateness: number;
   /** What may happen to a node just after it has answered one. */
-  readonly aftermath: NodeFault | undefined;
+  readonly aftermath: NodeFault | "takeover" | undefined;
 }
 
 export function drawTreatment(random: Random, { loss, lateness }: Conditions): Treatment {
   return {
     loss: random.oneIn(6) ? 0.5 : loss,
     lateness: random.oneIn(4) ? 0.6 : lateness,
-    aftermath: random.oneIn(4) ? "destroy" : random.oneIn(3) ? "restart" : undefined,
+    aftermath: random.pick(["destroy", "restart", "takeover", undefined] as const),
   };
 }
 

@@ -88,6 +88,8 @@ export class Timeline {
   private readonly doomed = new Set<Packet>();
   private readonly held: Packet[] = [];
   private readonly treatments = new Map<string, Treatment>();
+  /** Whether a message may cause a takeover before the next disturbance. */
+  private mayHurry = false;
   /** In the fault-free phase: its start, the time at which timers stop, and the last step whose messages never arrive. */
   private calmSince = Number.POSITIVE_INFINITY;
   private deadline = Number.POSITIVE_INFINITY;
@@ -105,10 +107,7 @@ export class Timeline {
     this.isTight = isTight(timeouts);
     this.reserve = this.isTight || !Number.isFinite(timeouts) ? -1 : RESERVE * timeouts;
     this.places = live.nodes.map(() => ({ isDown: false, crashesInSync: false, forced: undefined, ignored: [] }));
-    const { onset, duration } = this.conditions;
-    this.agenda.add(onset, "disturbance");
-    this.agenda.add(onset + duration, "calm");
-    if (onset === 0) this.phase = "faulty";
+    if (this.conditions.onset === 0) this.beginFaults();
     else if (random.oneIn(2)) this.sides.split();
     for (const node of live.nodes) this.restartTimers(node);
   }
@@ -126,9 +125,14 @@ export class Timeline {
   step(): boolean {
     const { agenda, live } = this;
     if (this.phase !== "calm" && live.left("timeout") < this.reserve) return false;
+    if (this.phase === "before" && live.history.events.length >= this.conditions.onset) this.beginFaults();
     for (;;) {
       this.dispatch();
       const due = agenda.take() ?? this.retryAll();
+      if (due === undefined && this.phase === "before") {
+        this.beginFaults();
+        continue;
+      }
       if (due === undefined || (due.item === "calm" && this.phase !== "calm")) return false;
       if (this.happens(due)) return true;
     }
@@ -149,6 +153,12 @@ export class Timeline {
       Object.assign(this.placeOf(node), { isDown: down.includes(node.address), crashesInSync: false });
       this.restartTimers(node);
     }
+  }
+
+  private beginFaults(): void {
+    this.phase = "faulty";
+    this.agenda.add(0, "disturbance");
+    this.agenda.add(this.conditions.duration, "calm");
   }
 
   private happens(due: Due<Item>): boolean {
@@ -304,7 +314,8 @@ export class Timeline {
     const most = longestOf(duration);
     if (most > 0) {
       const least = typeof duration === "object" ? duration[0] : most;
-      return this.conditions.scale * (least + share * (most - least));
+      const { scale, slowness } = this.conditions;
+      return scale * (this.phase === "faulty" ? slowness : 1) * (least + share * (most - least));
     }
     if (this.phase === "faulty") return 2 * share * this.conditions.delays.get(own.route.reducer)!;
     return own.isTimer ? TIMEOUT * (1 + share) : 4 * LATENCY * share;
@@ -315,7 +326,7 @@ export class Timeline {
   /** Returns whether a node has crashed, which is a step. */
   private disturb(): boolean {
     const { random, conditions, live } = this;
-    this.phase = "faulty";
+    this.mayHurry = true;
     this.agenda.add(2 * conditions.period * random.fraction(), "disturbance");
     if (conditions.hasTakeovers) this.takeOver();
     else this.sides.split();
@@ -351,7 +362,14 @@ export class Timeline {
     const { random } = this;
     const { node, sender } = packet;
     const kind = this.treatmentOf(packet).aftermath;
-    if (kind === undefined || !this.live.allows(kind, node) || !random.chance(this.conditions.aftermath)) return;
+    if (kind === undefined || !random.chance(this.conditions.aftermath)) return;
+    if (kind === "takeover") {
+      // Otherwise each election could bring about the next one.
+      if (this.mayHurry) this.takeOver();
+      this.mayHurry = false;
+      return;
+    }
+    if (!this.live.allows(kind, node)) return;
     this.agenda.add(0, { kind, node });
     if (this.conditions.isolatesSenders) this.sides.isolate(sender);
   }

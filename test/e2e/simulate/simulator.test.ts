@@ -82,7 +82,7 @@ const large = (onLog?: (self: Peer) => void) =>
 function overflowing() {
   let calls = 0;
   const isLive = ({ nodes }: View) => !Object.isFrozen(nodes);
-  const flaky = always<View>("short", (state) => (isLive(state) && ++calls % 97 === 1 ? violation("long") : undefined));
+  const flaky = always<View>("short", (state) => (isLive(state) && ++calls % 31 === 1 ? violation("long") : undefined));
   return modelOf(peers({ timeouts: 60 }), flaky);
 }
 
