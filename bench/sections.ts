@@ -86,6 +86,13 @@ const JOB: readonly Section[] = [
     command: "node --import tsx bench/job/main.ts cost",
   },
   {
+    title: "Beside a plain simulator",
+    about:
+      "The steps per CPU second of the whole command for the drawn runs, with one worker, as the median of three\n" +
+      "interleaved runs. The plain simulator is written for the Raft example, copies nothing, and checks only agreement.",
+    command: "node --import tsx bench/job/main.ts speed",
+  },
+  {
     title: "Known bugs",
     about:
       "The job was designed with these model-labelled bugs (`test/edits/paxos-bugs.ts`). Each row has the\n" +
@@ -100,8 +107,7 @@ const JOB: readonly Section[] = [
   {
     title: "Bugs in the rest of the lecture",
     about:
-      "The long runs, the replacement and efficiency.ts were designed with these (`test/edits/paxos-gap-bugs.ts`).\n" +
-      "The cap of 32 votes needs more long runs than the job makes, such as the nightly ones.",
+      "The long runs, the replacement and efficiency.ts were designed with these (`test/edits/paxos-gap-bugs.ts`).",
     command: "node --import tsx bench/job/main.ts lecture --runs 1",
   },
   {

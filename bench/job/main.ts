@@ -11,6 +11,7 @@ import { table } from "../lib/markdown.ts";
 import { run } from "../lib/process.ts";
 import { ROOT } from "../lib/root.ts";
 import { digits } from "../lib/units.ts";
+import { measureSpeed } from "./speed.ts";
 
 const SCRIPTS: Readonly<Record<string, string>> = {
   synod: join(ROOT, "dist/cli.cjs"),
@@ -84,10 +85,11 @@ async function measureCost({ folder }: Settings): Promise<void> {
 await main(
   {
     cost: measureCost,
+    speed: measureSpeed,
     known: (settings) => measure(knownBugs, settings),
     blind: (settings) => measure(blindBugs, settings),
     lecture: (settings) => measure(lectureBugs, settings),
     aimed: (settings) => measure(aimedWithinLimits, settings),
   },
-  { known: ["row", "runs"], blind: ["row", "runs"], lecture: ["row", "runs"], aimed: ["row", "runs"] },
+  { speed: ["runs"], known: ["row", "runs"], blind: ["row", "runs"], lecture: ["row", "runs"], aimed: ["row", "runs"] },
 );
