@@ -1,6 +1,6 @@
 /**
- * Drives the random runs of `simulate` and `check`. This thread and workers execute stretches in any order, and the caller
- * reads them in the order of the plan. Workers therefore save time, but do not change what the caller reads.
+ * Drives the random runs of `simulate` and `check`. This thread and workers execute stretches in any order, and the
+ * caller reads them in the order of the plan. Workers therefore save time, but do not change what the caller reads.
  *
  * `simulate` adds the stretches up, whereas `check` accepts a run only once its scheduler has granted the work for it.
  */
@@ -88,7 +88,7 @@ export class Driver<State> {
     return [...this.stretches.values()].reduce((before, { runs }) => extentOf(runs, before), this.before);
   }
 
-  /** The failures in the current stretch and beyond it, in order. Earlier runs, which may fail too, may be unfinished. */
+  /** The failures from the current stretch on, in order. Earlier runs, which may fail too, may be unfinished. */
   get failuresAhead(): MetFailure[] {
     const runs = [...this.stretches.values()].flatMap(({ runs }) => runs);
     return runs.flatMap(({ failures }) => failures).sort((a, b) => a.run - b.run);

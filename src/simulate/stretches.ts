@@ -1,6 +1,6 @@
 /**
- * A *stretch* is the runs of one draw or, if nothing is drawn, of one round. It depends on no earlier run, so any thread
- * can make it. Shards take whole rounds.
+ * A *stretch* is the runs of one draw or, if nothing is drawn, of one round. It depends on no earlier run, so any
+ * thread can make it. Shards take whole rounds.
  */
 
 import { sum } from "../base/numbers.ts";

@@ -113,8 +113,8 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   {
     what: "random runs tried no recovery from their last state",
     file: "src/simulate/runner.ts",
-    right: "this.checked.sampleIfAffordable(",
-    wrong: "void (",
+    right: "this.checked.sample(this.run",
+    wrong: "void (this.run",
     test: METHODS,
     name: "always try their last state",
   },

@@ -33,9 +33,14 @@ export class Meter {
   }
 
   afterUpdate(before: Counted, component: number, { key }: Update): Counted {
+    if (this.measures[component] === undefined) return before;
+    const [, events] = key as readonly [node: string, events: readonly Value[]];
+    return this.afterEvents(before, component, events);
+  }
+
+  afterEvents(before: Counted, component: number, events: readonly Value[]): Counted {
     const measure = this.measures[component];
     if (measure === undefined) return before;
-    const [, events] = key as readonly [node: string, events: readonly Value[]];
     let counted = before;
     for (const event of events) {
       const readings = measure(event);

@@ -80,7 +80,7 @@ export class LiveSystem<State> {
   private readonly reducers = new Map<string, Reducer>();
   private readonly starts = new Map<number, Values>();
 
-  /** The system must have no obstacle (obstacle.ts). Only careful runs are measured. */
+  /** The system must have no obstacle (obstacle.ts). */
   constructor(system: System<State>, meter?: Meter) {
     const { steps, budgets } = actorsOf(system)!;
     const { network, observers } = steps[0]!.shared;
@@ -205,8 +205,8 @@ export class LiveSystem<State> {
   }
 
   /**
-   * Crashes or destroys a node. With `within`, it crashes while that step waits in `sync()`, if it does. The real system
-   * computes all but the plainest of these steps, which are few and intricate.
+   * Crashes or destroys a node. With `within`, it crashes while that step waits in `sync()`, if it does. The real
+   * system computes all but the plainest of these steps, which are few and intricate.
    */
   crash(kind: NodeFault, node: LiveNode, within?: Cause): boolean {
     const { events, survivors } = this.history;
@@ -316,11 +316,13 @@ export class LiveSystem<State> {
 
   private observeFacts({ number, address }: LiveNode, facts: readonly Value[]): void {
     const { values } = this;
-    for (const { definition, component } of this.observers[number]!)
+    for (const { definition, component } of this.observers[number]!) {
       for (const fact of facts) {
         const seen: Value = definition.observe(values[component], fact, address);
         if (seen !== undefined) values[component] = seen;
       }
+      this.counted = this.meter?.afterEvents(this.counted, component, facts);
+    }
   }
 
   /** Applies updates that the real system has computed for a step of a node. */

@@ -20,7 +20,7 @@ import { type RunPlan, SimulatedRun } from "./run.ts";
 /** The most work of a batch. It has at most the square of their mean length, in these units, as runs. */
 const BATCH = { work: 120_000, unit: 4, leastRuns: 8 };
 
-/** The share of the steps that are in careful runs (live-system.ts). With few timeouts, ignored messages matter more. */
+/** The share of careful steps (live-system.ts). With few timeouts, ignored messages matter more. */
 const CAREFUL = { usually: 0.02, ifTight: 0.15 };
 /** Their steps cost more as states grow, so the care ends after this many, unless it has proved necessary. */
 const CAREFUL_STEPS = 200;

@@ -90,7 +90,7 @@ export class Timeline {
   private readonly treatments = new Map<string, Treatment>();
   /** Whether a message may cause a takeover before the next disturbance. */
   private mayHurry = false;
-  /** In the fault-free phase: its start, the time at which timers stop, and the last step whose messages never arrive. */
+  /** In the fault-free phase: its start, when timers stop, and the last step whose messages never arrive. */
   private calmSince = Number.POSITIVE_INFINITY;
   private deadline = Number.POSITIVE_INFINITY;
   private droppedUpTo = -1;

@@ -282,7 +282,7 @@ export const STRATEGIES: Readonly<Record<string, Strategy>> = {
 /** The name of guided runs (guided/campaign.ts), which need no scheduler. */
 export const GUIDED = "guided";
 
-/** The name of the simulator's runs (simulator/simulator.ts). A model that cannot have them gets the portfolio instead. */
+/** The name of the simulator's runs. A model that cannot have them gets the portfolio instead. */
 export const IN_PLACE = "in-place";
 
 /**
