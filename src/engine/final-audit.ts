@@ -4,7 +4,8 @@
  * the difference appears only later and under a different call order.
  */
 
-import { type Effect, type System, sameEffects } from "../define/system.ts";
+import { sameEffects } from "../define/same-effects.ts";
+import type { Effect, System } from "../define/system.ts";
 import { elsewhere, notDeterministic, setNextRandom } from "../values/purity/audit.ts";
 import { isSampled, type Rate, SkippedAudits } from "../values/purity/sampling.ts";
 import type { Value } from "../values/value.ts";

@@ -4,12 +4,12 @@
  */
 
 import type { Checkable } from "../define/model.ts";
+import { sameEffects } from "../define/same-effects.ts";
 import {
   type Asked,
   type Effect,
   type Group,
   type System,
-  sameEffects,
   splittingOf,
   type Update,
   wiringOf,

@@ -1,6 +1,8 @@
 /** The steps of a group about which nothing is known. They are memoised on the values of all that the group reads. */
+
 import { callIn, type Event, withoutAlternative } from "../define/event.ts";
-import { type Asked, type Effect, sameEffects } from "../define/system.ts";
+import { sameEffects } from "../define/same-effects.ts";
+import type { Asked, Effect } from "../define/system.ts";
 import { withFullAudits } from "../values/purity/sampling.ts";
 import type { Value } from "../values/value.ts";
 import { stepFrom } from "./choosing-step.ts";

@@ -2,9 +2,11 @@
  * The step of a handler that chooses. One outcome shows that it is enabled, and the others are computed when a run
  * draws them or a trace names them. Only a question about all outcomes, as of fairness, runs the handler for all.
  */
+
 import { memoised } from "../base/memo.ts";
+import { sameEffects } from "../define/same-effects.ts";
 import { drawnIndex, type Selection } from "../define/selection.ts";
-import { type Asked, type Effect, sameEffects, selecting } from "../define/system.ts";
+import { type Asked, type Effect, selecting } from "../define/system.ts";
 import { withFullAudits } from "../values/purity/sampling.ts";
 import type { Value } from "../values/value.ts";
 import { drawnOutcome } from "./drawn-outcome.ts";

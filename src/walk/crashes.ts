@@ -6,7 +6,8 @@
 
 import { memoised } from "../base/memo.ts";
 import type { Event } from "../define/event.ts";
-import { type Asked, eventFilter, sameEffects } from "../define/system.ts";
+import { sameEffects } from "../define/same-effects.ts";
+import { type Asked, eventFilter } from "../define/system.ts";
 import { countBefore, type InternedEvent } from "./interned-event.ts";
 import { LayerReads } from "./layer-reads.ts";
 import type { Random } from "./random.ts";

@@ -5,12 +5,28 @@ const test = "test/e2e/simulate/simulator.test.ts";
 
 export const simulatorFaults: readonly CaughtByTest[] = [
   {
-    what: "in the simulator, two fields of a state shared an array",
+    what: "in the simulator, a handler changed a constant that it had stored",
     file: "src/simulate/simulator/live-node.ts",
-    right: "this.copyAssignedFields();",
+    right: "this.state = copy(before);",
+    wrong: "this.state = Object.isFrozen(before) ? copy(before) : { ...before };",
+    test,
+    name: "a constant that a handler stores",
+  },
+  {
+    what: "in the simulator, an observer of messages fell behind",
+    file: "src/simulate/simulator/simulator.ts",
+    right: " || this.live.needsCare",
     wrong: "",
     test,
-    name: "every run agrees with the walk",
+    name: "an observer of messages",
+  },
+  {
+    what: "the walk followed the simulator to a crash with too many outcomes",
+    file: "src/simulate/runner.ts",
+    right: "losesSubsets(this.system)",
+    wrong: "false",
+    test,
+    name: "many unsynced writes",
   },
   {
     what: "in the simulator, a handler changed a message in flight",

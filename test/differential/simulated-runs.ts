@@ -36,8 +36,7 @@ export function compareSimulated<State>(subject: Subject<State>, seed: number, {
       probes: false,
       followsMiss: false,
     };
-    const { end, history, suspicion } = new SimulatedRun(live, { ...plan, seed: seedOfRun(seed, number) }).play();
-    if (end === "void") continue;
+    const { history, suspicion } = new SimulatedRun(live, { ...plan, seed: seedOfRun(seed, number) }).play();
     assert.ok(history.events.length <= depth, "the run keeps to its depth");
     replayOn(checked, history);
     requireSameState(live, checked, isCareful);

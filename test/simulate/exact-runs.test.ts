@@ -72,11 +72,12 @@ test("a seed gives the same runs with each strategy", async () => {
 
 test("a seed gives the same report of a pass", async () => {
   expect(await printed("key.ts", "--set serves=first --runs 20 --coverage")).toMatchInlineSnapshot(`
-    "✓ key  no failure in 20 runs  with serves=first returns=true
+    "✓ key  no failure in 21 runs  with serves=first returns=true
         seed 1 · strategy portfolio
-        7,261 steps · 157 states · 26 local states
+        11,261 steps · 157 states · 26 local states
+        20 runs checked in every step, and 1 sampled in the simulator
         0.00 s · N steps/s · N MB
-        12 of 20 runs cut off after 300 steps (--depth)
+        13 of 21 runs cut off after up to 4,000 steps
         · the-first-gets-in
           goal reached after 9 steps (median), 13 (90%), 19 at most; 6 still pending when the run ended
         not checked: the-first-can-get-in (\`possible\` needs a search)

@@ -88,7 +88,8 @@ export function drawConditions(random: Random, nodes: readonly LiveNode[], timeo
 function drawOnset(random: Random, timeouts: number): number {
   if (timeouts > 10 * MANY_TIMEOUTS) return random.oneIn(3) ? random.magnitude(12) : 0;
   const isLate = random.chance(timeouts < MANY_TIMEOUTS ? 1 / 3 : 4 / 5);
-  return isLate ? Math.floor(random.fraction() * Math.max(FEW_TIMEOUTS, timeouts / 3)) : 0;
+  const latest = random.oneIn(4) ? timeouts : timeouts / 3;
+  return isLate ? Math.floor(random.fraction() * Math.max(FEW_TIMEOUTS, latest)) : 0;
 }
 
 /** How one run treats the messages of one type. Many bugs need the same misfortune to strike at one place. */

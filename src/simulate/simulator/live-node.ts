@@ -1,6 +1,9 @@
 /**
- * A node whose handlers change one ordinary object. actors/reaction.ts is the definition of a step, and reports all
- * mistakes. This only has to agree with it on a correct model.
+ * A node whose handlers change a plain copy of its state. Without the copy, they could change a constant of the model
+ * that an earlier step has stored, and no confirmation could undo that.
+ *
+ * actors/reaction.ts is the definition of a step, and reports all mistakes. This only has to agree with it on a correct
+ * model.
  */
 
 import type { AnyNode } from "../../actors/actors.ts";
@@ -24,16 +27,8 @@ type Fields = Record<string, Value>;
 /** A handler, a timer or an action. The nodes of a role share it. */
 export interface Reducer {
   readonly action: string;
-  /** The number of its steps, up to now and before the current run. */
-  calls: number;
-  earlierCalls: number;
-  /** Set once it has done something that takes the earlier state to make sense of. */
-  needsCopy: boolean;
   hasHadEffect: boolean;
 }
-
-/** Ends a run that has lost a state which it turns out to need. Later runs will keep it. */
-export class NeedsCopy extends Error {}
 
 /** How a node reacts to one type of message from one sender, or to one of its timers or actions. */
 export interface Route {
@@ -52,8 +47,6 @@ export class Own {
   readonly route: Route;
   /** The result of its guard after the node's last step. */
   isEnabled = false;
-  /** Whether it has last run without a visible effect. The next time will show whether it has any. */
-  wasSilent = false;
   /** The time at which it is to fire, which belongs to the timeline. */
   due: object | undefined;
 
@@ -107,6 +100,7 @@ export class LiveNode {
   readonly own: readonly Own[];
   /** Its `restart` handler, unless a crash involves more than that: a disk, connections or an observer. */
   readonly plainRestart: Route | undefined;
+  /** Each step replaces it. */
   state: Fields = {};
   random!: Random;
   private readonly definition: AnyNode;
@@ -114,8 +108,6 @@ export class LiveNode {
   private readonly whatGuards: string;
   /** By the number of the sender, and by type. */
   private readonly routes: Map<string, Route>[];
-  /** The values of the state's fields when the last handler returned. */
-  private fields: Value[] = [];
   /** That of the latest step. */
   activity = new Activity();
   private heard: Message | undefined;
@@ -141,16 +133,14 @@ export class LiveNode {
     this.plainRestart = isPlain ? restart : undefined;
   }
 
-  /** Loses the volatile fields and stops the timers. The present `state` object stays as it is. */
+  /** Loses the volatile fields and stops the timers. */
   crash(): void {
     this.assign(survivorOf(this.steps.node.initial, this.state, this.definition));
     for (const own of this.own) own.isEnabled = false;
   }
 
-  /** Continues with a copy of a state. */
   assign(state: Value): void {
-    this.state = copy(state as Fields);
-    this.fields = Object.values(this.state);
+    this.state = state as Fields;
   }
 
   routeFor(sender: LiveNode, type: string): Route {
@@ -158,18 +148,17 @@ export class LiveNode {
     return routes.get(type) ?? memoised(routes, type, () => this.newRoute(sender.address, type));
   }
 
-  /** Runs the handlers of one step. If `keepsState`, they get a copy, and the present `state` object stays as it is. */
-  react(route: Route, message: Message | undefined, keepsState: boolean): Activity {
+  /** Runs the handlers of one step. */
+  react(route: Route, message: Message | undefined): Activity {
     const activity = new Activity();
     this.activity = activity;
     this.firing = route;
-    this.run(route, message, keepsState);
+    this.run(route, message);
     // The handlers append to the array as it is iterated.
     for (let at = 0; at < (activity.toSelf?.length ?? 0); at++) {
       if (at > MOST_AT_ONCE) throw new Error("the node never stops sending to itself");
-      this.handleAtOnce(activity.toSelf![at]!, keepsState);
+      this.handleAtOnce(activity.toSelf![at]!);
     }
-    if (activity.hasReachedBound && !keepsState) this.demandCopy();
     return activity;
   }
 
@@ -184,37 +173,21 @@ export class LiveNode {
     }
   };
 
-  private handleAtOnce(message: Message, keepsState: boolean): void {
+  private handleAtOnce(message: Message): void {
     const { state, activity } = this;
     const { outputs } = activity;
     const route = this.routeFor(this, message.type);
-    this.run(route, message, keepsState);
+    this.run(route, message);
     route.reducer.hasHadEffect ||= activity.outputs > outputs || !sameValue(state, this.state);
   }
 
-  private run({ what, call }: Route, message: Message | undefined, keepsState: boolean): void {
+  private run({ what, call }: Route, message: Message | undefined): void {
     const before = this.state;
-    if (keepsState) this.assign(before);
+    this.state = copy(before);
     this.heard = message;
-    // The handler may store a part of the message, and change it later.
+    // The handler may store a part of the message, and change it there.
     const returned = during(what, () => call(this.state, copy(message)));
-    if (this.mayBeState(returned))
-      this.state = { ...this.stateAfter(returned, keepsState ? before : this.demandCopy()) };
-    this.copyAssignedFields();
-  }
-
-  /** An object that has just been assigned may be a constant of the model, which later steps must not change. */
-  private copyAssignedFields(): void {
-    const { state, fields } = this;
-    let at = 0;
-    for (const name in state) {
-      const field = state[name];
-      if (typeof field === "object" && field !== fields[at]) {
-        fields[at] = copy(field);
-        state[name] = fields[at];
-      }
-      at++;
-    }
+    if (this.mayBeState(returned)) this.assign(this.stateAfter(returned, before));
   }
 
   /** Concise arrow functions return all sorts of things by accident. */
@@ -235,11 +208,6 @@ export class LiveNode {
       (state, hasMutated) => isOtherVariant(before, state, this.definition, hasMutated),
     );
     return left === before ? this.state : left;
-  }
-
-  private demandCopy(): never {
-    this.firing!.reducer.needsCopy = true;
-    throw new NeedsCopy();
   }
 
   private newRoute(from: Address, type: string): Route {

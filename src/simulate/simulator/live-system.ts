@@ -2,9 +2,9 @@
  * The state of a simulated run, and the steps that the model allows from it. It keeps to every budget, so the real
  * system can repeat its `history`.
  *
- * A step usually changes its node in place, and so cannot tell whether it has had any effect. One without an effect
- * may be no step of the real system, and is then skipped there. A *careful* run copies the node before each step
- * instead. It knows exactly which messages stay in flight, and only it has the observers of messages.
+ * A delivery usually does not compare states, and so cannot tell whether it has had any effect. One without an effect
+ * may be no step of the real system, and is then skipped there. A *careful* run does compare them. It knows exactly
+ * which messages stay in flight, and only it has the observers of messages.
  */
 
 import type { PlacedObserver } from "../../actors/actors.ts";
@@ -39,13 +39,7 @@ export interface History {
 /** What makes a node take a step. */
 export type Cause = Packet | Own;
 
-/**
- * The first calls of each reducer freeze the constants that it stores, as a draft would. A later step that changes one
- * then throws, instead of corrupting the model.
- */
-const FREEZING_CALLS = 16;
-
-/** A crash has an outcome for each subset of the unsynced cells. With more of them, it is left to the walk. */
+/** A crash has an outcome for each subset of the unsynced cells. With more of them, it is left out. */
 const MOST_UNSYNCED = 6;
 
 export class LiveSystem<State> {
@@ -115,20 +109,13 @@ export class LiveSystem<State> {
     this.stored = values.slice(0, nodes.length);
     this.past = undefined;
     this.counted = undefined;
-    for (const reducer of this.reducers.values()) reducer.earlierCalls = reducer.calls;
     for (const node of nodes) {
       node.random = random;
       node.assign(values[node.number]);
       node.evaluateGuards();
-      for (const own of node.own) own.wasSilent = false;
       for (const { from, message } of values[node.steps.node.inbox] as Inbox)
         this.packets.send(this.nodeAt(from), node, message);
     }
-  }
-
-  /** Lets the next run repeat the last one exactly. */
-  rewind(): void {
-    for (const reducer of this.reducers.values()) reducer.calls = reducer.earlierCalls;
   }
 
   /** Reads the present state, until the next step. */
@@ -164,12 +151,10 @@ export class LiveSystem<State> {
     const route = routeOf(cause);
     const before = node.state;
     const past = this.keepsPast ? this.allValues() : undefined;
-    const keepsState = this.keepsPast || this.isCareful || route.reducer.needsCopy || (isOwn && cause.wasSilent);
-    const activity = this.react(cause, route, keepsState);
+    const activity = this.react(cause, route);
 
-    const { isSilent } = activity;
-    const isNoop = isSilent && keepsState && sameValue(before, node.state);
-    if (isOwn) cause.wasSilent = isSilent;
+    const compares = this.isCareful || isOwn || this.keepsPast || !route.reducer.hasHadEffect;
+    const isNoop = activity.isSilent && compares && sameValue(before, node.state);
     if (activity.hasReachedBound) node.assign(before);
     if (activity.hasReachedBound || (isNoop && (isOwn || this.network.noop === "leave"))) {
       events.pop();
@@ -177,8 +162,7 @@ export class LiveSystem<State> {
     }
 
     this.past = past;
-    if (route.reducer.calls++ < FREEZING_CALLS) node.assign(freeze(node.state, true));
-    route.reducer.hasHadEffect ||= keepsState ? !isNoop : !isSilent;
+    route.reducer.hasHadEffect ||= !isNoop;
     this.pay(cause);
     if (!isNoop) this.carryOut(node, activity, event);
     return activity;
@@ -213,7 +197,7 @@ export class LiveSystem<State> {
     if (!this.allows(kind, node) || (within !== undefined && !this.wouldSync(within))) return false;
     const past = this.allValues();
     const route = kind === "restart" && !this.isCareful ? node.plainRestart : undefined;
-    if (route !== undefined && !route.reducer.needsCopy) {
+    if (route !== undefined) {
       this.past = past;
       this.restart(node, route);
       return true;
@@ -242,7 +226,7 @@ export class LiveSystem<State> {
     const event = node.steps.faults.restart;
     node.crash();
     this.spend("restart");
-    this.carryOut(node, this.react({ node, event }, route, false), event);
+    this.carryOut(node, this.react({ node, event }, route), event);
   }
 
   private carryOut(node: LiveNode, activity: Activity, event: Event): void {
@@ -253,9 +237,9 @@ export class LiveSystem<State> {
   }
 
   /** Runs the handlers, and appends the event with its choices, even if they throw. */
-  private react({ node, event }: { node: LiveNode; event: Event }, route: Route, keepsState: boolean): Activity {
+  private react({ node, event }: { node: LiveNode; event: Event }, route: Route): Activity {
     try {
-      return node.react(route, event.kind === "deliver" ? event.message : undefined, keepsState);
+      return node.react(route, event.kind === "deliver" ? event.message : undefined);
     } finally {
       const { chose } = node.activity;
       this.history.events.push(chose === undefined ? event : { ...event, chose });
@@ -264,7 +248,7 @@ export class LiveSystem<State> {
 
   private wouldSync(cause: Cause): boolean {
     const { state } = cause.node;
-    const { synced } = this.react(cause, routeOf(cause), true);
+    const { synced } = this.react(cause, routeOf(cause));
     this.history.events.pop();
     cause.node.assign(state);
     return synced !== undefined;
@@ -277,7 +261,7 @@ export class LiveSystem<State> {
     const earlier = this.values[steps.disk];
     const unsynced = (written(steps.node.definition, this.stored[number], local, false)?.apply(earlier) ??
       earlier) as Unsynced;
-    if (unsynced.length > MOST_UNSYNCED) return [];
+    if (steps.node.definition.unsynced === "subset" && unsynced.length > MOST_UNSYNCED) return [];
     const inbox = within instanceof Packet ? [{ from: within.event.from, message: copy(within.event.message) }] : [];
     const asked = eventFilter({
       wants: () => true,
@@ -371,9 +355,7 @@ export class LiveSystem<State> {
   private reducerNamed(action: string): Reducer {
     return memoised(this.reducers, action, () => ({
       action,
-      calls: 0,
-      earlierCalls: 0,
-      needsCopy: false,
+
       hasHadEffect: false,
     }));
   }

@@ -21,3 +21,8 @@ export function obstacleIn(system: System<unknown>): string | undefined {
     initial.every((values) => sameValue([...(values[at] as Iterable<unknown>)], []));
   return components.every(isIntact) ? undefined : "it cannot start with cut links or ended connections";
 }
+
+/** Returns whether the outcomes of a crash double with each unsynced write. */
+export function losesSubsets(system: System<unknown>): boolean {
+  return actorsOf(system)?.steps.some(({ node }) => node.definition.unsynced === "subset") === true;
+}

@@ -11,7 +11,7 @@ import type { Read } from "../../define/system.ts";
 import { type Values, viewsOf } from "../../trace/interpret.ts";
 import { Random, SEEDS } from "../../walk/random.ts";
 import { copy } from "./copy.ts";
-import { type LiveNode, NeedsCopy } from "./live-node.ts";
+import type { LiveNode } from "./live-node.ts";
 import type { History, LiveSystem } from "./live-system.ts";
 import { Timeline } from "./timeline.ts";
 
@@ -47,8 +47,8 @@ export interface Suspicion<State> {
 
 export class SimulatedRun<State> {
   suspicion: Suspicion<State> | undefined;
-  /** It is "void" if it has lost track of its state, and "left" if a limit has ended it. */
-  end: "finished" | "cut" | "void" | "left" = "finished";
+  /** It is "left" if a limit has ended it. */
+  end: "finished" | "cut" | "left" = "finished";
   /** The witnesses that it seems to reach, with the number of steps. */
   readonly reached = new Map<Sometimes<State>, number>();
   /** Where the real `recovers` has been tried, and with how many fault-free steps. */
@@ -74,8 +74,7 @@ export class SimulatedRun<State> {
     try {
       tallying(this.continuations, () => this.playPhases());
     } catch (thrown) {
-      if (thrown instanceof NeedsCopy) this.end = "void";
-      else if (thrown instanceof Abandoned) this.end = "left";
+      if (thrown instanceof Abandoned) this.end = "left";
       else this.suspicion = { property: this.evaluating };
     }
     this.history = this.live.history;

@@ -6,7 +6,6 @@
 
 import { warning } from "../../base/warning.ts";
 import { type Always, type Evaluable, isRecovery, type Sometimes } from "../../define/property.ts";
-import { SynodError } from "../../errors.ts";
 import { sameValue } from "../../values/value.ts";
 import { SIMULATOR_PRICE as PRICE } from "../../walk/prices.ts";
 import { type Random, SEEDS } from "../../walk/random.ts";
@@ -135,7 +134,7 @@ export class Simulator<State> {
     this.account(run, live.crashes - crashes);
     if (run.end === "left") checked.end = "left";
     else if (run.suspicion !== undefined) this.confirm(run, plan);
-    else if (run.end !== "void") this.remember(run);
+    else this.remember(run);
     for (const action of live.exercised) checked.walk.exercised.add(action);
     if (live.crashes > MOST_CRASHES) this.live = this.newSystem();
   }
@@ -180,7 +179,6 @@ export class Simulator<State> {
       status.evaluations++;
       status.continuations.hasWaited ||= continuations.hasWaited;
     }
-    if (end === "void") return;
     this.runs++;
     this.steps += steps;
     this.carefulSteps += Math.min(steps, plan.carefulSteps);
@@ -207,7 +205,6 @@ export class Simulator<State> {
     checked.sample();
     // A guard has thrown after the last step, and the walk calls it only on demand.
     if (property === undefined && checked.end === undefined) checked.tryOwnSteps();
-    if (property !== undefined && checked.violated.length > 0) this.requireIntactConstants(plan);
     if (checked.end !== undefined) return;
     this.drop(checked.violated);
     const isSettled =
@@ -224,20 +221,6 @@ export class Simulator<State> {
       totals.warnings.push(warning("unconfirmed-run", property ? [subject] : [], unrepeatable(subject)));
     if (property === undefined) this.ignoresExceptions = true;
     else this.drop([property]);
-  }
-
-  /** The walk has frozen the constants that the run stores. If it now throws, it has changed one for the walk too. */
-  private requireIntactConstants(plan: RunPlan<State>): void {
-    this.live.rewind();
-    const { suspicion } = this.execute(plan);
-    if (suspicion === undefined || suspicion.property !== undefined) return;
-    throw new SynodError(
-      "notReproduced",
-      "a failing run of the simulator seems to have changed a constant of the model",
-      {
-        hint: "Look for a handler that stores a shared object in its state, and store a copy instead.",
-      },
-    );
   }
 
   /** Only an impure model can take another course in a careful run with the same plan. */

@@ -379,15 +379,15 @@ export class Timeline {
     if (live.left(kind) === 0 || !random.chance(this.conditions[kind])) return false;
     const mortal = live.nodes.filter((node) => live.allows(kind, node));
     if (mortal.length === 0) return false;
-    const node = random.pick(mortal);
-    if (kind === "restart" && node.steps.disk !== undefined && random.oneIn(2)) {
+    return this.crash({ kind, node: random.pick(mortal) });
+  }
+
+  /** A node with a disk may crash in its next `sync()` instead. */
+  private crash({ kind, node }: Crash): boolean {
+    if (kind === "restart" && node.steps.disk !== undefined && this.random.oneIn(2)) {
       this.placeOf(node).crashesInSync = true;
       return false;
     }
-    return this.crash({ kind, node });
-  }
-
-  private crash({ kind, node }: Crash): boolean {
     if (!this.live.crash(kind, node)) return false;
     this.restartTimers(node);
     return true;

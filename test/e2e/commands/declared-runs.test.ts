@@ -57,7 +57,7 @@ test.each([
 
 test("their row says how many were cut off", async () => {
   const { stdout } = await projectWith({ ...SOUND, depth: 4 }).synod("check model.ts");
-  expect(stdout).toContain("of 24 runs cut off after 4 steps");
+  expect(stdout).toContain("of 216 runs cut off after 4 steps");
 });
 
 test("they check the properties of --with", async () => {
@@ -71,10 +71,11 @@ test("every reporter has them, and a custom one still gets only searches as outc
   const { folder, synod } = projectWith(SOUND);
   const names = "[run.outcomes, run.simulations].map((all) => all.map(({ name }) => name))";
   writeFileSync(join(folder, "own.ts"), `export default (run) => ({ files: { own: JSON.stringify(${names}) } });`);
-  const { stdout } = await synod("check model.ts --reporter text,html,junit,github,costs,./own.ts");
+  const { stdout } = await synod("check model.ts --reporter text,html,junit,github,costs,json,./own.ts");
   const read = (name: string) => readFileSync(join(folder, "reports", name), "utf8");
-  for (const text of [stdout, read("check.summary.md")]) expect(text).toContain("no failure in 24 runs");
-  expect(read("check.html")).toContain("no failure in 24 runs");
+  const [{ inPlace }] = JSON.parse(read("check.json")).simulations;
+  for (const text of [stdout, read("check.summary.md"), read("check.html")])
+    expect(text).toContain(`no failure in ${24 + inPlace.runs} runs`);
   expect(read("check.junit.xml")).toContain('name="verdict" value="no-failure"');
   expect(JSON.parse(read("costs.json"))["tallies/drawn"]).toBeGreaterThan(0);
   expect(JSON.parse(read("own"))).toEqual([["tallies"], ["tallies/drawn"]]);

@@ -22,7 +22,7 @@ const tracesIn = (text: string) => [...text.matchAll(/^✗ small {2}(\S+)/gm)].m
 test("a pass names each property once, and says what covers it", async () => {
   const { code, stdout, text } = await check(SOUND);
   expect([code, stdout.match(/small/g)?.length]).toEqual([0, 1]);
-  expect(text).toMatch(/^checking 3 configurations, with 64 random runs\n/);
+  expect(text).toMatch(/^checking 3 configurations, 1 of them with random runs\n/);
   expect(stdout).toContain("✓ small  ✓ finite-6 (1 of 2 searches)\n");
   expect(stdout).toContain("every search omits: resets; some omit more (--verbose)\n");
   expect(stdout).toContain("only random runs cover: stride=2,3; finite-2\n");

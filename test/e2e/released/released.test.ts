@@ -10,7 +10,20 @@ import { writeCommandFiles } from "./files.ts";
 import { modelsAsTheyAre, type ReleasedModel } from "./models.ts";
 import { lostByModels, missing, RELEASES, recordedAt } from "./recorded.ts";
 
-/** The differences that correct a result. */
+const inJob = (configuration: number, ...changes: readonly string[]) =>
+  changes.map((change) => `list paxos --reporter json models 0 configurations ${configuration} ${change}`);
+
+/** The draws of `paxos/drawn` were rebuilt for the simulator, with weighted lists in place of these ranges. */
+const RANGES = { clients: [1, 3], requests: [1, 4], outstanding: [1, 3], timeouts: [1, 16], restarts: [0, 5] };
+const REBUILT_DRAWS = [
+  "draw servers: 7 members, not 6",
+  ...Object.entries(RANGES).flatMap(([name, [min, max]]) => [
+    `draw ${name} min: undefined, not ${min}`,
+    `draw ${name} max: undefined, not ${max}`,
+  ]),
+];
+
+/** The differences that correct a result, or describe today's job. */
 const CORRECTED: Readonly<Record<string, readonly string[]>> = {
   // A level that includes every run now decides every property.
   e3dbeff8: [
@@ -19,7 +32,12 @@ const CORRECTED: Readonly<Record<string, readonly string[]>> = {
   ],
   // The search has always left out lost disks and long logs, and now says so.
   "106f809a": [
+    ...inJob(9, ...REBUILT_DRAWS),
     "check paxos/burst --strict --no-statistics --workers 1 --reporter json models 0 leavesOut: 9 members, not 7",
+  ],
+  "182baf4b": [
+    ...inJob(10, "runs: 48, not 88", ...REBUILT_DRAWS),
+    ...inJob(11, "set timeouts: 2000, not 40", "runs: 6, not 5"),
   ],
 };
 

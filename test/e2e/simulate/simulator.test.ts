@@ -23,6 +23,7 @@ import { lostShortcutTexts, simulatorText } from "../../../src/report/shortcuts.
 import { heuristicsWithout } from "../../../src/simulate/heuristics.ts";
 import { merged } from "../../../src/simulate/results/conclusion.ts";
 import { ROUND, Runner } from "../../../src/simulate/runner.ts";
+import { Random } from "../../../src/walk/random.ts";
 import { compareSimulated } from "../../differential/simulated-runs.ts";
 import { modelOf } from "../../model-of.ts";
 
@@ -354,6 +355,7 @@ type Tally = { steps: number; slots: { votes: number }[] };
 function storingConstant(steps: number) {
   const empty = { votes: 0 };
   const node = defineNode<Tally, never, number>({
+    name: "tally",
     initial: () => ({ steps: 0, slots: [] }),
     on: {},
     actions: {
@@ -376,11 +378,12 @@ function storingConstant(steps: number) {
 test.each([1, 2, 3, 4])("a constant that a handler stores causes no violation (seed %i)", async (seed) => {
   const options = { seed, runs: 4, strategy: "in-place" };
   expect((await simulate(storingConstant(1), options)).verdict).toBe("no-failure");
-  await expect(simulate(storingConstant(400), options)).rejects.toThrow("changed a constant");
+  expect((await simulate(storingConstant(400), options)).verdict).toBe("no-failure");
 });
 
 test("an observer of messages is updated throughout a run", async () => {
   const node = defineNode<{ steps: number }, never, number>({
+    name: "counter",
     initial: () => ({ steps: 0 }),
     on: {},
     actions: { go: { enabled: ({ steps }) => steps < 500, run: (self, { record }) => record(++self.steps) } },
@@ -391,4 +394,23 @@ test("an observer of messages is updated throughout a run", async () => {
     observed.last > 400 ? violation("too high") : undefined,
   );
   expect((await simulate(modelOf(system, isLow), { seed: 1, runs: 1, strategy: "in-place" })).verdict).toBe("violated");
+});
+
+test("a run with many unsynced writes does not overwhelm the walk", async () => {
+  const node = defineNode<{ steps: number; items: Set<number> }, never>({
+    name: "cache",
+    initial: () => ({ steps: 0, items: new Set() }),
+    durable: ["items"],
+    unsynced: "subset",
+    on: {},
+    actions: {
+      go: {
+        enabled: ({ steps }) => steps < 420,
+        run: (self) => void (++self.steps > 400 && self.items.add(self.steps)),
+      },
+    },
+  });
+  const system = actorSystem({ nodes: { cache: [node] }, network: bag({ noop: "consume" }), faults: { restart: 99 } });
+  const runner = new Runner({ system, properties: [] }, { audit: "none" });
+  for (const seed of [1, 2, 3]) expect(() => runner.playFirst("in-place", new Random(seed), 0)).not.toThrow();
 });
