@@ -34,7 +34,7 @@ export const simulatorFaults: readonly CaughtByTest[] = [
     right: "call(this.state, copy(message))",
     wrong: "call(this.state, message)",
     test,
-    name: "a part of a message",
+    name: "changes its message",
   },
   {
     what: "in the simulator, no budget was spent",
@@ -82,7 +82,7 @@ export const simulatorFaults: readonly CaughtByTest[] = [
     right: "if (!this.isAlwaysCareful) {",
     wrong: "if (false) {",
     test,
-    name: "from a shared object",
+    name: "misleads it once",
   },
   {
     what: "in the simulator, an exception in a guard was dropped",

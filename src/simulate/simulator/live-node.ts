@@ -185,7 +185,7 @@ export class LiveNode {
     const before = this.state;
     this.state = copy(before);
     this.heard = message;
-    // The handler may store a part of the message, and change it there.
+    // A faulty handler must not change the history, which the walk has to repeat.
     const returned = during(what, () => call(this.state, copy(message)));
     if (this.mayBeState(returned)) this.assign(this.stateAfter(returned, before));
   }

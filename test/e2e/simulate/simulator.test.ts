@@ -161,6 +161,19 @@ test("a handler may store a part of a message, and change it later", () => {
   expect(compareSimulated(modelOf(system), 1)).toContain("deliver");
 });
 
+test("a handler that changes its message is an error, and no other receiver sees the change", async () => {
+  const lengths = new Set<number>();
+  const node = defineNode<object, Log>({
+    name: "keeper",
+    initial: () => ({}),
+    timers: { tell: { run: (_, { broadcast }) => broadcast("keeper", { type: "log", log: [] }) } },
+    on: { log: (_, { log }) => void lengths.add(log.push(1)) },
+  });
+  const system = actorSystem({ nodes: { keeper: [node, node, node] }, network: fifo() });
+  await expect(simulate(modelOf(system), SIMULATED)).rejects.toMatchObject({ code: "SYN011" });
+  expect([...lengths]).toEqual([1]);
+});
+
 test("Paxos takes the same steps", () => {
   expect(compareSimulated(paxos.configured("large"), 1, { runs: 4, depth: 60 })).toContain("timeout");
 });
@@ -217,6 +230,22 @@ test("a suspicion that comes from a shared object neither fails the model nor en
   }
   const { failures, inPlace } = await simulate(counting(counter(share), secondIsEmpty), SIMULATED);
   expect(failures).toEqual([]);
+  expect(inPlace).not.toHaveProperty("unconfirmed");
+});
+
+test("a property that misleads it once is still sampled", async () => {
+  let calls = 0;
+  const once = always<Counting>("once", ({ nodes }) =>
+    !Object.isFrozen(nodes) && ++calls === 1 ? violation("live") : undefined,
+  );
+  const { inPlace } = await simulate(
+    counting(
+      counter(() => {}),
+      once,
+    ),
+    SIMULATED,
+  );
+  expect(calls).toBeGreaterThan(1);
   expect(inPlace).not.toHaveProperty("unconfirmed");
 });
 
