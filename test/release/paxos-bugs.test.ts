@@ -28,6 +28,9 @@ const CAUGHT_BY: Readonly<Record<string, string>> = {
 
 const VIOLATED = { status: 1, stdout: expect.stringMatching(/✗ .* violated/) };
 
+/** This bug also makes a handler depend on the order of a Map, which the audit may notice first. */
+const ORDER_DEPENDENT = "reply-cache-evicts-by-size";
+
 async function projectWith(bug: string) {
   const project = await paxosProject();
   applyEdits(project.folder, bugs.find(({ name }) => name === bug)?.changes ?? []);
@@ -36,7 +39,9 @@ async function projectWith(bug: string) {
 
 test.each(ofCheck)("synod check fails on %s", async (bug) => {
   const { synod } = await projectWith(bug);
-  expect(synod("check", CAUGHT_BY[bug] ?? "paxos", "--bail", "--shrink-time", "0")).toMatchObject(VIOLATED);
+  const ran = synod("check", CAUGHT_BY[bug] ?? "paxos", "--bail", "--shrink-time", "0");
+  if (bug === ORDER_DEPENDENT && ran.status === 2) expect(ran.stdout + ran.stderr).toMatch(/SYN013.*sessions/);
+  else expect(ran).toMatchObject(VIOLATED);
 });
 
 test(`a test of the project fails on ${FOR_A_TEST}`, async () => {

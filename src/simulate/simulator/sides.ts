@@ -20,12 +20,16 @@ export interface Takeover {
   readonly leader: LiveNode;
   /** The nodes that are to time out now. */
   readonly candidates: readonly LiveNode[];
+  /** In a duel, a node that hears from both. */
+  readonly voter?: LiveNode | undefined;
 }
 
 export class Sides {
   /** The nodes that reach everybody, which are usually the clients. */
   readonly outsiders: readonly LiveNode[];
   private readonly members: readonly LiveNode[];
+  /** The numbers of the members, by role. */
+  private readonly numbers: readonly (readonly number[])[];
   private readonly eligible: readonly LiveNode[];
   private readonly conditions: Conditions;
   private readonly random: Random;
@@ -38,6 +42,7 @@ export class Sides {
     this.conditions = conditions;
     this.random = random;
     this.members = conditions.roles.flat();
+    this.numbers = conditions.roles.map((role) => role.map(({ number }) => number));
     this.outsiders = nodes.filter((node) => !this.members.includes(node));
     const active = this.members.filter(({ own }) => own.length > 0);
     this.eligible = active.length > 0 ? active : nodes;
@@ -60,18 +65,29 @@ export class Sides {
     if (this.members.includes(node)) this.divide((each) => each === node);
   }
 
+  /** Cuts off as many nodes as a majority can spare. */
+  cutOffMinority(): void {
+    const group = drawGroup(this.random, this.numbers);
+    this.divide(({ number }) => group[number]!);
+  }
+
+  /** Returns whether a message looks like the reply to a client. Its sender then counts as the leader. */
+  noteReply(sender: LiveNode, receiver: LiveNode): boolean {
+    const isReply = this.outsiders.includes(receiver) && this.members.includes(sender);
+    if (isReply) this.appoint(sender);
+    return isReply;
+  }
+
   /** Usually puts a bare majority on the side of a new leader, without the previous one. */
   takeOver(): Takeover {
     const { random, eligible, conditions } = this;
     if (eligible.length > 1 && random.chance(conditions.duel)) return this.duel();
     const known = random.oneIn(ONE_IN.comeback) ? this.rival : random.oneIn(ONE_IN.stay) ? this.leader : undefined;
     const leader = known ?? random.pick(eligible);
-    if (leader !== this.leader) this.rival = this.leader;
-    this.leader = leader;
+    this.appoint(leader);
 
     const missing = Number(random.oneIn(ONE_IN.minority));
-    const roles = conditions.roles.map((role) => role.map(({ number }) => number));
-    const group = drawGroup(random, roles, {
+    const group = drawGroup(random, this.numbers, {
       centre: leader.number,
       rival: random.oneIn(ONE_IN.reconciliation) ? undefined : this.rival?.number,
       sizeOf: ({ length }) => Math.max(1, majorityOf(length) - missing),
@@ -80,12 +96,18 @@ export class Sides {
     return { leader, candidates: known === undefined ? [leader] : [] };
   }
 
+  private appoint(leader: LiveNode): void {
+    if (leader !== this.leader) this.rival = this.leader;
+    this.leader = leader;
+  }
+
   private duel(): Takeover {
     const eligible = [...this.eligible];
     this.leader = this.random.remove(eligible);
     this.rival = this.random.remove(eligible);
     this.heal();
-    return { leader: this.leader, candidates: [this.leader, this.rival] };
+    const voter = eligible.length > 0 ? this.random.pick(eligible) : undefined;
+    return { leader: this.leader, candidates: [this.leader, this.rival], voter };
   }
 
   private divide(isInside: (node: LiveNode) => boolean): void {

@@ -64,6 +64,9 @@ const RESERVE = 1 / 3;
 /** A takeover fires a timer that sends nothing up to so many times, in case it counts ticks. */
 const MOST_TICKS = 20;
 
+/** The faults may begin so many steps early. */
+const NEAR_ONSET = 20;
+
 /** Most messages that a node ignores are obsolete, so it is offered each one only so many times. */
 const MOST_ATTEMPTS = 3;
 
@@ -107,9 +110,9 @@ export class Timeline {
     this.isTight = isTight(timeouts);
     this.reserve = this.isTight || !Number.isFinite(timeouts) ? -1 : RESERVE * timeouts;
     this.places = live.nodes.map(() => ({ isDown: false, crashesInSync: false, forced: undefined, ignored: [] }));
-    if (this.conditions.onset === 0) this.beginFaults();
-    else if (random.oneIn(2)) this.sides.split();
     for (const node of live.nodes) this.restartTimers(node);
+    if (this.conditions.onset === 0) this.beginFaults();
+    else if (!random.oneIn(3)) this.sides.cutOffMinority();
   }
 
   /** The time since the faults have ended, in timeouts. */
@@ -157,7 +160,8 @@ export class Timeline {
 
   private beginFaults(): void {
     this.phase = "faulty";
-    this.agenda.add(0, "disturbance");
+    this.takeOver();
+    this.agenda.add(2 * this.conditions.period * this.random.fraction(), "disturbance");
     this.agenda.add(this.conditions.duration, "calm");
   }
 
@@ -290,7 +294,7 @@ export class Timeline {
     if (activity === undefined) return false;
     if (activity.resets !== undefined) for (const timer of activity.resets) timer.due = undefined;
     this.updateTimers(node);
-    if (cause instanceof Packet && this.phase === "faulty" && !activity.isSilent) this.planAftermath(cause);
+    if (cause instanceof Packet && !activity.isSilent) this.noteReaction(cause);
     if (place.ignored.length > 0 && random.oneIn(ONE_IN.retry))
       live.packets.unscheduled.push(random.remove(place.ignored));
     return true;
@@ -336,9 +340,11 @@ export class Timeline {
   }
 
   private takeOver(): void {
-    const { leader, candidates } = this.sides.takeOver();
+    const { leader, candidates, voter } = this.sides.takeOver();
     for (const node of candidates) this.provoke(node);
     this.retryAt(leader, LATENCY);
+    // This is most likely to fall between the messages of the two candidates.
+    if (voter !== undefined && this.random.oneIn(3)) this.agenda.add(LATENCY / 2, { kind: "restart", node: voter });
 
     // A leader that will soon be replaced needs a request as soon as it is elected.
     const requests = this.sides.outsiders.flatMap(({ own }) => own).filter(({ isEnabled }) => isEnabled);
@@ -356,6 +362,19 @@ export class Timeline {
       .filter(({ isTimer }) => isTimer)
       .sort((a, b) => longestOf(b.duration) - longestOf(a.duration));
     this.force(longest === undefined || random.oneIn(ONE_IN.anyStep) ? random.pick(enabled) : longest, 0);
+  }
+
+  /** Faults prefer to begin just after a reply, when the leader knows more than its followers. */
+  private noteReaction(packet: Packet): void {
+    const isReply = this.sides.noteReply(packet.sender, packet.node);
+    if (this.phase === "faulty") this.planAftermath(packet);
+    else if (
+      this.phase === "before" &&
+      isReply &&
+      this.live.history.events.length + NEAR_ONSET > this.conditions.onset
+    ) {
+      this.beginFaults();
+    }
   }
 
   private planAftermath(packet: Packet): void {
