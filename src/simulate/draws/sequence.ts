@@ -11,7 +11,7 @@ import { Random, seedOfRun } from "../../walk/random.ts";
 import { ROUND } from "../runner.ts";
 
 /** Most bugs need the right bounds rather than many runs, so this many first runs each have a draw of their own. */
-const OPENING = 48;
+const OPENING = 64;
 
 /**
  * The runs of each draw, by quarter of a round. Short draws try more combinations, and long ones let a campaign go

@@ -16,11 +16,11 @@ const inJob = (configuration: number, ...changes: readonly string[]) =>
 /** The draws of `paxos/drawn` were rebuilt for the simulator, with weighted lists in place of these ranges. */
 const RANGES = { clients: [1, 3], requests: [1, 4], outstanding: [1, 3], timeouts: [1, 16], restarts: [0, 5] };
 const REBUILT_DRAWS = [
-  "draw servers: 7 members, not 6",
   ...Object.entries(RANGES).flatMap(([name, [min, max]]) => [
     `draw ${name} min: undefined, not ${min}`,
     `draw ${name} max: undefined, not ${max}`,
   ]),
+  "draw snapshots: 3 members, not 2",
 ];
 
 /** The differences that correct a result, or describe today's job. */
@@ -36,7 +36,7 @@ const CORRECTED: Readonly<Record<string, readonly string[]>> = {
     "check paxos/burst --strict --no-statistics --workers 1 --reporter json models 0 leavesOut: 9 members, not 7",
   ],
   "182baf4b": [
-    ...inJob(10, "runs: 48, not 88", ...REBUILT_DRAWS),
+    ...inJob(10, "runs: 64, not 88", ...REBUILT_DRAWS),
     ...inJob(11, "set timeouts: 2000, not 40", "runs: 6, not 5"),
   ],
 };
