@@ -114,7 +114,7 @@ const JOB: readonly Section[] = [
     title: "Bugs aimed at the gaps",
     about:
       "Last, a language model that had seen the job wrote ten bugs to get past it. **The job first caught 2 of the 10.**\n" +
-      "A property for the window and a test of catching up were then added, so it now catches the four below. The other\n" +
+      "A property for the window and a test of catching up were then added. The four below are within reach. The other\n" +
       "six exceed [its limits](../docs/guides/editing-paxos.md#run-it-in-ci): they need equal commands, a state that is no\n" +
       "string, a second lost disk, 150,000 slots, 65 clients, or an option's default.",
     command: "node --import tsx bench/job/main.ts aimed --runs 1",

@@ -8,10 +8,7 @@ import { ROOT } from "../lib/root.ts";
 import { median } from "../lib/statistics.ts";
 import { count, digits } from "../lib/units.ts";
 
-function stepsInReport(printed: string): number {
-  const [{ steps, inPlace }] = JSON.parse(printed).models;
-  return steps + inPlace.steps;
-}
+const stepsInReport = (printed: string): number => JSON.parse(printed).models[0].steps;
 
 export async function measureSpeed({ folder, runs = 3 }: Settings): Promise<void> {
   // tsx would name every closure at run time, and so slow the yardstick down.

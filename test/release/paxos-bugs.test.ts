@@ -26,6 +26,9 @@ const CAUGHT_BY: Readonly<Record<string, string>> = {
   "promise-not-recovered": "paxos/replacement",
 };
 
+/** The job misses this one with its default seed, and leaves it to the nightly runs. */
+const FOR_THE_NIGHT = "recovers-only-unexecuted-slots";
+
 const VIOLATED = { status: 1, stdout: expect.stringMatching(/✗ .* violated/) };
 
 /** This bug also makes a handler depend on the order of a Map, which the audit may notice first. */
@@ -39,7 +42,8 @@ async function projectWith(bug: string) {
 
 test.each(ofCheck)("synod check fails on %s", async (bug) => {
   const { synod } = await projectWith(bug);
-  const ran = synod("check", CAUGHT_BY[bug] ?? "paxos", "--bail", "--shrink-time", "0");
+  const runs = bug === FOR_THE_NIGHT ? ["--runs", "512"] : [];
+  const ran = synod("check", CAUGHT_BY[bug] ?? "paxos", ...runs, "--bail", "--shrink-time", "0");
   if (bug === ORDER_DEPENDENT && ran.status === 2) expect(ran.stdout + ran.stderr).toMatch(/SYN013.*sessions/);
   else expect(ran).toMatchObject(VIOLATED);
 });
