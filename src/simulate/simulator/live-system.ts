@@ -197,11 +197,7 @@ export class LiveSystem<State> {
     if (!this.allows(kind, node) || (within !== undefined && !this.wouldSync(within))) return false;
     const past = this.allValues();
     const route = kind === "restart" && !this.isCareful ? node.plainRestart : undefined;
-    if (route !== undefined) {
-      this.past = past;
-      this.restart(node, route);
-      return true;
-    }
+    if (route !== undefined) return this.restart(node, route, past);
     events.push(node.steps.faults[kind]);
     const effects = this.crashesOf(kind, node, within).flatMap(({ effect }) => effect ?? []);
     events.pop();
@@ -222,11 +218,19 @@ export class LiveSystem<State> {
     return true;
   }
 
-  private restart(node: LiveNode, route: Route): void {
+  private restart(node: LiveNode, route: Route, past: Values): boolean {
     const event = node.steps.faults.restart;
     node.crash();
+    const activity = this.react({ node, event }, route);
+    if (activity.hasReachedBound) {
+      node.assign(past[node.number]);
+      this.history.events.pop();
+      return false;
+    }
+    this.past = past;
     this.spend("restart");
-    this.carryOut(node, this.react({ node, event }, route), event);
+    this.carryOut(node, activity, event);
+    return true;
   }
 
   private carryOut(node: LiveNode, activity: Activity, event: Event): void {
@@ -353,11 +357,7 @@ export class LiveSystem<State> {
   }
 
   private reducerNamed(action: string): Reducer {
-    return memoised(this.reducers, action, () => ({
-      action,
-
-      hasHadEffect: false,
-    }));
+    return memoised(this.reducers, action, () => ({ action, hasHadEffect: false }));
   }
 }
 

@@ -2,6 +2,7 @@
 
 import type { Event, Message } from "../../define/event.ts";
 import { type Inbox, type Network, orderOf } from "../../define/network.ts";
+import { sameValue } from "../../values/value.ts";
 import type { LiveNode } from "./live-node.ts";
 
 const NEVER = 2 ** 30;
@@ -73,7 +74,10 @@ export class Packets {
     this.unscheduled.push(packet);
   }
 
-  duplicate(original: Packet): void {
+  /** Of adjacent equal messages, the real system duplicates the youngest, which may be on another connection. */
+  duplicate(packet: Packet): void {
+    let original = packet;
+    while (original.next && sameValue(original.next.event.message, packet.event.message)) original = original.next;
     const { sender, node, event, next, connection } = original;
     const twin = new Packet(sender, node, event.message, this.steps.length);
     const inbox = this.inboxes[node.number]!;

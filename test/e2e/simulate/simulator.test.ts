@@ -23,6 +23,10 @@ import { lostShortcutTexts, simulatorText } from "../../../src/report/shortcuts.
 import { heuristicsWithout } from "../../../src/simulate/heuristics.ts";
 import { merged } from "../../../src/simulate/results/conclusion.ts";
 import { ROUND, Runner } from "../../../src/simulate/runner.ts";
+import type { LiveNode, Own } from "../../../src/simulate/simulator/live-node.ts";
+import { LiveSystem } from "../../../src/simulate/simulator/live-system.ts";
+import type { Packet } from "../../../src/simulate/simulator/packets.ts";
+import { replay } from "../../../src/trace/replay.ts";
 import { Random } from "../../../src/walk/random.ts";
 import { compareSimulated } from "../../differential/simulated-runs.ts";
 import { modelOf } from "../../model-of.ts";
@@ -142,7 +146,34 @@ test.each(["prefix", "subset"] as const)("disks (%s) and connections agree with 
 });
 
 test("it finds a crash between a message and its sync", () => {
-  expect(compareSimulated(writers("prefix", "early"), 1, { runs: 200 })).toContain("kept");
+  // The next write hides the violation, so only about one run in 70 samples it. This tries up to 1,000.
+  const finds = (seed: number) => compareSimulated(writers("prefix", "early"), seed, { runs: 50 }).has("kept");
+  expect(Array.from({ length: 20 }, (_, seed) => seed).some(finds)).toBe(true);
+});
+
+test("of equal messages on two connections, the younger one is duplicated", () => {
+  const node = defineNode<{ pings: number }, { type: "ping" }>({
+    name: "peer",
+    initial: () => ({ pings: 0 }),
+    durable: ["pings"],
+    timers: { tell: { run: (_, { broadcast }) => broadcast("peer", { type: "ping" }) } },
+    on: { ping: (self) => void self.pings++ },
+  });
+  const faults = { restart: { times: 1, disconnects: true }, duplication: 1 };
+  const system = actorSystem({ nodes: { peer: [node, node] }, network: fifo(), faults });
+  const live = new LiveSystem(system.fresh("uncached"));
+  live.start(new Random(1), true);
+  const sender = live.nodes[0] as LiveNode;
+  const tell = sender.own[0] as Own;
+  live.take(tell);
+  live.crash("restart", sender);
+  live.take(tell);
+  const orphan = live.packets.unscheduled[0] as Packet;
+  expect(live.strike("duplicate", orphan) && live.reset(orphan)).toBe(true);
+
+  const steps = live.history.events.map((event) => ({ event, choice: 0 }));
+  const end = replay(system, 0, steps).states.at(-1) ?? [];
+  expect(system.state(live.readPresent()).network.all()).toEqual(system.state((at) => end[at]).network.all());
 });
 
 test("a handler may store a part of a message, and change it later", () => {
