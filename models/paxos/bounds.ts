@@ -39,41 +39,41 @@ export type Bounds = Values<typeof parameters>;
 export const configurations: Configuration<typeof parameters>[] = [
   {
     name: "",
-    about: "Three servers, two sequential requests and a takeover.",
+    about: "3 servers, a takeover. Two requests are sent in turn.",
     exercises: ["server: timeout", "server: ask", "server: missing"],
   },
   {
     name: "pipelining",
-    about: "Two servers with snapshots, two pipelined requests and a takeover.",
+    about: "2 servers, 2 requests at once. There are snapshots and a takeover.",
     set: { servers: 2, outstanding: 2, snapshots: true },
     exercises: ["server: timeout", "server: take a snapshot", "server: snapshot"],
   },
   {
     name: "crash",
-    about: "Two servers with snapshots, two sequential requests, two crashes, and a takeover or a retry.",
+    about: "2 servers, 2 crashes. There are snapshots, two requests in turn, and a takeover or a retry.",
     set: { servers: 2, retries: true, restarts: 2, snapshots: true },
     exercises: ["server: timeout", "client: resend"],
   },
   {
     name: "burst",
-    about: "Two servers and three pipelined requests, without a takeover.",
+    about: "2 servers, 3 requests at once. There is no takeover.",
     set: { servers: 2, requests: 3, outstanding: 3, timeouts: 0 },
   },
   {
     name: "three-epochs",
-    about: "Three servers, two clients that compete for one slot, and two takeovers by any server.",
+    about: "3 servers, 2 takeovers, 1 slot. Two clients compete for it, and any server may take over.",
     set: { clients: 2, requests: 1, timeouts: 2, rivals: true, slots: 1 },
     exercises: ["server: timeout"],
   },
   {
     name: "three-snapshots",
-    about: "Three servers with snapshots, two pipelined requests, a crash and a takeover.",
+    about: "3 servers, snapshots, a crash. There are two requests at once and a takeover.",
     set: { outstanding: 2, snapshots: true, restarts: 1, slots: 2 },
     exercises: ["server: timeout", "server: snapshot"],
   },
   {
     name: "replacement",
-    about: "Three servers, two clients that compete for one slot, a takeover and a destroyed server.",
+    about: "3 servers, a lost disk, 1 slot. Two clients compete for it, and there is a takeover.",
     set: { clients: 2, requests: 1, slots: 1, destroys: 1 },
     exercises: ["server: timeout", "server: recover", "server: known"],
   },
@@ -94,7 +94,7 @@ export const configurations: Configuration<typeof parameters>[] = [
   },
   {
     name: "drawn",
-    about: "Random runs draw the sizes and generous faults, and check the lemmas and outages too.",
+    about: "3 to 5 servers, every fault. Random runs draw the sizes, and check the lemmas and outages too.",
     set: { lossy: true, lemmas: true, outage: true },
     exercises: ["server: timeout", "client: resend", "server: snapshot"],
     runs: 64,
@@ -115,7 +115,7 @@ export const configurations: Configuration<typeof parameters>[] = [
   },
   {
     name: "long",
-    about: "Random runs with a long log, wide windows and many faults.",
+    about: "48 requests, many faults. Random runs build a long log, with wide windows.",
     set: { lossy: true, lemmas: true, outage: true, blanks: true, timeouts: 2000, restarts: 8, losses: 30 },
     exercises: ["server: timeout", "client: resend", "server: snapshot"],
     runs: 6,

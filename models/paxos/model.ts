@@ -27,15 +27,18 @@ export const paxos = defineModel({
     const observers = lemmas ? withVotes : (machine.observers as typeof withVotes);
     const hasTwoSlots = clients * requests > 1 && slots !== 1;
     const outOfReach = [!hasTwoSlots && "two-slots-are-executed", slots > 0 && "termination"];
+    const auxiliary = [
+      ...localLemmas,
+      clientLemma(outstanding),
+      ...(lemmas ? [...clusterLemmas(servers - quorumsOf(bounds).promises + 1), catchUpLemma(bounds)] : []),
+      ...efficiency(bounds),
+    ];
     return {
       system: actorSystem({ ...clusterOf(bounds), observers }),
       properties: [
         ...machine.properties.filter(({ name }) => !outOfReach.includes(name)),
         ...invariants,
-        ...localLemmas,
-        clientLemma(outstanding),
-        ...(lemmas ? [...clusterLemmas(servers - quorumsOf(bounds).promises + 1), catchUpLemma(bounds)] : []),
-        ...efficiency(bounds),
+        ...auxiliary.map((each) => ({ ...each, role: "auxiliary" as const })),
       ],
       leavesOut: omissionsOf(bounds),
     };

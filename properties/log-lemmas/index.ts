@@ -27,7 +27,11 @@ export function logLemmas<State, Server>(
   const needed = new Set<Accessor>(chosen.flatMap((name) => NEEDS[name]));
   const witnesses = WITNESSES.filter(({ needs }) => needs.every((each) => needed.has(each)));
   return [
-    ...chosen.map((name) => ({ ...lemmaNamed(name, replicasIn), turnedOff: options.without ?? [] })),
+    ...chosen.map((name) => ({
+      ...lemmaNamed(name, replicasIn),
+      role: "auxiliary" as const,
+      turnedOff: options.without ?? [],
+    })),
     ...witnesses.map(({ name, about, needs, holds }) =>
       sometimes<State>(name, (state) => replicasIn(state).some((server, _, all) => holds(server, all)), {
         about: `${about} Otherwise the runs do not get that far, or an accessor is wrong: ${needs.join(", ")}.`,

@@ -35,12 +35,12 @@ export interface LogConfiguration<P extends Parameters = Parameters> extends Con
 const JOB: readonly Configuration[] = [
   {
     name: "",
-    about: "Every schedule of three servers, one request and two timeouts of one server.",
+    about: "3 servers, 1 request, 2 timeouts. The timeouts are those of one server.",
     set: { rivals: false },
   },
   {
     name: "drawn",
-    about: "Random runs draw the sizes and generous faults.",
+    about: "Drawn sizes, generous faults.",
     set: { thorough: true },
     runs: 40,
     draw: {
@@ -55,7 +55,7 @@ const JOB: readonly Configuration[] = [
   },
   {
     name: "long",
-    about: "Random runs with a long log and many faults.",
+    about: "A long log, many faults.",
     set: { thorough: true, clients: 2, requests: 16, timeouts: 2000, restarts: 10, losses: 30, duplicates: 20 },
     runs: 6,
     draw: { servers: [3, 3, 5] },

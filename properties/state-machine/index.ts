@@ -147,8 +147,10 @@ export function replicatedStateMachine<State, Command = string>(
     properties: [
       ...checked.map((name) => invariantFor(name, rules, settings, noticed)),
       ...(hasLateReplies ? [repliesAtTheEnd(rules)] : []),
-      ...(lemma ? [lemma.invariant] : []),
-      ...(termination === false ? [] : [terminationFor(termination, settings, observers)]),
+      ...(lemma ? [{ ...lemma.invariant, role: "auxiliary" as const }] : []),
+      ...(termination === false
+        ? []
+        : [{ ...terminationFor(termination, settings, observers), role: "guarantee" as const }]),
       ...checked.map(witnessFor),
       ...(termination && !checked.includes("exactly-once") ? [witnessOfTermination()] : []),
       ...(lemma && !termination && !checked.includes("exactly-once") ? [lemma.witness] : []),
@@ -199,6 +201,7 @@ function invariantFor(
   const invariant = always(guarantee, check, { about, mayBeEmpty: mayBeEmptyIn(rules) });
   return {
     ...invariant,
+    role: "guarantee",
     noticed,
     turnedOff: settings.without,
     shows: [...new Set([...shows, ...optionalFactsOf(guarantee, settings)])],
@@ -219,7 +222,7 @@ function repliesAtTheEnd(rules: Rules): Property<ObservedMachine> {
     missing: (state) => evidenceOf(unexplained(state)),
     mayBeEmpty: mayBeEmptyIn(rules),
   });
-  return { ...ending, shows: DESCRIPTIONS["exactly-once"].shows };
+  return { ...ending, role: "guarantee", shows: DESCRIPTIONS["exactly-once"].shows };
 }
 
 function witnessOfReads(): Property<ObservedMachine> {

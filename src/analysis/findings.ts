@@ -194,7 +194,12 @@ function propertyResults<State>(search: Search<State>, progress: ProgressCheck<S
   ];
 }
 
-export function kindOf<State>(
+/** Returns the optional fields of a result that depend only on the definition of its property. */
+export function kindOf<State>(property: Property<State>) {
+  return { ...(property.role && { role: property.role }), ...fieldsOfKind(property) };
+}
+
+function fieldsOfKind<State>(
   property: Property<State>,
 ): Pick<PropertyResult, "isRefinement" | "isRecovery" | "down" | "exemptsRecovering" | "persistence" | "mayEndAt"> {
   if (isEnding(property) && property.upTo.length > 0) return { mayEndAt: property.upTo };

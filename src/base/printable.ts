@@ -8,5 +8,11 @@ const ESCAPES: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\
 export function printable(text: string, limit = 400): string {
   const start = text.slice(0, limit + 1);
   const safe = start.replace(UNPRINTABLE, (match) => ESCAPES[match] ?? `\\u{${match.codePointAt(0)?.toString(16)}}`);
-  return safe.length <= limit ? safe : `${safe.slice(0, limit - 1).replace(/\p{Cs}$/u, "")}…`;
+  return safe.length <= limit ? safe : truncated(safe, limit - 1);
+}
+
+/** Ends a text with an ellipsis after at most `length` characters. A part of a number would read as another number. */
+export function truncated(text: string, length: number): string {
+  const start = text.slice(0, length).replace(/\p{Cs}$/u, "");
+  return `${/^[.,]?\d/.test(text.slice(length)) ? start.replace(/-?\d[\d.,]{0,30}$/, "") : start}…`;
 }

@@ -27,14 +27,14 @@ export function untriedTexts(draws: DrawsResult | undefined): string[] {
 }
 
 /** Lists the values, drawn or fixed, that some run has had but no search. */
-export function unsearchedValues(simulations: readonly SimulationResult[], searches: readonly CheckResult[]): string {
+export function unsearchedValues(simulations: readonly SimulationResult[], searches: readonly CheckResult[]): string[] {
   const byName = new Map<string, Set<ParameterValue>>();
   const searched = searches.map(effectiveIn);
   for (const [name, value] of simulations.map(effectiveIn).flatMap(settingsOf))
     if (searched.every(({ parameters }) => parameters[name] !== value))
       memoised(byName, name, () => new Set()).add(value);
   const inOrder = (values: Set<ParameterValue>) => [...values].sort((a, b) => (a < b ? -1 : 1));
-  return [...byName].map(([name, values]) => printable(`${name}=${withRanges(inOrder(values))}`, 200)).join(" ");
+  return [...byName].map(([name, values]) => printable(`${name}=${withRanges(inOrder(values))}`, 200));
 }
 
 function settingsOf({ parameters, draws }: SetOrDrawn): (readonly [string, ParameterValue])[] {

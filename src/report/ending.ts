@@ -1,14 +1,24 @@
 /** The final summary of a command that ran several configurations, and the per-model lines of the overview. */
 
-import { stripVTControlCharacters } from "node:util";
 import { count, plural, seconds, sum, withSeparators } from "../base/numbers.ts";
 import { beyondAllText } from "./external.ts";
 import { RESTRICTED } from "./page/survey.ts";
-import { columnsOf, flowed, indented, type Layout, padded, present, printable, wrapped } from "./parts/layout.ts";
+import {
+  columnsOf,
+  fitsIn,
+  flowed,
+  indented,
+  type Layout,
+  padded,
+  present,
+  printable,
+  wrapped,
+} from "./parts/layout.ts";
 import {
   type AnyOutcome,
   type CommandRun,
   isFound,
+  isInterrupted,
   isLeftToMerge,
   isOfRuns,
   PAST,
@@ -19,7 +29,7 @@ import {
 } from "./run.ts";
 import { runsMade } from "./shortcuts.ts";
 
-export interface Ending extends Pick<CommandRun, "command" | "seconds" | "outcomes"> {
+export interface Ending extends Pick<CommandRun, "command" | "exitCode" | "seconds" | "outcomes"> {
   /** The number of configurations skipped because of an interruption. */
   readonly left: number;
   /** Whether the output was an overview, with one line per model and only a count of its bugs. */
@@ -67,11 +77,55 @@ function tallyOf(outcomes: readonly AnyOutcome[]) {
   return { held, partial, sampled, caught, replayed, troubled: troubled.filter(({ names }) => names.length > 0) };
 }
 
-export function endingText(ending: Ending, { style, width }: Layout): string {
+/** Says what applies to all results, and what was skipped. After a failure, only a skip with advice matters. */
+export function remarksText({ settings, skips = [], isOverview, exitCode }: Ending, { style, width }: Layout): string {
+  const shown = skips.filter(({ hint }) => exitCode !== 1 || hint);
+  const lines = [
+    ...(isOverview && exitCode === 0
+      ? wrapped("synod check <model> shows the result of each configuration", width)
+      : []),
+    ...shown.flatMap((skip) => skipLines(skip, width)),
+  ];
+  return [...(settings ? wrapped(`all with ${printable(settings, 2000)}`, width) : []), ...lines.map(style.dim)].join(
+    "\n",
+  );
+}
+
+/** By exit code. */
+const OUTCOMES = [
+  ["PASS", "green"],
+  ["FAIL", "red"],
+  ["ERROR", "red"],
+] as const;
+
+/** Formats the last line. If it is too long, it loses its figures, and then the names of the configurations. */
+export function outcomeText(ending: Ending, { style, width }: Layout): string {
+  const { exitCode, outcomes } = ending;
+  const [word, colour] = OUTCOMES[exitCode] ?? [isInterrupted(exitCode) ? "INTERRUPTED" : "INCONCLUSIVE", "yellow"];
+  const troubled = tallyOf(outcomes).troubled.toReversed();
+  const counts = countsOf(ending);
+  const troubles = troubled.map(({ label, names }) => `${count(names.length)} ${label}`);
+  const withNames = troubled.map(({ names }, at) => `${troubles[at]}: ${printable(names.join(", "), 2000)}`);
+  const named = present(...withNames, counts.join(", ")).join("; ");
+  const time = seconds(ending.seconds);
+  const room = width - word.length - 2;
+  const forms = [
+    { text: named, figures: figuresOf(ending) },
+    { text: named, figures: time },
+    { text: [...troubles, ...counts].join(", "), figures: time },
+  ];
+  const form = forms.find(({ text, figures }) => fitsIn(room)(`${text}   ${figures}`));
+  const lines = form
+    ? [`${form.text}   ${style.dim(form.figures)}`]
+    : flowed([...troubles, ...counts, time], ",", room);
+  return `${style.bold(style[colour](word))}  ${lines.join(`\n${" ".repeat(width - room)}`)}`;
+}
+
+function countsOf(ending: Ending): string[] {
   const { command = "check", outcomes, left } = ending;
-  const { held, partial, sampled, caught, replayed, troubled } = tallyOf(outcomes);
+  const { held, partial, sampled, caught, replayed } = tallyOf(outcomes);
   const searches = resultsIn(outcomes).flatMap((result) => (isOfRuns(result) ? [] : [result]));
-  const counts = present(
+  return present(
     held > 0 && `${count(held)} held`,
     partial > 0 && `${count(partial)} held ${RESTRICTED}${beyondAllText(searches)}`,
     sampled > 0 && `${count(sampled)} without a failure`,
@@ -79,17 +133,6 @@ export function endingText(ending: Ending, { style, width }: Layout): string {
     replayed > 0 && `${plural(replayed, "saved failure")} not reproduced`,
     left > 0 && `${count(left)} not ${PAST[command]}`,
   );
-  const troubles = troubled.flatMap(({ label, names, colour }) =>
-    wrapped(`${count(names.length)} ${label}: ${printable(names.join(", "), 2000)}`, width).map(style[colour]),
-  );
-  const skips = (ending.skips ?? []).flatMap((skip) => skipLines(skip, width)).map(style.dim);
-  const settings = ending.settings ? wrapped(`all with ${printable(ending.settings, 2000)}`, width) : [];
-  const [first = "", ...rest] = present(...flowed(counts, ",", width), ...troubles, ...settings, ...skips);
-  const figures = figuresOf(ending);
-  const isBeside = columnsOf(stripVTControlCharacters(first)) + 3 + columnsOf(figures) <= width;
-  return isBeside
-    ? [`${first}   ${style.dim(figures)}`, ...rest].join("\n")
-    : [first, ...rest, style.dim(figures)].join("\n");
 }
 
 function skipLines({ names, reason, hint = "", command }: Skip, width: number): string[] {
@@ -134,7 +177,12 @@ const INDENT = "    ";
  * Formats a model's overview line. `column` is the width of the name column. Counts and statistics that do not fit next
  * to the name go below it.
  */
-export function modelLine(end: Omit<Ending, "seconds">, model: string, column: number, layout: Layout): string {
+export function modelLine(
+  end: Pick<Ending, "outcomes" | "left">,
+  model: string,
+  column: number,
+  layout: Layout,
+): string {
   const { style, width } = layout;
   const { held, partial, sampled, caught, replayed, troubled } = tallyOf(end.outcomes);
   const counts = present(

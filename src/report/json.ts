@@ -79,7 +79,7 @@ function resultData(outcome: AnyOutcome): object {
   return {
     ...Object.fromEntries(names.flatMap((name) => (Number.isNaN(result[name]) ? [] : [[name, result[name]]]))),
     properties: (properties as readonly (PropertyResult & SimulatedProperty)[]).map((each) => {
-      const { counterexample, undecidedRun, goalTimes, ...property } = placeless(each);
+      const { counterexample, undecidedRun, goalTimes, role: _, ...property } = placeless(each);
       return {
         ...property,
         ...(counterexample && {

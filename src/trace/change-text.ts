@@ -67,6 +67,22 @@ export function changesBy(event: Event, changes: readonly Change[], form: "full"
   });
 }
 
+/** Describes one change by its result alone, as in `leadership.phase → leading`. */
+export function changeText(event: Event, { component, path, before, after }: Change): string[] {
+  const isOwn = event.kind !== "action" && event.node === component && path !== "";
+  const place = isOwn ? path : `${component}${path === "" || path.startsWith("[") ? "" : " "}${path}`;
+  const items = itemTexts(place, before, after);
+  const phrases = (items && ifFew(items)) ?? [`${place} → ${distinctTexts(before, after)[1]}`];
+  return phrases.map((phrase) => (after === undefined ? `deletes ${place}` : phrase.replace(/^no /, "deletes ")));
+}
+
+/** Returns whether a change turns an object into another variant. */
+export function isOfTag(change: Change): boolean {
+  const { before, after } = change;
+  const hasTag = (value: Value) => isRecord(value) && TAGS.some((tag) => typeof value[tag] === "string");
+  return (TAGS.includes(fieldOf(change)) && typeof after === "string") || hasTag(before) !== hasTag(after);
+}
+
 /** If the tag of an object changes and it gains fields, those that it loses belong to the old variant. */
 function withoutOldVariant(members: readonly Change[]): readonly Change[] {
   const hasOtherTag = members.some((each) => TAGS.includes(fieldOf(each)) && typeof each.after === "string");

@@ -5,7 +5,7 @@
  */
 import { printable } from "../base/printable.ts";
 import type { Address, Event } from "../define/event.ts";
-import type { Property } from "../define/property.ts";
+import { isRecovery, type Property } from "../define/property.ts";
 import { shownIfPossible } from "../define/shown.ts";
 import { nodesByComponent, type System } from "../define/system.ts";
 import { isRecord } from "../define/views.ts";
@@ -15,7 +15,7 @@ import { fieldTexts, showValue } from "./describe.ts";
 import { type Change, differences, turnoverOf } from "./difference.ts";
 import { applied, type Enabled, effectsWith, type Values, viewsOf } from "./interpret.ts";
 import { isMirrored } from "./mirrored.ts";
-import { placesRead } from "./reads.ts";
+import { type PlaceRead, placesRead } from "./reads.ts";
 import type { Replay, ReplayedStep } from "./replay.ts";
 
 /** Adds the history of each step to a run, as seen by a property that is evaluated at its end. */
@@ -23,11 +23,15 @@ export function withHistory<State>(system: System<State>, property: Property<Sta
   // An exception in a step has nothing to do with any property.
   const subject = run.steps.at(-1)?.throws === undefined ? property : undefined;
   const history = new History(system, subject, run.states);
-  if (history.isEmpty) return run;
   const steps = run.steps.map((step, at): ReplayedStep => {
     if (step.throws !== undefined) return step;
     const [before = [], after = []] = run.states.slice(at, at + 2);
-    return { ...step, ...history.ofStep(before, { event: step.event, after }) };
+    const changesRead = step.changes.flatMap((change, index) => (history.isRead(change) ? index : []));
+    return {
+      ...step,
+      ...(changesRead.length > 0 && { changesRead }),
+      ...history.ofStep(before, { event: step.event, after }),
+    };
   });
   return { ...run, steps };
 }
@@ -45,6 +49,7 @@ type Variables = Readonly<Record<string, Value>>;
 export class History<State> {
   /** The components of the observers that the property reads. A refinement shows its abstract state instead. */
   readonly observersRead: readonly number[];
+  private readonly places: readonly PlaceRead[];
   private readonly observers: readonly number[];
   private readonly system: System<State>;
   private readonly shows: readonly string[] | undefined;
@@ -56,12 +61,22 @@ export class History<State> {
     this.shows = property?.shows;
     this.mapping = property !== undefined && "abstractionOf" in property ? property.abstractionOf : undefined;
     this.observers = observersIn(system);
-    const places = this.observers.length === 0 || this.mapping ? [] : placesRead(system, property, states);
+    const readsAll = property !== undefined && isRecovery(property);
+    const places =
+      this.mapping || (readsAll && this.observers.length === 0) ? [] : placesRead(system, property, states);
+    this.places = readsAll ? [] : places;
     this.observersRead = this.observers.filter((at) => places.some(({ component }) => component === at));
   }
 
-  get isEmpty(): boolean {
-    return this.observers.length === 0 && this.mapping === undefined;
+  /** Returns whether the property reads a changed field, in this node or in another of its role. */
+  isRead({ component, path }: Change): boolean {
+    const roleOf = (name = "") => name.replace(/ \d+$/, "");
+    const [field] = path.split(/[.[]/);
+    return this.places.some(
+      (place) =>
+        roleOf(this.system.components[place.component]?.name) === roleOf(component) &&
+        (field === "" || (place.projection?.field ?? field) === field),
+    );
   }
 
   ofStep(before: Values, step: Enabled): Pick<ReplayedStep, "recorded" | "history"> {

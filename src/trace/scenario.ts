@@ -4,6 +4,7 @@
  */
 
 import { printable } from "../base/printable.ts";
+import { shorterForms } from "../base/shortened.ts";
 import { newTally, requireNoCutOff, tallying } from "../define/continuations.ts";
 import { type Event, sameEvent } from "../define/event.ts";
 import { requireForm } from "../define/form.ts";
@@ -96,12 +97,23 @@ function stepsIn(system: System<unknown>, text: string, initial: number): TraceS
     // A response arrives in the step of its call unless the line says otherwise.
     const isMeant = ({ event }: DescribedStep) => !("isDelayed" in event) || line.includes(DELAYED);
     const outcomes = outcomesIn(system, states.at(-1) ?? []).filter(isMeant);
-    const wanted = lanes.length === 0 ? line : line.replaceAll(LANE, "$1");
+    const wanted = withReceiver(lanes.length === 0 ? line : line.replaceAll(LANE, "$1"), outcomes);
     const { event, choice, after } = outcomeFor(wanted, steps.length + 1, outcomes, isInLanes);
     states.push(after);
     steps.push({ event, choice });
   }
   return steps;
+}
+
+/** Restores the role of a receiver that a report has named by its number alone, if only one role fits. */
+function withReceiver(line: string, outcomes: readonly DescribedStep[]): string {
+  const fitting = outcomes.flatMap(({ shown }) => {
+    const { who, what } = eventWords(shown);
+    const narrow = who.replace(/(?<= [→↛⇉] ).+ (?=\d+$)/, "");
+    return narrow !== who && begins(line, `${narrow} ${what}`) ? who + line.slice(narrow.length) : [];
+  });
+  const [only = line, ...others] = new Set(fitting);
+  return others.length === 0 ? only : line;
 }
 
 interface DescribedStep extends Enabled, TraceStep {
@@ -194,8 +206,8 @@ export function stepTexts(text: string): string[] {
     .replaceAll("\t", "    ")
     .replaceAll("\u00a0", " ")
     .split(/\r\n?|\n/)
-    .map((line) => line.replace(SOURCE, ""))
-    .filter((line) => line.trim() !== "" && !line.trimStart().startsWith("#"));
+    .map((line) => line.replace(SOURCE, "").replace(/^( *)▶(?= *\d)/, "$1 "))
+    .filter((line) => line.trim() !== "" && !/^ *[#│]/.test(line));
   const numbered = lines.find((line) => NUMBER.test(line));
   const column = NUMBER.exec(numbered ?? "")?.[0].length ?? Number.POSITIVE_INFINITY;
   const steps: string[] = [];
@@ -220,12 +232,16 @@ function matchesOf(text: string, outcomes: readonly DescribedStep[]): readonly D
   return outcomes.filter(({ words }) => isStart(text, words));
 }
 
+const ABRIDGED = /…|\d items?[\]}]/;
+
 /** Returns the outcomes that match all of the fields in the text, in any order, and any changes listed after them. */
 function matchesByFields(text: string, outcomes: readonly DescribedStep[]): readonly DescribedStep[] {
   const matches = outcomes.flatMap((outcome) => {
     const rest = textAfterFields(text, outcome.shown);
     if (rest === undefined) return [];
-    if (rest === "") return [{ outcome, hasAllChanges: false }];
+    // The effects of an abridged step are only a selection.
+    const isAbridged = ABRIDGED.test(text.slice(0, -rest.length)) && text.at(-rest.length - 2) !== ",";
+    if (rest === "" || isAbridged) return [{ outcome, hasAllChanges: false }];
     const forms = formsOfChanges(outcome);
     return forms.some((all) => isStart(rest, all)) ? [{ outcome, hasAllChanges: forms.includes(rest) }] : [];
   });
@@ -242,7 +258,7 @@ function textAfterFields(text: string, event: Event): string | undefined {
   const name = plain(event.kind === "action" ? who : `${who} ${what}`);
   const optional = event.kind === "action" && what !== "" ? [what, ...detailsOf(event)] : detailsOf(event);
   if (!begins(text, name)) return undefined;
-  const longestFirst = optional.map(plain).sort((a, b) => b.length - a.length);
+  const longestFirst = optional.flatMap((each) => [...shorterForms(plain(each))]).sort((a, b) => b.length - a.length);
   let rest = text;
   let part: string | undefined = name;
   while (part !== undefined) {

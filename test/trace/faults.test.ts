@@ -4,7 +4,8 @@ import { actorSystem, always, bag, type Checkable, check, defineNode, scenario }
 import { describe, expect, test } from "vitest";
 import { pictureOf } from "../../src/report/page/picture-of.ts";
 import { PAGE } from "../../src/report/parts/layout.ts";
-import { traceText as reportText, stepsText } from "../../src/report/parts/trace-text.ts";
+import { stepsText } from "../../src/report/parts/step-table.ts";
+import { traceText as reportText } from "../../src/report/parts/trace-text.ts";
 import { itfOf } from "../../src/report/trace/itf.ts";
 import { mermaidOf } from "../../src/report/trace/mermaid.ts";
 import { shivizOf } from "../../src/report/trace/shiviz.ts";

@@ -19,7 +19,7 @@ import { type EndingSignal, exitBy } from "../shared/cli/exit.ts";
 import { Changes, type Watched } from "../shared/threads/changes.ts";
 import { watchdogFor } from "../shared/threads/watchdog.ts";
 
-const windowOf = ({ isTTY = false, columns = 0 }: NodeJS.WriteStream) => ({ isTTY, columns });
+const windowOf = ({ isTTY = false, columns = 0, rows = 0 }: NodeJS.WriteStream) => ({ isTTY, columns, rows });
 
 /** The process state that is sent to the thread when it starts and whenever the state changes. */
 export interface Surroundings {

@@ -13,7 +13,7 @@ import { foundText } from "../external.ts";
 import type { Explanation } from "../page/picture.ts";
 import { type Exception, type Found, isOfRuns, placeIn, type Result, type ShrunkFailure } from "../run.ts";
 import { indented, type Layout, PAGE, present, printable, wrapped } from "./layout.ts";
-import { briefSettings, commandLines, lengthText, type Screen, type TraceView, traceText } from "./trace-text.ts";
+import { briefSettings, commandLines, lengthText, type TraceView, traceText } from "./trace-text.ts";
 
 export interface Saved extends Pick<Found, "result" | "replays" | "pictures" | "explanations" | "command"> {
   readonly traces?: Found["traces"];
@@ -26,8 +26,12 @@ export function shownOf({ replays, pictures, explanations }: Saved, { counterexa
   return shrunk ?? { counterexample, explanation, replay: replays.get(property), picture: pictures?.get(property) };
 }
 
-/** Renders a failure. `more` contains additional notes. */
-export function failureText(saved: Saved, failure: Failure, options: Screen, more: readonly string[] = []): string {
+interface More extends Pick<TraceView, "notes"> {
+  /** A shorter command than the one that names the trace. */
+  readonly replay?: string | undefined;
+}
+
+export function failureText(saved: Saved, failure: Failure, options: Layout, more: More = {}): string {
   const { result, traces } = saved;
   const { shrunk, counterexample: original } = failure;
   const { counterexample, explanation, replay, picture } = shownOf(saved, failure);
@@ -45,9 +49,10 @@ export function failureText(saved: Saved, failure: Failure, options: Screen, mor
       isExpected && "as expected",
     ).join(", "),
     explanation,
-    notes: [...notesOn(result, failure), briefSettings({ parameters, changed, needs }), ...more],
+    context: [...notesOn(result, failure, options), briefSettings({ parameters, changed, needs })],
+    notes: more.notes ?? [],
     commands: {
-      replay,
+      replay: more.replay ?? replay,
       page: saved.pictures && picture,
       original: shrunk?.trace && shrunk.trace !== trace ? trace : undefined,
     },
@@ -56,21 +61,21 @@ export function failureText(saved: Saved, failure: Failure, options: Screen, mor
 }
 
 /** Renders a run that is still being shrunk, and so has neither files nor an explanation. */
-export function draftText(model: string, draft: Counterexample, note: string, options: Screen): string {
+export function draftText(model: string, draft: Counterexample, options: Layout): string {
   const { parameters = {}, changed, needs } = draft;
-  const notes = [briefSettings({ parameters, changed, needs }), note];
-  return traceText({ ...draft, mark: "✗", model, ending: `violated ${lengthText(draft)}`, notes }, options);
+  const context = [briefSettings({ parameters, changed, needs })];
+  return traceText({ ...draft, mark: "✗", model, ending: `violated ${lengthText(draft)}`, context }, options);
 }
 
 /** Renders a run after which a fault-free run was cut off. */
-export function undecidedRunText({ result, replays }: Saved, run: Counterexample, options: Screen): string {
+export function undecidedRunText({ result, replays }: Saved, run: Counterexample, options: Layout): string {
   const { property, parameters, changed, needs } = run;
-  const notes = parameters === undefined ? [] : [briefSettings({ parameters, changed, needs })];
+  const context = parameters === undefined ? [] : [briefSettings({ parameters, changed, needs })];
   const commands = { replay: replays.get(property) };
-  return undecidedText({ ...run, model: result.name, notes, commands }, options);
+  return undecidedText({ ...run, model: result.name, context, commands }, options);
 }
 
-export const undecidedText = (view: Omit<TraceView, "mark" | "ending">, options: Screen): string =>
+export const undecidedText = (view: Omit<TraceView, "mark" | "ending">, options: Layout): string =>
   traceText({ ...view, mark: "?", ending: `undecided ${lengthText(view)}` }, options);
 
 function certaintyOf({ isShortest, stoppedBy, timeOption }: ShrunkFailure | Shrinking): string {
@@ -87,11 +92,11 @@ export const shrinkingErrorText = (error: string | undefined): string =>
   error === undefined ? "" : `error while shrinking: ${error}`;
 
 /** Describes how a failure was found. */
-function notesOn(result: Result, { counterexample, random, shrunk }: Failure): string[] {
+function notesOn(result: Result, { counterexample, random, shrunk }: Failure, layout: Layout): string[] {
   const { saved } = counterexample;
   if (isOfRuns(result)) {
-    const how = random ? chanceText(random) : `saved in ${saved}; no run with seed ${result.seed} found it`;
-    const effort = `${plural(result.steps, "step")} in ${seconds(result.seconds)}`;
+    const how = random ? chanceText(random, layout) : `saved in ${saved}; no run with seed ${result.seed} found it`;
+    const effort = layout.verbose && `${plural(result.steps, "step")} in ${seconds(result.seconds)}`;
     return present(how, present(effort, shrunk && certaintyOf(shrunk)).join(", "), shrinkingErrorText(shrunk?.error));
   }
   if (result.replayOf !== undefined) return [`saved in ${saved}, and replayed with its parameters`];
@@ -119,8 +124,8 @@ function waitText({ engine }: CheckResult): string {
   return `a shorter trace may exist; to wait for one, use ${engines}`;
 }
 
-const chanceText = ({ run, seed, strategy }: Chance): string =>
-  `run ${count(run)} with seed ${seed}, strategy ${strategy}`;
+const chanceText = ({ run, seed, strategy }: Chance, { verbose }: Layout): string =>
+  `run ${count(run)} with seed ${seed}${verbose ? `, strategy ${strategy}` : ""}`;
 
 /** The commands that confirm a fix. There is no `near` for liveness, which that search cannot decide. */
 export interface Confirmation {
@@ -140,7 +145,7 @@ export interface Replayed extends SetTo, Pick<Replay, "start" | "steps" | "loop"
 /** `confirmation` is shown if the trace no longer fails. */
 export function replayText(replayed: Replayed, options: Layout, confirmation?: Confirmation): string {
   const { evidence, steps, wasFine = false } = replayed;
-  const view = { ...replayed, notes: [briefSettings(replayed)] };
+  const view = { ...replayed, context: [briefSettings(replayed)] };
   if (evidence !== undefined)
     return traceText({ ...view, mark: "✗", ending: `violated ${lengthText(replayed)}` }, options);
   const ending = `holds after ${plural(steps.length, "step")}${wasFine ? "" : ": this trace no longer fails"}`;
@@ -155,7 +160,7 @@ export function replayText(replayed: Replayed, options: Layout, confirmation?: C
 export function exceptionText(
   exception: ExceptionRun & Partial<Exception>,
   message: string,
-  options: Screen = PAGE,
+  options: Layout = PAGE,
   more: Pick<TraceView, "notes" | "commands"> = {},
 ): string {
   const { property, steps, random, shrinking, replay, picture, original, thrownAt, folder = process.cwd() } = exception;
@@ -169,15 +174,14 @@ export function exceptionText(
       shrinking && steps.length < shrinking.before && `down from ${count(shrinking.before)}`,
     ).join(", "),
     evidence: { message },
-    isError: true,
     thrownAt: placeIn(thrownAt, folder),
-    notes: present(
-      random && chanceText(random),
+    context: present(
+      random && chanceText(random, options),
       shrinking && certaintyOf(shrinking),
       shrinkingErrorText(shrinking?.error),
       briefSettings(exception),
-      ...(more.notes ?? []),
     ),
+    notes: more.notes ?? [],
     commands: { replay, page: picture, original, ...more.commands },
   };
   return traceText(view, options);

@@ -2,7 +2,9 @@
 import { eastAsianWidth } from "get-east-asian-width";
 import picocolors from "picocolors";
 
-export { printable } from "../../base/printable.ts";
+import { printable, truncated } from "../../base/printable.ts";
+
+export { printable };
 
 export type Paint = (text: string) => string;
 export type Style = Readonly<Record<"reset" | "bold" | "dim" | "red" | "green" | "yellow" | "cyan", Paint>>;
@@ -45,7 +47,19 @@ export function padded(text: string, columns: number): string {
 
 /** Truncates text to the given width, adding an ellipsis. */
 export function fitted(text: string, columns: number): string {
-  return columnsOf(text) <= columns ? text : `${cut(text, columns - 1)[0]}…`;
+  return columnsOf(text) <= columns ? text : truncated(text, cut(text, columns - 1)[0]?.length ?? 0);
+}
+
+/** Returns a test of whether a text fits into so many lines of a width. */
+export const fitsIn =
+  (columns: number, lines = 1) =>
+  (text: string): boolean =>
+    columnsOf(text) <= columns * lines && (lines === 1 || wrapped(text, columns).length <= lines);
+
+/** Wraps text with a hanging indent. */
+export function hanging(text: string, width: number, paint: Paint = String): string[] {
+  const lines = text === "" ? [] : wrapped(printable(text, 1000), width - 6);
+  return lines.map((line, at) => `${at === 0 ? "    " : "      "}${paint(line)}`);
 }
 
 /** Returns the width of the widest string, capped at `most`. */

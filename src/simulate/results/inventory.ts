@@ -27,8 +27,8 @@ export const needsSearch = <State>(property: Property<State>): boolean =>
 export function inventoryOf<State>(model: Checkable<State>): Inventory {
   const { properties, system, idle = [], exempted = [] } = model;
   const all = [...properties.filter(isEvaluable), ...properties.filter(isRunProperty)].map((property) => {
-    const { name, kind, about, source } = property;
-    return { name, kind, about, source, ...recoveryFieldsOf(property) };
+    const { name, kind, about, source, role } = property;
+    return { name, kind, about, source, ...(role && { role }), ...recoveryFieldsOf(property) };
   });
   return {
     properties: all.filter(({ kind }) => kind !== "sometimes"),

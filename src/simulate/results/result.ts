@@ -42,6 +42,7 @@ type OfProperty =
   | "name"
   | "about"
   | "source"
+  | "role"
   | "definedAt"
   | "evaluations"
   | "isEmpty"

@@ -1,19 +1,21 @@
 /**
- * Shows progress on stderr. On a terminal a single line is redrawn in place; otherwise a new line is printed every ten
- * seconds.
+ * Shows progress on stderr. On a terminal a single line is redrawn in place; otherwise a new line is printed now and then.
+ * A terminal can also have some text pinned above that line.
  */
 
-import { count, megabytes, rough, seconds } from "../../../base/numbers.ts";
+import { stripVTControlCharacters } from "node:util";
+import { count, megabytes, rough, seconds, sum } from "../../../base/numbers.ts";
 import type { Covered } from "../../../job/progress.ts";
 import { growthTexts } from "../../../report/account.ts";
-import { fitted } from "../../../report/parts/layout.ts";
+import { columnsOf, fitted } from "../../../report/parts/layout.ts";
 import type { Terminal } from "./terminal.ts";
 
 const REDRAW_SECONDS = 0.1;
 const HEARTBEAT_SECONDS = 10;
 const ERASE = "\r\u001b[2K";
 
-/** The progress of a search or simulation. */
+/** The height of a terminal that does not tell. */
+const ROWS = 24;
 
 export class StatusLine {
   private readonly terminal: Terminal;
@@ -23,19 +25,24 @@ export class StatusLine {
   private due = 0;
   private elapsed = Number.POSITIVE_INFINITY;
   private isDrawn = false;
+  private readonly heartbeat: number;
+  private pinned: readonly string[] = [];
+  /** The pinned lines that are on the screen. */
+  private drawn: readonly string[] = [];
 
-  constructor(terminal: Terminal, quiet: boolean) {
+  constructor(terminal: Terminal, quiet: boolean, heartbeat = HEARTBEAT_SECONDS) {
     const { stderr, env } = terminal;
     const inCi = env.CI !== undefined && env.CI !== "" && env.CI !== "false";
     this.terminal = terminal;
     this.quiet = quiet;
+    this.heartbeat = heartbeat;
     this.isLive = stderr.isTTY === true && env.TERM !== "dumb" && !inCi;
   }
 
   /** Shows the progress of the task `name`, which started `elapsed` seconds ago. */
   show(name: string, figures: string, elapsed: number): void {
     const { stderr } = this.terminal;
-    const interval = this.isLive ? REDRAW_SECONDS : HEARTBEAT_SECONDS;
+    const interval = this.isLive ? REDRAW_SECONDS : this.heartbeat;
     // The elapsed time resets when the next configuration starts.
     if (elapsed < this.elapsed) this.due = interval;
     this.elapsed = elapsed;
@@ -43,6 +50,7 @@ export class StatusLine {
     this.due = elapsed + interval;
     if (!this.isLive) stderr.write(`${name}  ${figures}\n`);
     else {
+      this.drawPinned();
       // Read the width each time in case the terminal was resized, and leave room for it to echo `^C`.
       const columns = (stderr.columns || 80) - 3;
       const label = fitted(name, Math.max(8, columns - figures.length - 2));
@@ -71,6 +79,30 @@ export class StatusLine {
   clear(): void {
     if (this.isDrawn) this.terminal.stderr.write(ERASE);
     this.isDrawn = false;
+    if (this.drawn.length > 0) this.terminal.stderr.write(`\r\u001b[${this.heightOf(this.drawn)}A\u001b[J`);
+    this.drawn = [];
+  }
+
+  /** Replaces the pinned text of a terminal. After `clear`, it returns with the next update. */
+  pin(text: string | undefined): void {
+    this.clear();
+    this.pinned = this.isLive && !this.quiet ? (text?.split("\n") ?? []) : [];
+    this.drawPinned();
+  }
+
+  /** What has scrolled off the screen cannot be erased, so a tall text keeps only its first line and its end. */
+  private drawPinned(): void {
+    const { stderr } = this.terminal;
+    if (this.drawn.length > 0 || this.pinned.length === 0) return;
+    const lines = this.pinned.toSpliced(1, Math.max(0, this.pinned.length - (stderr.rows || ROWS)));
+    while (this.heightOf(lines) >= (stderr.rows || ROWS) && lines.length > 2) lines.splice(1, 2, "   …");
+    stderr.write(`${lines.join("\n")}\n`);
+    this.drawn = lines;
+  }
+
+  private heightOf(lines: readonly string[]): number {
+    const columns = this.terminal.stderr.columns || 80;
+    return sum(lines.map((line) => Math.max(1, Math.ceil(columnsOf(stripVTControlCharacters(line)) / columns))));
   }
 }
 

@@ -10,7 +10,12 @@ import type { Watched } from "../threads/changes.ts";
 import type { PreviousResults } from "../threads/previous-results.ts";
 import type { Options } from "./options.ts";
 
-export type Stream = { write(text: string): unknown; readonly isTTY?: boolean; readonly columns?: number };
+export type Stream = {
+  write(text: string): unknown;
+  readonly isTTY?: boolean;
+  readonly columns?: number;
+  readonly rows?: number;
+};
 
 /** Connects the rounds of `--watch`, each of which has a new thread. */
 interface Watcher {

@@ -1,212 +1,211 @@
-/** The live output of `synod check` and `synod simulate`: full results, rows, or one line per model. */
+/**
+ * The text output of `synod check` and `synod simulate`. The passes of a model are summed up once all its
+ * configurations have ended. Failures wait until the very end, where the reader's screen is.
+ */
 
-import { performance } from "node:perf_hooks";
-import { count, plural, seconds } from "../../../base/numbers.ts";
-import { triaged, warningsIn } from "../../../define/accepted-warnings.ts";
+import { groupedBy } from "../../../base/grouped.ts";
 import { combinationText } from "../../../define/draws.ts";
-import { type Chosen, hasRuns } from "../../../job/chosen.ts";
-import type { Covered } from "../../../job/progress.ts";
-import { type Ending, endingText, modelLine } from "../../../report/ending.ts";
+import type { Chosen } from "../../../job/chosen.ts";
+import { type Ending, modelLine, outcomeText, remarksText } from "../../../report/ending.ts";
 import { skipsLiveness } from "../../../report/external.ts";
-import { exceptionText, goneText } from "../../../report/parts/failure.ts";
-import { printable, widest } from "../../../report/parts/layout.ts";
-import { ShownRuns } from "../../../report/parts/shown-runs.ts";
-import { passesText, rowText } from "../../../report/rows.ts";
-import { type AnyOutcome, type Found, goneIn, isFound, isOfRuns, replayIn, resultsIn } from "../../../report/run.ts";
+import { exceptionTexts, mainFailureText } from "../../../report/main-failure.ts";
+import { goneText } from "../../../report/parts/failure.ts";
+import { type Layout, printable, widest } from "../../../report/parts/layout.ts";
+import { passesText } from "../../../report/passes.ts";
+import { rowsText } from "../../../report/rows.ts";
+import {
+  type AnyOutcome,
+  type Broken,
+  type Checked,
+  goneIn,
+  isFound,
+  isOfRuns,
+  replayIn,
+  resultsIn,
+  type Simulated,
+} from "../../../report/run.ts";
 import { coverageLines } from "../../../report/runs-covered.ts";
-import { shortestFailureTexts } from "../../../report/shortest-failures.ts";
 import { resultText, warningLines } from "../../../report/text.ts";
 import { nearLine } from "../../../report/trace/trace-of.ts";
 import { isFile } from "../cli/model-argument.ts";
 import type { Options } from "../cli/options.ts";
 import { StatusLine } from "../cli/status-line.ts";
-import { isContinued, layoutOf, printError, type Terminal } from "../cli/terminal.ts";
+import { layoutOf, printError, type Terminal } from "../cli/terminal.ts";
 import { groupsOf } from "../loading/selection.ts";
 import { Previews } from "./previews.ts";
+import { Progress } from "./progress.ts";
 
 /** The maximum width of a column of names. */
 const MOST_COLUMNS = 30;
+/** The seconds between two lines of progress in the log of several configurations. */
+const HEARTBEAT = 120;
 
-/** After this many seconds, warnings are printed without waiting for the result, which may never arrive. */
-const LONG = 1;
+const isBroken = (outcome: AnyOutcome): outcome is Broken => !isFound(outcome);
 
 const isFine = (outcome: AnyOutcome): boolean =>
   isFound(outcome) && outcome.result.asExpected && outcome.result.warnings.length === 0;
 
-export function printerFor(
-  terminal: Terminal,
-  options: Options,
-  chosen: readonly Chosen[],
-  command: "check" | "simulate",
-) {
-  const { quiet, verbose, words, isText } = options;
-  const layout = { ...layoutOf(terminal, options), shown: new ShownRuns() };
-  const status = new StatusLine(terminal, quiet);
-  // The report may refer to a preview only if both are on the screen.
-  const isOneScreen = status.isLive && terminal.stdout.isTTY === true;
-  const previews = new Previews(options, status, isOneScreen ? layout : layoutOf(terminal, options));
-  const startedAt = performance.now();
-  const isBrief = chosen.length > 1 && !verbose && !options.coverage;
-  const groups = groupsOf(chosen, terminal.folder);
-  const models = groups.map(({ model }) => model);
-  const column = widest(models, MOST_COLUMNS);
-  const rowColumn = widest(
-    chosen.flatMap(({ name, replays }) => (replays ? [] : [name])),
-    MOST_COLUMNS,
-  );
-  const isNamed = words.some((word) => word.includes("/") && !isFile(word));
-  const isOverview = command === "check" && !verbose && groups.length > 1 && !isNamed;
-  /** The last configuration whose warnings were printed early. */
-  let warned: string | undefined;
-  /** The last configuration that was said to wait for statistics. */
-  let waiting: string | undefined;
-  const finished = new Set<Chosen>();
-  let last: "line" | "block" | undefined;
-  /** Whether an earlier thread already computed and printed this outcome. */
-  const isRecalled = ({ name }: AnyOutcome) => terminal.previous?.found.has(name) === true;
-  const siblingsOf = (name: string) =>
-    groups.find(({ members }) => members.some((each) => each.name === name))?.members ?? [];
-  /** Whether a trace waits for the model's other configurations, which may have a shorter one. */
-  const isHeldBack = ({ name, result }: Found) =>
-    isBrief && result.verdict === "violated" && result.expected === undefined && siblingsOf(name).length > 1;
+/** Returns whether an outcome has a trace that nobody has expected. */
+const isFailure = (outcome: AnyOutcome): boolean =>
+  isFound(outcome)
+    ? outcome.result.verdict === "violated" && outcome.result.expected === undefined
+    : outcome.exception !== undefined;
 
-  /** Consecutive lines are printed together, whereas blocks are separated by blank lines. */
-  const print = (text: string, form: "line" | "block") => {
-    if (!isText) return;
-    status.clear();
-    const isApart = last !== undefined && (form === "block" || last === "block");
-    terminal.stdout.write(`${isApart ? "\n" : ""}${text}\n`);
-    last = form;
-  };
+/** Returns whether an outcome is that of a saved failure that no longer happens. */
+const isGone = ({ result }: Checked | Simulated) => replayIn(result) !== undefined && result.verdict !== "violated";
+
+export class Printer {
+  readonly previews: Previews;
+  readonly progress: Progress;
+  private readonly terminal: Terminal;
+  private readonly options: Options;
+  private readonly chosen: readonly Chosen[];
+  private readonly layout: Layout;
+  private readonly status: StatusLine;
+  private readonly groups: ReturnType<typeof groupsOf>;
+  /** Whether a pass gets a row instead of a report of its own, and whether a whole model gets just one line. */
+  private readonly isBrief: boolean;
+  private readonly isOverview: boolean;
+  /** In the order in which they were found. */
+  private readonly failures: AnyOutcome[] = [];
+  private last: "line" | "block" | undefined;
+
+  constructor(terminal: Terminal, options: Options, chosen: readonly Chosen[], command: "check" | "simulate") {
+    const { quiet, verbose, words, coverage } = options;
+    this.terminal = terminal;
+    this.options = options;
+    this.chosen = chosen;
+    this.layout = layoutOf(terminal, options);
+    this.groups = groupsOf(chosen, terminal.folder);
+    const isNamed = words.some((word) => word.includes("/") && !isFile(word));
+    this.isBrief = chosen.length > 1 && !verbose && !coverage;
+    this.isOverview = command === "check" && !verbose && this.groups.length > 1 && !isNamed;
+    this.status = new StatusLine(terminal, quiet, this.isBrief ? HEARTBEAT : undefined);
+    this.previews = new Previews(options, this.status, this.layout);
+    this.progress = new Progress(this.status, this.previews, this.isBrief ? chosen.length : undefined);
+  }
+
+  /** Returns the failures so far of the model to which a configuration belongs. */
+  failuresBeside(name: string): (Checked | Simulated)[] {
+    return this.failures.filter(isFound).filter((each) => this.groupOf(each.name) === this.groupOf(name));
+  }
+
+  /** Called for each outcome that an earlier thread has already passed to `outcome`. */
+  recall(outcome: AnyOutcome): void {
+    if (isFailure(outcome)) this.failures.push(outcome);
+    this.last = this.isBrief ? "line" : "block";
+  }
+
+  outcome(outcome: AnyOutcome): void {
+    if (isFailure(outcome)) this.failures.push(outcome);
+    if (!this.isBrief) this.previews.withdraw();
+    if (isFound(outcome)) this.printFound(outcome);
+    else {
+      if (!this.isBrief) this.printBlocks(exceptionTexts([outcome], this.layout));
+      this.printKept(outcome.exception?.kept === undefined ? [] : [outcome.exception.kept]);
+    }
+  }
+
+  warning(line: string): void {
+    this.status.clear();
+    this.terminal.stderr.write(`${line}\n`);
+  }
+
+  failure(failure: unknown, where?: string): void {
+    this.status.clear();
+    printError(this.terminal, this.options, failure, where);
+  }
+
+  /** Called when a configuration has finished or was skipped. */
+  passed(passed: Chosen, outcomes: readonly AnyOutcome[]): void {
+    const group = this.groupOf(passed.name);
+    const { finished } = this.progress;
+    finished.add(passed);
+    if (!group?.members.every((each) => finished.has(each))) return;
+    const ended = group.members.flatMap(({ name }) => outcomes.find((each) => each.name === name) ?? []);
+    const left = group.members.length - ended.length;
+    // An earlier thread has printed the model only if it has finished all of it.
+    const isPrinted = left === 0 && ended.every(({ name }) => this.terminal.previous?.found.has(name));
+    if (!isPrinted) this.printModel(group.model, ended, left);
+  }
+
+  ending(given: Ending): void {
+    const { chosen, layout, isBrief, isOverview, options } = this;
+    const ending = { ...given, isOverview, settings: isBrief ? combinationText(options.set) : "" };
+    const results = resultsIn(ending.outcomes);
+    this.previews.withdraw();
+    // Silence would suggest that every property has held.
+    const hasCaveat =
+      options.quiet && results.some((each) => !isOfRuns(each) && each.verdict === "held" && skipsLiveness(each));
+    const hasTrace = this.failures.length > 0 || results.some(({ verdict }) => verdict === "violated");
+    // A single result is its own summary.
+    if (chosen.length + (ending.skips?.length ?? 0) <= 1 && !hasCaveat && !hasTrace) return;
+
+    const remarks = remarksText(ending, layout);
+    const traces = isBrief ? this.failureTexts() : [];
+    const outcome = outcomeText(ending, layout);
+    this.printBlocks(traces.length > 0 ? [remarks, ...traces, outcome] : [`${remarks}\n${outcome}`.trimStart()]);
+  }
+
+  /** Returns the traces of each model. Warnings precede them, since they often point at the cause. */
+  private failureTexts(): string[] {
+    const { layout } = this;
+    return groupedBy(this.failures, ({ name }) => this.groupOf(name)?.members[0]?.name ?? name).flatMap((failures) => [
+      ...new Set(resultsIn(failures).map((result) => warningLines(result, layout).join("\n"))),
+      ...exceptionTexts(failures.filter(isBroken), layout),
+      mainFailureText(failures.filter(isFound), layout),
+    ]);
+  }
+
+  private printFound(outcome: Checked | Simulated): void {
+    const { layout, options, isBrief, terminal } = this;
+    const { name, result, kept } = outcome;
+    const isSummedUp = isBrief ? result.asExpected : options.quiet && isFine(outcome);
+    if (isBrief && isFailure(outcome)) this.previews.holdBack(this.failuresBeside(name));
+    else if (!isSummedUp && !isGone(outcome)) {
+      const covered = options.coverage && "coverage" in result && result.coverage;
+      this.printBlocks([resultText(outcome, layout), covered ? coverageLines(covered, layout).join("\n") : ""]);
+    }
+    this.printKept([...(kept?.values() ?? [])]);
+    const files = this.chosen.find((each) => each.name === name) ?? {};
+    const nearCommandFor = (path: string) => nearLine(terminal.invocationOf("check"), path, files);
+    this.print(goneText(goneIn(outcome), layout, nearCommandFor), isBrief ? "line" : "block");
+    if (isGone(outcome)) this.print(warningLines(result, layout).join("\n"), "line");
+  }
+
+  /** Beside a failure, only the passes with a warning get their rows. */
+  private printModel(model: string, ended: readonly AnyOutcome[], left: number): void {
+    const { layout, isOverview, options } = this;
+    const isTerse = options.quiet || isOverview || ended.some(isFailure);
+    const passes = ended.filter(isFound).filter((each) => each.result.asExpected && !isGone(each));
+    if (this.isBrief) this.print(rowsText(isTerse ? passes.filter((each) => !isFine(each)) : passes, layout), "block");
+    if (!isTerse && (this.isBrief || ended.length > 1)) this.print(passesText(resultsIn(ended), layout), "block");
+    if (!isOverview || options.quiet || ended.length === 0) return;
+    const models = this.groups.map((each) => each.model);
+    this.print(modelLine({ outcomes: ended, left }, model, widest(models, MOST_COLUMNS), layout), "line");
+  }
 
   /** Names the files that `--save` has written. */
-  const printKept = (paths: readonly string[]) => {
-    if (paths.length === 0) return;
+  private printKept(paths: readonly string[]): void {
     const text = paths.map((path) => `saved as a regression test: ${printable(path)}`).join("\n");
-    if (isText) print(text, "block");
-    else terminal.stderr.write(`${text}\n`);
-  };
+    if (this.options.isText) this.print(text, "block");
+    else if (text !== "") this.terminal.stderr.write(`${text}\n`);
+  }
 
-  /** Prints what had to wait for all configurations of a model. */
-  const printModel = (model: string, ended: readonly AnyOutcome[], left: number) => {
-    const failed = ended.filter(isFound).filter(isHeldBack);
-    for (const text of shortestFailureTexts(failed, layout)) print(text, "block");
-    if (quiet) return;
-    if (isOverview) {
-      // The line adds nothing if every outcome was printed on its own.
-      if (ended.some((each) => isRecalled(each) || isFine(each)))
-        print(modelLine({ outcomes: ended, left }, model, column, layout), "line");
-    } else if (isBrief) {
-      const text = passesText(resultsIn(ended), layout, groups.length > 1 ? model : undefined);
-      if (text !== "") print(text, "block");
-    }
-  };
+  private printBlocks(texts: readonly string[]): void {
+    for (const text of texts) this.print(text, "block");
+  }
 
-  return {
-    previews,
+  /** Consecutive lines are printed together, whereas blocks are separated by blank lines. */
+  private print(text: string, form: "line" | "block"): void {
+    if (!this.options.isText || text === "") return;
+    this.status.clear();
+    const isApart = this.last !== undefined && (form === "block" || this.last === "block");
+    this.terminal.stdout.write(`${isApart ? "\n" : ""}${text}\n`);
+    this.last = form;
+  }
 
-    /** Announces a check with declared runs, whose first result may be long in coming. */
-    start(): void {
-      if (!isText || chosen.length < 2 || !chosen.some(hasRuns) || isContinued(terminal)) return;
-      const configurations = plural(chosen.filter(({ replays }) => !replays).length, "configuration");
-      status.keep(`checking ${configurations}, ${count(chosen.filter(hasRuns).length)} of them with random runs`);
-    },
-
-    cover({ name, build }: Chosen, covered: Covered, elapsed: number): void {
-      if ("guided" in covered && covered.guided?.thrown !== undefined) previews.showError(name, covered.guided.thrown);
-      previews.showHeldBack();
-      if (elapsed >= LONG) previews.showQueued();
-      if (elapsed >= LONG && warned !== name) {
-        warned = name;
-        const { system, acceptWarnings } = build();
-        for (const warning of warningsIn(triaged(system.oversights ?? [], acceptWarnings)))
-          status.keep(`${name}  warning: ${printable(warning)}`);
-      }
-      if ("awaitsStatistics" in covered && waiting !== name) {
-        waiting = name;
-        status.keep(`${name}  waiting only for statistics, which --no-statistics skips`);
-      }
-      if (!isOverview || !("distinct" in covered)) return status.cover(name, covered, elapsed);
-      const total = (performance.now() - startedAt) / 1000;
-      const done = finished.size;
-      const states = covered.distinct === 0 ? "" : `${plural(covered.distinct, "state")}  `;
-      status.show(name, `${states}${count(done)} of ${count(chosen.length)} done  ${seconds(total)}`, total);
-    },
-
-    shrinking({ name }: Chosen, elapsed: number): void {
-      previews.showHeldBack();
-      status.show(name, `shrinking a failure  ${seconds(elapsed)}`, elapsed);
-    },
-
-    /** Called for each outcome that an earlier thread already printed. */
-    recall(): void {
-      last = isOverview || isBrief ? "line" : "block";
-    },
-
-    outcome(outcome: AnyOutcome): void {
-      previews.settle(outcome.name);
-      if (!isOverview) status.clear();
-      if (!isFound(outcome)) {
-        const { exception, error } = outcome;
-        if (exception !== undefined) print(exceptionText(exception, error.message, layout), "block");
-        printKept(exception?.kept === undefined ? [] : [exception.kept]);
-        return;
-      }
-      // A saved failure that is gone gets only the lines below.
-      const isGone = replayIn(outcome.result) !== undefined && outcome.result.verdict !== "violated";
-      if (!isGone && (!isFine(outcome) || !(quiet || isOverview))) {
-        const isRow = isHeldBack(outcome) || (isBrief && outcome.result.asExpected);
-        if (isRow) print(rowText(outcome.result, rowColumn, layout), "line");
-        else print(resultText(outcome, layout), "block");
-        const covered = options.coverage && "coverage" in outcome.result && outcome.result.coverage;
-        if (covered) print(coverageLines(covered, layout).join("\n"), "block");
-      }
-      if (isHeldBack(outcome)) previews.holdBack(outcome, siblingsOf(outcome.name).some(hasRuns));
-      printKept([...(outcome.kept?.values() ?? [])]);
-      const gone = goneIn(outcome);
-      const files = chosen.find(({ name }) => name === outcome.name) ?? {};
-      const nearCommandFor = (path: string) => nearLine(terminal.invocationOf("check"), path, files);
-      if (gone.length > 0) print(goneText(gone, layout, nearCommandFor), isBrief ? "line" : "block");
-      const warnings = isGone ? warningLines(outcome.result, layout) : [];
-      if (warnings.length > 0) print(warnings.join("\n"), "line");
-    },
-
-    warning(line: string): void {
-      status.clear();
-      terminal.stderr.write(`${line}\n`);
-    },
-
-    failure(failure: unknown, where?: string): void {
-      status.clear();
-      printError(terminal, options, failure, where);
-    },
-
-    /** Called when a configuration has finished or was skipped. */
-    passed(passed: Chosen, outcomes: readonly AnyOutcome[]): void {
-      const group = groups.find(({ members }) => members.includes(passed));
-      finished.add(passed);
-      if (!group?.members.every((each) => finished.has(each))) return;
-      previews.release(passed.name);
-      const ended = group.members.flatMap(({ name }) => outcomes.find((each) => each.name === name) ?? []);
-      const left = group.members.length - ended.length;
-      // An earlier thread has printed the model only if it has finished all of it.
-      if (left > 0 || !ended.every(isRecalled)) printModel(group.model, ended, left);
-    },
-
-    ending(ending: Ending): void {
-      const results = resultsIn(ending.outcomes);
-      status.clear();
-      const configurations = chosen.length + (ending.skips?.length ?? 0);
-      // Silence would suggest that every property has held.
-      const hasCaveat =
-        quiet && results.some((each) => !isOfRuns(each) && each.verdict === "held" && skipsLiveness(each));
-      const settings = isBrief ? combinationText(options.set) : "";
-      // A single result needs no summary, unless a long trace may have pushed the verdict off the screen.
-      if (configurations > 1 || hasCaveat || results.some(({ verdict }) => verdict === "violated"))
-        print(endingText({ ...ending, isOverview, settings }, layout), "block");
-      const isAllAsExpected = chosen.length === results.length && results.every(({ asExpected }) => asExpected);
-      if (isOverview && isAllAsExpected && !quiet)
-        print(layout.style.dim("synod check <model> shows the result of each configuration"), "line");
-    },
-  };
+  private groupOf(name: string) {
+    return this.groups.find(({ members }) => members.some((each) => each.name === name));
+  }
 }

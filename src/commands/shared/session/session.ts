@@ -13,7 +13,9 @@ import { errorFrom, SynodError } from "../../../errors.ts";
 import { type Chosen, hasRuns } from "../../../job/chosen.ts";
 import type { OnProgress } from "../../../job/progress.ts";
 import { type ShrinkHooks, shownRuns, shrunkError, withShrinkingError } from "../../../job/shrink-failures.ts";
+import { accountOf } from "../../../report/account.ts";
 import type { Skip } from "../../../report/ending.ts";
+import { hasAsShort } from "../../../report/main-failure.ts";
 import { printable, wrapped } from "../../../report/parts/layout.ts";
 import {
   type Answer,
@@ -23,6 +25,7 @@ import {
   errorData,
   isFound,
   isLeftToMerge,
+  type Result,
   resultsIn,
   type ShownFailure,
   type ShownResult,
@@ -40,7 +43,7 @@ import type { Options } from "../cli/options.ts";
 import { isContinued, layoutOf, type Terminal } from "../cli/terminal.ts";
 import { hasModels } from "../loading/manifest.ts";
 import { LastFailures } from "./last-failures.ts";
-import { printerFor } from "./output.ts";
+import { Printer } from "./output.ts";
 import type { Previews } from "./previews.ts";
 import { deliver, type NamedReporter, reportersFor, WITH_VERDICT } from "./reporters.ts";
 import { requireRequestedProperties } from "./requested.ts";
@@ -98,7 +101,7 @@ export async function runSession(job: Job): Promise<number> {
 class Session {
   private readonly job: Job;
   private readonly chosen: readonly Chosen[];
-  private readonly printer: ReturnType<typeof printerFor>;
+  private readonly printer: Printer;
   private readonly saver: TraceSaver;
   private readonly last: LastFailures | undefined;
   private readonly outcomes: AnyOutcome[] = [];
@@ -110,7 +113,7 @@ class Session {
     const { command, terminal, options, all, chosen = all } = job;
     this.job = job;
     this.chosen = chosen;
-    this.printer = printerFor(terminal, options, chosen, command);
+    this.printer = new Printer(terminal, options, chosen, command);
     this.last = options.watch ? new LastFailures(terminal, options) : undefined;
     this.printer.previews.onViolation = (each, found) => this.last?.noteViolation(each, found);
     this.saver = new TraceSaver({
@@ -137,7 +140,6 @@ class Session {
     for (const { thrown, where } of merged?.errors ?? []) this.fail(thrown, where);
     this.last?.replay(chosen);
     const source = job.sourceFor(saved, printer.previews);
-    if (merged === undefined) printer.start();
     await this.collectAll(source);
     await source.end?.();
     await this.saver.end();
@@ -146,7 +148,7 @@ class Session {
     if (job.options.strict) this.failOn(emittedWarnings());
     const seconds = merged?.seconds ?? (performance.now() - startedAt) / 1000;
     const left = chosen.map(({ name }) => name).filter((name) => !outcomes.some((outcome) => outcome.name === name));
-    printer.ending({ outcomes, left: left.length, skips, command, seconds });
+    printer.ending({ outcomes, left: left.length, skips, command, seconds, exitCode: this.exitCode() });
     await this.deliverAll(reporters, seconds, left);
     return this.exitCode();
   }
@@ -194,7 +196,7 @@ class Session {
     const isSkipped = isInterrupted || this.hasBailed || job.merged?.left.includes(chosen);
     if (known !== undefined) {
       outcomes.push(known);
-      printer.recall();
+      printer.recall(known);
       if ("error" in known) this.firstError ??= errorFrom(known.error);
     } else if (!isSkipped || previous?.lost.has(chosen.name)) {
       const outcome = await this.outcomeOf(chosen, source);
@@ -221,7 +223,9 @@ class Session {
       const unshrunk = terminal.previous?.unshrunk.get(name) as Simulated | Broken | undefined;
       if (lost !== undefined && unshrunk !== undefined) return await this.outcomeAsFound(chosen, unshrunk, lost);
       if (lost !== undefined) throw lost;
-      const found = await source.find(chosen, (covered, seconds) => this.printer.cover(chosen, covered, seconds));
+      const found = await source.find(chosen, (covered, seconds) =>
+        this.printer.progress.cover(chosen, covered, seconds),
+      );
       await awaitSignal(terminal.signal);
       // Yield to the event loop so that promises the model did not await have a chance to reject.
       await new Promise(setImmediate);
@@ -232,6 +236,10 @@ class Session {
       this.last?.noteResult(chosen, answer.result);
       if (options.strict && answer.result.asExpected)
         requireNoWarnings(defersStrict(this.job.command, options) ? irrefutableIn(answer.result) : answer.result);
+      if (this.isOutdone(chosen, answer.result)) {
+        const withoutPage = accountOf(answer.result).failures.map(({ counterexample }) => counterexample);
+        return { ...described, ...answer, ...(await this.saver.saveFailures(chosen, answer, withoutPage)) };
+      }
       // Save the originals first, so that they survive even if shrinking has to be killed.
       const willShrink = source.shrink && !("gone" in answer) && this.saver.isShownInFull(answer.result);
       const files = await this.saver.saveFailures(chosen, answer, willShrink ? shownRuns(answer.result, options) : []);
@@ -246,6 +254,14 @@ class Session {
       const elapsed = (performance.now() - startedAt) / 1000;
       return await this.errorOutcome(chosen, described, thrown, elapsed);
     }
+  }
+
+  /** Returns whether no report will show a result's traces, since its model has as short a one for that property. */
+  private isOutdone({ name }: Chosen, result: Result): boolean {
+    const { verbose, coverage, save, shard, reporters } = this.job.options;
+    const showsAll = verbose || coverage || save || shard !== undefined || reporters.some((each) => each !== "text");
+    const [own] = showsAll || result.expected !== undefined ? [] : accountOf(result).failures;
+    return own !== undefined && hasAsShort(this.printer.failuresBeside(name), own.counterexample);
   }
 
   /** Returns an outcome whose shrinking has killed an earlier thread. The failure stands, with a note on the loss. */
@@ -273,7 +289,7 @@ class Session {
     }
     const original = { ...described, ...(await this.saver.saveError(chosen, thrown)) };
     terminal.previous?.keep("unshrunk", original);
-    const onProgress = (seconds: number) => this.printer.shrinking(chosen, seconds);
+    const onProgress = (seconds: number) => this.printer.progress.shrinking(chosen, seconds);
     const shrunk = await shrunkError(chosen, { error: thrown, elapsed }, options, terminal.signal, onProgress);
     await awaitSignal(terminal.signal);
     this.last?.noteError(chosen, shrunk);
@@ -288,7 +304,7 @@ class Session {
     if (source.shrink === undefined || !this.saver.isShownInFull(result)) return result;
     previous?.keep("unshrunk", original);
     const failures = await source.shrink(chosen, result, {
-      onProgress: (seconds) => this.printer.shrinking(chosen, seconds),
+      onProgress: (seconds) => this.printer.progress.shrinking(chosen, seconds),
       onDraft: this.printer.previews.onDraftOf(chosen),
     });
     await awaitSignal(signal);

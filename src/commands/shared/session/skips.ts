@@ -50,8 +50,12 @@ function differsFromDefaults({ entry }: Skipped, { set, draw }: Options): boolea
   );
 }
 
-function howToInclude(skipped: readonly Skipped[], { full, limits, external }: Options): string {
-  const configurations = skipped.map(({ entry }) => configurationOf(entry));
+function howToInclude(skipped: readonly Skipped[], { full, limits, external, verbose }: Options): string {
+  // A model that declares runs has left out its other random configurations on purpose.
+  const configurations = skipped
+    .filter(({ entry }) => verbose || !declaresRuns(entry.model) || configurationOf(entry)?.runs !== undefined)
+    .map(({ entry }) => configurationOf(entry));
+  if (configurations.length === 0) return "";
   const changes = [
     configurations.some((each) => each?.runs === undefined) && "declare `runs` in the configuration",
     configurations.some((each) => each?.full) && !full && "add --full",

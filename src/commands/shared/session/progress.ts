@@ -1,0 +1,77 @@
+/** Shows how far a command has got: the figures of its only configuration, or one line for all of them. */
+
+import { performance } from "node:perf_hooks";
+import { count, plural, seconds } from "../../../base/numbers.ts";
+import { triaged, warningsIn } from "../../../define/accepted-warnings.ts";
+import type { Chosen } from "../../../job/chosen.ts";
+import type { Covered } from "../../../job/progress.ts";
+import { growthTexts } from "../../../report/account.ts";
+import { printable } from "../../../report/parts/layout.ts";
+import type { StatusLine } from "../cli/status-line.ts";
+import type { Previews } from "./previews.ts";
+
+/** After this many seconds, warnings are printed without waiting for the result, which may never arrive. */
+const LONG = 1;
+/** After this many, one search among several says what keeps it from ending. */
+const VERY_LONG = 120;
+
+export class Progress {
+  /** The configurations that have finished or were skipped. */
+  readonly finished = new Set<Chosen>();
+  private readonly status: StatusLine;
+  private readonly previews: Previews;
+  /** The number of configurations, unless each one shows its own figures. */
+  private readonly total: number | undefined;
+  private readonly startedAt = performance.now();
+  private readonly said = new Set<string>();
+  private readonly growth = new Map<string, string>();
+
+  constructor(status: StatusLine, previews: Previews, total: number | undefined) {
+    this.status = status;
+    this.previews = previews;
+    this.total = total;
+  }
+
+  cover({ name, build }: Chosen, covered: Covered, elapsed: number): void {
+    const { status, previews, growth } = this;
+    if ("guided" in covered && covered.guided?.thrown !== undefined) previews.showError(name, covered.guided.thrown);
+    if (elapsed >= LONG) {
+      previews.showQueued();
+      this.once(name, "warnings", () => {
+        const { system, acceptWarnings } = build();
+        return warningsIn(triaged(system.oversights ?? [], acceptWarnings)).map((each) => `warning: ${each}`);
+      });
+    }
+    if ("awaitsStatistics" in covered)
+      this.once(name, "statistics", () => ["waiting only for statistics, which --no-statistics skips"]);
+    if (this.total === undefined) {
+      status.cover(name, covered, elapsed);
+      return;
+    }
+    if ("growth" in covered && covered.growth !== undefined) growth.set(name, growthTexts(covered.growth)[0] ?? "");
+    const largest = growth.get(name);
+    if (elapsed >= VERY_LONG && largest !== undefined) this.once(name, "growth", () => [largest]);
+    this.showAmong(this.total, name, workIn(covered));
+  }
+
+  shrinking({ name }: Chosen, elapsed: number): void {
+    if (this.total === undefined) this.status.show(name, `shrinking a failure  ${seconds(elapsed)}`, elapsed);
+    else this.showAmong(this.total, name, "shrinking a failure");
+  }
+
+  private showAmong(total: number, name: string, work: string): void {
+    const elapsed = (performance.now() - this.startedAt) / 1000;
+    const done = `${count(this.finished.size)} of ${count(total)} done`;
+    this.status.show(name, `${work}  ${done}  ${seconds(elapsed)}`, elapsed);
+  }
+
+  private once(name: string, topic: string, lines: () => readonly string[]): void {
+    if (this.said.has(`${name} ${topic}`)) return;
+    this.said.add(`${name} ${topic}`);
+    for (const line of lines()) this.status.keep(`${name}  ${printable(line)}`);
+  }
+}
+
+/** The number of runs is not known in advance, since it includes those of the simulator. */
+const workIn = (covered: Covered): string =>
+  "runs" in covered ? plural(covered.steps, "random step") : plural(covered.distinct, "state");

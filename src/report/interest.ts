@@ -1,0 +1,24 @@
+/** The order in which reports show failures. */
+
+import type { Counterexample } from "../analysis/result.ts";
+import type { Result } from "./run.ts";
+
+interface Candidate {
+  readonly result: Result;
+  readonly counterexample: Counterexample;
+}
+
+/** Puts an expected failure first, and a guarantee before a lemma. Among equals, the shorter trace comes first. */
+export function byInterest(one: Candidate, other: Candidate): number {
+  return rankOf(one) - rankOf(other) || one.counterexample.steps.length - other.counterexample.steps.length;
+}
+
+const RANKS = { expected: 0, guarantee: 1, plain: 2, auxiliary: 3, withoutTrace: 4 };
+
+function rankOf({ result, counterexample: { property, steps } }: Candidate): number {
+  if (property === result.expected) return RANKS.expected;
+  const { kind, role } = result.properties.find(({ name }) => name === property) ?? {};
+  // The goal is unreachable from the initial state, so there is nothing to see.
+  if (kind === "possible" && steps.length === 0) return RANKS.withoutTrace;
+  return role === "guarantee" || role === "auxiliary" ? RANKS[role] : RANKS.plain;
+}

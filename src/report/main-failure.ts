@@ -1,0 +1,72 @@
+/** Shows one trace for all configurations of a model that have failed, and names their other failures. */
+
+import type { Counterexample } from "../analysis/result.ts";
+import { groupedBy } from "../base/grouped.ts";
+import { count } from "../base/numbers.ts";
+import { accountOf } from "./account.ts";
+import { byInterest } from "./interest.ts";
+import { exceptionText, failureText } from "./parts/failure.ts";
+import { fitsIn, type Layout, printable } from "./parts/layout.ts";
+import type { Broken, Found } from "./run.ts";
+
+/** The most lines that name other failures. */
+const MOST_OTHERS = 3;
+
+function failuresOf(outcomes: readonly Found[]) {
+  return outcomes.flatMap((found) =>
+    accountOf(found.result).failures.map((failure) => {
+      const { counterexample } = failure.shrunk ?? failure;
+      return { found, failure, counterexample, result: found.result };
+    }),
+  );
+}
+
+/** Returns the failure whose trace is shown. The earlier outcome wins a tie. */
+export const mainFailureOf = (outcomes: readonly Found[]) => failuresOf(outcomes).sort(byInterest)[0];
+
+/** Returns whether one of the outcomes has a trace for the same property that is at least as short. */
+export function hasAsShort(outcomes: readonly Found[], { property, steps }: Counterexample): boolean {
+  return failuresOf(outcomes).some(
+    ({ counterexample: known }) => known.property === property && known.steps.length <= steps.length,
+  );
+}
+
+/** `replay` replaces the command that names the trace. Returns an empty string if nothing has failed. */
+export function mainFailureText(outcomes: readonly Found[], layout: Layout, replay?: string): string {
+  const [main, ...others] = failuresOf(outcomes).sort(byInterest);
+  if (main === undefined) return "";
+  const groups = groupedBy(others, ({ counterexample }) => counterexample.property);
+  const lines = groups.map((alike) => {
+    const names = alike.map(({ found }) => found.name);
+    return withPlaces(`also violated: ${printable(alike[0]?.counterexample.property ?? "", 60)}`, names, layout);
+  });
+  const rest = groups.slice(MOST_OTHERS - 1).map(([first]) => first?.counterexample.property);
+  const notes =
+    lines.length > MOST_OTHERS ? [...lines.slice(0, MOST_OTHERS - 1), `also violated: ${rest.join(", ")}`] : lines;
+  return failureText(main.found, main.failure, layout, { notes, replay });
+}
+
+/** Returns the errors that have a trace, grouped by the place that threw them, each group with the shortest first. */
+export function exceptionsOf(outcomes: readonly Broken[]) {
+  const traced = outcomes
+    .flatMap(({ exception, ...outcome }) => (exception ? [{ ...outcome, exception }] : []))
+    .sort((a, b) => a.exception.steps.length - b.exception.steps.length);
+  return groupedBy(traced, ({ error }) => `${error.code} ${error.thrownAt ?? error.message}`);
+}
+
+export function exceptionTexts(outcomes: readonly Broken[], layout: Layout): string[] {
+  return exceptionsOf(outcomes).flatMap(([first, ...others]) => {
+    const names = others.map(({ name }) => name);
+    const notes = names.length === 0 ? [] : [withPlaces("also thrown", names, layout)];
+    return first ? exceptionText(first.exception, first.error.message, layout, { notes }) : [];
+  });
+}
+
+/** Adds as many configurations as fit on the line. */
+function withPlaces(text: string, names: readonly string[], { width }: Layout): string {
+  const forms = names.map((_, at) => {
+    const left = names.length - at - 1;
+    return `${text} in ${printable(names.slice(0, at + 1).join(", "))}${left > 0 ? ` and ${count(left)} more` : ""}`;
+  });
+  return forms.findLast(fitsIn(width - 4)) ?? forms[0] ?? text;
+}
