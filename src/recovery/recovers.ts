@@ -2,7 +2,7 @@
 
 import { originOf } from "../actors/actors.ts";
 import { memoised } from "../base/memo.ts";
-import { callersOf } from "../base/site.ts";
+import { callersOf, isOfBundledModel, type Sites } from "../base/site.ts";
 import { warning } from "../base/warning.ts";
 import { currentTally, noteCutOff } from "../define/continuations.ts";
 import { noteCreated } from "../define/created.ts";
@@ -82,8 +82,10 @@ export function recovers<View>(
   const { about = "", source = "", mayBeEmpty, noop, inFlight } = options;
   const given = options.down || [];
   const [anyNodes, down] = isAnyNodes(given) ? [given, []] : [undefined, given];
+  const definedAt = callersOf(recovers);
   const settings = {
     name,
+    definedAt,
     within: options.within ?? WITHIN,
     system: options.system || undefined,
     noop,
@@ -109,7 +111,7 @@ export function recovers<View>(
     source,
     warnings,
     ...(mayBeEmpty && { mayBeEmpty }),
-    definedAt: callersOf(recovers),
+    definedAt,
   };
   return noteCreated({ kind: "always", ...described, recovery, check: recovery.checkOf(recovery) });
 }
@@ -152,6 +154,7 @@ function validateOptions<View>(name: string, options: AboutRecovery<View>): stri
 
 interface Settings {
   readonly name: string;
+  readonly definedAt: Sites;
   readonly within: number;
   readonly system: System<unknown> | undefined;
   readonly noop: "consume" | undefined;
@@ -216,7 +219,7 @@ function checkOf<State>(settings: Settings, recovery: Recovery<State>): (state: 
 
 function missFrom<State>(
   continuation: Continuation<State, Outcome>,
-  { name, within }: Settings,
+  { name, within, definedAt }: Settings,
   recovery: Recovery<State>,
   down: readonly Address[],
 ): Miss | undefined {
@@ -239,10 +242,10 @@ function missFrom<State>(
   const run = attempt.missedRun();
   const missing = (state: State) => recovery.missing(state, down);
   const reason = missingIn({ name, missing }, continuation.stateAt(run.runState));
-  const miss = { run, isGoal: goal.isMet, within, down, isUndecided };
-  const { problem, isStuckForGood, stem, sections } = explain(miss, reason?.message);
+  const miss = { run, isGoal: goal.isMet, within, down, isUndecided, isEditable: !isOfBundledModel(definedAt) };
+  const { message, isStuckForGood, stem, sections } = explain(miss, reason?.message);
   const evidence = {
-    message: reason === undefined ? problem : `${problem}: ${reason.message}`,
+    message,
     details: {
       ...reason?.details,
       isStuckForGood,

@@ -1,15 +1,17 @@
 /** Explains a synchronous run that has missed its goal. */
+
 import { memoised } from "../base/memo.ts";
 import { count } from "../base/numbers.ts";
 import type { Address, Event } from "../define/event.ts";
 import type { Section } from "../define/evidence.ts";
 import { shownEvent, shownIfPossible } from "../define/shown.ts";
 import { describeEvent } from "../trace/describe.ts";
+import { finalNodes } from "../trace/final-nodes.ts";
 import { canonicalText, type Value } from "../values/value.ts";
 import { Mailbox } from "../walk/mailbox.ts";
 import type { Continuation } from "./continuation.ts";
-import { finalNodes } from "./final-nodes.ts";
 import { type Enabled, type RunState, runStatesBetween } from "./run-state.ts";
+import { standstillOf } from "./standstill.ts";
 import { stemOf } from "./stem.ts";
 import { isFair, stuckProofOf } from "./stuck-proof.ts";
 import type { SynchronousRun } from "./synchronous-run.ts";
@@ -23,10 +25,12 @@ export interface MissedRun<State> {
   readonly within: number;
   readonly down: readonly Address[];
   readonly isUndecided: boolean;
+  /** Whether the user can change the options of the property. */
+  readonly isEditable: boolean;
 }
 
 export interface Explained {
-  readonly problem: string;
+  readonly message: string;
   readonly isStuckForGood: boolean;
   readonly stem: Section | undefined;
   readonly sections: readonly Section[];
@@ -59,8 +63,10 @@ export function explain<State>(miss: MissedRun<State>, reason: string | undefine
     ? "no fair step is enabled"
     : `without further faults, these steps ${isStuckForGood ? "repeat forever" : "come last"}:`;
   const problem = isStuckForGood ? "stuck for good, although the faults are over" : problemOf(miss);
+  const setting = down.length === 0 ? "" : `with ${down.join(" and ")} down, `;
+  const headline = `${setting}${problem}${reason === undefined ? "" : `: ${reason}`}`;
   return {
-    problem: down.length === 0 ? problem : `with ${down.join(" and ")} down, ${problem}`,
+    message: isStuckForGood || isUndecided ? headline : `${headline}. ${progressText(miss)}`,
     isStuckForGood,
     stem: stemOf(runStatesBetween(continuation.start, loopStart), loop, textOf),
     sections: [
@@ -75,8 +81,15 @@ function problemOf<State>({ run, within, isUndecided }: MissedRun<State>): strin
   if (isUndecided) return "the fault-free run from here is cut off before it reaches the goal";
   const periods = run.cutOff === undefined ? within : Math.floor(run.completePeriods);
   const unit = run.discountsBackoff ? "the longest timeout before its backoff" : "the longest timeout";
-  const remedy = run.cutOff === undefined ? "the option `within` raises this limit" : `after that, ${run.cutOff}`;
-  return `no recovery within ${count(periods)} times ${unit} (${remedy})`;
+  const limit = run.cutOff === undefined ? "" : ` (after that, ${run.cutOff})`;
+  return `no recovery within ${count(periods)} times ${unit}${limit}`;
+}
+
+function progressText<State>({ run, isEditable }: MissedRun<State>): string {
+  const { text, isMoving } = standstillOf(run);
+  if (!isEditable || run.cutOff !== undefined) return text;
+  if (isMoving) return `${text}. If that is progress, raise \`within\``;
+  return run.discountsBackoff ? `${text}. To wait for the backoff, raise \`within\`` : text;
 }
 
 function messageTypesIn<State>({ runState, continuation }: SynchronousRun<State>): string[] {

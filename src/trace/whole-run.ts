@@ -6,7 +6,7 @@
 import { plural } from "../base/numbers.ts";
 import { isExempt, isGoal, isTriggered, missingIn } from "../define/evaluate.ts";
 import { type Event, withoutAlternative } from "../define/event.ts";
-import type { Evidence } from "../define/evidence.ts";
+import { afterwardsIn, type Evidence } from "../define/evidence.ts";
 import { type Aimed, type Ending, type Eventual, owedIn, type Possible } from "../define/liveness.ts";
 import { shownEvent } from "../define/shown.ts";
 import { cutOffsIn, type System, zoneComponentOf } from "../define/system.ts";
@@ -15,6 +15,7 @@ import { canonicalText, sameValue } from "../values/value.ts";
 import { describeEvent } from "./describe.ts";
 import { Ends } from "./ends.ts";
 import { fairnessAdvice } from "./fairness-advice.ts";
+import { goalState } from "./goal-state.ts";
 import { type Course, enabledIn, stateOf, type Values } from "./interpret.ts";
 
 /** The default state limit, which takes a few seconds to reach. */
@@ -149,9 +150,12 @@ export function livenessViolation<State>(
   const neverDone = `. Always enabled, but never taken: ${never.slice(0, UNDONE).join("; ")}${more}${advice}`;
   const reason = missing === undefined ? "" : `: ${missing.message}`;
   const ending = endingText(steps.length - loop, never.length, repeatingIn(system, end), property.isPersistent);
+  const when = unmet === end ? "in the end" : `after step ${states.lastIndexOf(unmet)}`;
+  const state = goalState(system, property, unmet, when);
+  const continuation = [...afterwardsIn(missing?.details), ...(state.lines.length > 0 ? [state] : [])];
   return {
     message: `${ending}${reason}${never.length === 0 ? "" : neverDone}`,
-    details: { goal: property.name, neverDone: never, ...missing?.details },
+    details: { goal: property.name, neverDone: never, continuation, ...missing?.details },
   };
 }
 

@@ -3,6 +3,7 @@ import {
   type AboutRecovery,
   always,
   check,
+  eventually,
   faultFreeRuns,
   recovers,
   type System,
@@ -150,6 +151,18 @@ describe("the verdict", () => {
     expect(late).toMatchObject(LATE);
     expect(late?.counterexample?.evidence.message).toMatch(/within 20 times the longest timeout.*`within`/);
     expect(await resultOf(system, (state) => countIn(state) === 30, { within: 30 })).toMatchObject(HELD);
+  });
+
+  test("says what still changes before it suggests a later deadline", async () => {
+    const late = await resultOf(ticker({ tick: { ...tick, after: 10 } }), () => false);
+    expect(late?.counterexample?.evidence.message).toMatch(/only `count` changed.*`within`/);
+  });
+
+  test("of `eventually` also shows the final state, as far as the goal reads it", async () => {
+    const { properties } = await check(modelOf(service(), eventually("done", isDone)));
+    expect(properties[0]?.counterexample?.evidence.details.continuation).toMatchObject([
+      { title: "the nodes in the end:", lines: ["client 0: isDone false"] },
+    ]);
   });
 
   test("comes even if timeouts grow without end", async () => {

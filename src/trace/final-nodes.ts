@@ -2,8 +2,8 @@
 import { roleOf } from "../define/event.ts";
 import type { Section } from "../define/evidence.ts";
 import { isRecord } from "../define/views.ts";
-import { contrastOf, differingKeys, excerptOf, type Focus, partsOf } from "../trace/excerpt.ts";
 import type { Value } from "../values/value.ts";
+import { contrastOf, differingKeys, excerptOf, type Focus, partsOf } from "./excerpt.ts";
 
 /** The characters for one field in each of the shorter versions. */
 const ROOMS = [200, 80];
