@@ -2,7 +2,8 @@
 
 import { defineModel, type Model, type Parameters, type Property } from "synod";
 import { logLemmas } from "../log-lemmas/index.ts";
-import { replicatedStateMachine, type Termination } from "../state-machine/index.ts";
+import { checksFor, type Termination } from "../state-machine/index.ts";
+import { settingsFrom } from "../state-machine/options.ts";
 import type { retryingClient } from "./client.ts";
 import {
   jobWith,
@@ -93,13 +94,14 @@ function guaranteesOf(options: LogModelOptions, values: AllValues) {
       'Write "majority", or round the result.',
     );
   }
-  return replicatedStateMachine({
+  const passed = {
     ...Object.fromEntries(PASSED_ON.map((name) => [name, options[name]])),
     replicas: options.replicas ?? servers,
     ...(options.quorum && { quorum: sizeOf("quorum") }),
     ...(options.roundTrips && thorough && { roundTrips: { of: "server", quorum: sizeOf("roundTrips") } }),
     termination: thorough && terminationOf(options, values),
-  });
+  };
+  return checksFor(passed, { ...settingsFrom(passed, []), isClientSupplied: options.client === undefined });
 }
 
 /** The deadline of a recovery, in timeouts. A protocol may wait for a heartbeat or two with each request. */

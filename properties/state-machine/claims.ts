@@ -132,10 +132,14 @@ export class Claims {
       const message = `${reply} was refused in slot ${last}; record \`answered\` only for a reply that reports success`;
       return { message, earlier: [{ type: "executed", slot: last }], slot: last };
     }
-    const hint = hasUndecidedExecution(history)
-      ? "if it is certain to be decided, record `decided` in the step that makes it so"
-      : "if it is a read that takes no slot, record `submitted` with readOnly: true";
-    return { message: `${reply} cannot have been executed: slot ${slot} ${isOpen}; ${hint}`, slot };
+    return { message: `${reply} cannot have been executed: slot ${slot} ${isOpen}${this.hintOnReply(history)}`, slot };
+  }
+
+  private hintOnReply(history: MachineHistory): string {
+    if (hasUndecidedExecution(history))
+      return "; if it is certain to be decided, record `decided` in the step that makes it so";
+    if (this.settings.isClientSupplied) return "";
+    return "; if it is a read that takes no slot, record `submitted` with readOnly: true";
   }
 
   /** The user's program cannot run a request that nobody has submitted, which violates integrity anyway. */

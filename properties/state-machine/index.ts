@@ -107,7 +107,13 @@ export function replicatedStateMachine<State, Command = string>(
   options: StateMachineOptions<State, Command> = {},
   ...others: readonly unknown[]
 ): StateMachineChecks {
-  const settings = settingsFrom(options, others);
+  return checksFor(options, settingsFrom(options, others));
+}
+
+export function checksFor(
+  options: Pick<StateMachineOptions, "termination" | "roundTrips">,
+  settings: Settings,
+): StateMachineChecks {
   const rules = new Rules(settings);
   const noticed = new Set<string>();
   const observe = (history: MachineHistory, event: unknown, node: string) => {
@@ -149,10 +155,10 @@ export function replicatedStateMachine<State, Command = string>(
       ...(hasLateReplies ? [repliesAtTheEnd(rules)] : []),
       ...(lemma ? [lemma.invariant] : []),
       ...(termination === false ? [] : [terminationFor(termination, settings, observers)]),
-      ...checked.map(witnessFor),
-      ...(termination && !checked.includes("exactly-once") ? [witnessOfTermination()] : []),
+      ...checked.map((name) => witnessFor(name, settings)),
+      ...(termination && !checked.includes("exactly-once") ? [witnessOfTermination(settings)] : []),
       ...(lemma && !termination && !checked.includes("exactly-once") ? [lemma.witness] : []),
-      ...(settings.reads ? [witnessOfReads()] : []),
+      ...(settings.reads ? [witnessOfReads(settings)] : []),
     ],
   };
 }
@@ -222,19 +228,26 @@ function repliesAtTheEnd(rules: Rules): Property<ObservedMachine> {
   return { ...ending, shows: DESCRIPTIONS["exactly-once"].shows };
 }
 
-function witnessOfReads(): Property<ObservedMachine> {
-  const about = "Otherwise no read is checked: record `submitted` with readOnly: true, and then `answered`.";
+/** The user can make the supplied client record an answer only by sending it one. */
+const adviceOnAnswers = ({ isClientSupplied }: Settings, forOwnClient: string) =>
+  isClientSupplied ? "send the client a `reply` with the same `id`" : forOwnClient;
+
+function witnessOfReads(settings: Settings): Property<ObservedMachine> {
+  const advice = adviceOnAnswers(settings, "record `submitted` with readOnly: true, and then `answered`");
+  const about = `Otherwise no read is checked: ${advice}.`;
   return sometimes("a-read-is-answered", (state) => historyIn(state).reads?.hasAnswered === true, { about });
 }
 
 /** It stands in for the witness of exactly-once. */
-function witnessOfTermination(): Property<ObservedMachine> {
-  const about = "Otherwise termination is vacuous: record `submitted` and `answered`.";
+function witnessOfTermination(settings: Settings): Property<ObservedMachine> {
+  const about = `Otherwise termination is vacuous: ${adviceOnAnswers(settings, "record `submitted` and `answered`")}.`;
   return sometimes(DESCRIPTIONS["exactly-once"].witness, (state) => requestsIn(state).answered.size > 0, { about });
 }
 
-function witnessFor(guarantee: Guarantee): Property<ObservedMachine> {
+function witnessFor(guarantee: Guarantee, settings: Settings): Property<ObservedMachine> {
   const { witness, needs, isReached } = DESCRIPTIONS[guarantee];
-  const about = `Otherwise ${guarantee} is vacuous: record \`${needs}\`, or pass without: ["${guarantee}"].`;
+  const recording = `record \`${needs}\``;
+  const advice = needs === "answered" ? adviceOnAnswers(settings, recording) : recording;
+  const about = `Otherwise ${guarantee} is vacuous: ${advice}, or pass without: ["${guarantee}"].`;
   return sometimes(witness, (state) => isReached(historyIn(state)), { about });
 }

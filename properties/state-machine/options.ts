@@ -43,7 +43,10 @@ export interface SafetyOptions<State = unknown, Command = never> {
 }
 
 /** The options with their defaults. A `quorum` of 0 means that storage is not recorded. */
-export type Settings = Required<SafetyOptions>;
+export interface Settings extends Required<SafetyOptions> {
+  /** Set if Synod's own client records `submitted` and `answered`, so that advice on those facts is of no use. */
+  readonly isClientSupplied?: boolean;
+}
 
 const DEFAULTS: Settings = {
   program: requestList,

@@ -49,6 +49,17 @@ test("termination is checked with any minority down", async () => {
   expect(await violatedIn(logModel({ ...BASE, termination: { down: [] } })({ thorough: true }))).toEqual([]);
 });
 
+test("a wrong reply gets no advice on what the supplied client records", async () => {
+  const hasty = defineNode<object, ClientMessage, Fact>({
+    name: "server",
+    initial: () => ({}),
+    on: { request: (_, { id, client }, { send }) => send(client, { type: "reply", id, result: [] }) },
+  });
+  const { properties } = await check(logModel({ ...BASE, server: () => hasty })());
+  const { counterexample } = properties.find(({ name }) => name === "exactly-once") ?? {};
+  expect(counterexample?.evidence.message).toMatch(/slot 0 is not decided$/);
+});
+
 test("reads and round trips are checked on request", async () => {
   expect(await violatedIn(logModel({ ...BASE, reads: true })({ requests: 2 }))).toEqual(["exactly-once"]);
   const model = logModel({ ...BASE, roundTrips: "majority", termination: false });
