@@ -3,6 +3,7 @@ import { type Address, bag, extendNode, type Faults } from "synod";
 import type { Bounds } from "./bounds.ts";
 import { catchingUp } from "./catching-up.ts";
 import { client } from "./client.ts";
+import { shownFact } from "./facts.ts";
 import { shown, workloadOf } from "./program.ts";
 import { recovery, recoveryRules } from "./recovery.ts";
 import { server, soundRules } from "./server.ts";
@@ -18,7 +19,7 @@ export const clusterOf = (bounds: Bounds) => ({
   nodes: { server: copies(bounds.servers, serverOf(bounds)), client: copies(bounds.clients, clientOf(bounds)) },
   network: bag({ noop: "leave" }),
   faults: faultsOf(bounds),
-  show: shown,
+  show: (value: unknown) => shown(value) ?? shownFact(value),
 });
 
 function clientOf({ requests, outstanding, blanks }: Bounds) {

@@ -44,8 +44,7 @@ export const cast: Observer<History, Recorded> = {
 const afterDiskLoss = (server: Address, all: readonly Cast[]) =>
   all.map((vote): Cast => (sameValue(votersOf(vote, all), [server]) ? { ...vote, isLost: true } : vote));
 
-const broken = (problem: string) =>
-  violation(`a lemma broke: ${problem}. This is a bug, unless a deliberate redesign calls for a change to lemmas.ts`);
+const broken = (problem: string) => violation(`a lemma broke: ${problem} (a bug, unless you redesigned the protocol)`);
 
 const isDestroyed = (before: Server, after: Server) => !isRecovering(before) && isRecovering(after);
 const surviving = (all: readonly Cast[]) => all.filter(({ isLost }) => !isLost);
@@ -169,7 +168,7 @@ export const clusterLemmas = (enough: number) => [
     const copies = nodes.server.flatMap((server) => [server, server.snapshot]);
     for (const { executed, sessions } of copies)
       if (!sameValue(sessions, copies.find((first) => first.executed === executed)?.sessions))
-        return broken(`two servers or snapshots have different sessions after ${executed} slots`);
+        return broken(`two servers or snapshots have different sessions before slot ${executed}`);
     return undefined;
   }),
 ];

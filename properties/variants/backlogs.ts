@@ -22,7 +22,10 @@ export const backlogsAreBounded = alwaysEach<BacklogView, KeepingLeader>(
   ({ leaders }) => leaders,
   ({ name, kept }, { backlogLimit }) =>
     kept > backlogLimit
-      ? violation(`${name} has queued ${kept} requests, but the limit is ${backlogLimit}`, { kept })
+      ? violation(
+          `${name} has queued ${kept} ${kept === 1 ? "request" : "requests"}, but the limit is ${backlogLimit}`,
+          { kept },
+        )
       : undefined,
   { about: "A leader's backlog of requests never exceeds its limit.", source: "lecture: pipelining" },
 );

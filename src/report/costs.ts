@@ -33,6 +33,8 @@ export function costPage(sheets: readonly Sheet[]) {
 
 /** The height of a plot in lines. */
 const HEIGHT = 10;
+/** Two points show no more than the table does. */
+const FEWEST_PLOTTED = 3;
 const GAP = 2;
 
 export function sheetText(sheet: Sheet, { style, width }: Layout): string {
@@ -44,12 +46,12 @@ export function sheetText(sheet: Sheet, { style, width }: Layout): string {
   const label = widest([title, ...lines.flat().map(labelOf)], Math.max(16, width - column * sizes.length));
   const inColumns = (text: string, cells: readonly string[]) =>
     `${padded(fitted(text, label), label)}${cells.map((cell) => cell.padStart(column)).join("")}`.trimEnd();
-  const [plot] = plotsOf(sheet);
+  const [plot] = sizes.length >= FEWEST_PLOTTED ? plotsOf(sheet) : [];
   return [
     style.bold(inColumns(title, sizes)),
     ...rows.flatMap(({ name, about }, at) => [
       "",
-      `${plot === undefined ? "" : `${letterOf(at)} `}${style.bold(printable(name, 100))}`,
+      `${plot === undefined ? "" : `(${letterOf(at)}) `}${style.bold(printable(name, 100))}`,
       ...indented([printable(about)], width, style.dim, GAP),
       ...(lines[at] ?? []).map((line) => inColumns(labelOf(line), line.cells)),
     ]),
