@@ -101,10 +101,10 @@ async function measureUnreplayed(setting: Settings): Promise<void> {
 
 function replayResult(file: string, model: string): string {
   const args = [join(ROOT, "dist/cli.cjs"), "replay", traceOf(model), file];
-  const { status, stderr } = spawnSync(process.execPath, args, { cwd: ROOT, encoding: "utf8" });
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: ROOT, encoding: "utf8" });
   if (status === HELD) return "passes";
   if (status === VIOLATED) return "fails";
-  if (/SYN022: step \d+ is no longer possible/.test(stderr)) return "step not enabled";
+  if (/step \d+ is no longer possible/.test(stdout)) return "step not enabled";
   throw new BenchFailure(`the replay of ${model} exited with code ${status}:\n${stderr}`);
 }
 

@@ -13,6 +13,7 @@ import { SynodError } from "../errors.ts";
 import { audited } from "../values/purity/audit.ts";
 import { callUserCode } from "../values/purity/call.ts";
 import { freeze } from "../values/purity/freeze.ts";
+import type { Handler } from "../values/purity/handler-calls.ts";
 import { type Order, UNCHANGED } from "../values/purity/orders.ts";
 import { PlainAudit } from "../values/purity/plain-audit.ts";
 import { messageCopy, type PlainCopy } from "../values/purity/plain-copy.ts";
@@ -56,6 +57,8 @@ interface ReducerResult extends PartialReducerResult {
 /** An event at a node. `run` calls the reducer, and `what` identifies the node and event in error messages. */
 export interface Stimulus {
   readonly what: string;
+  /** The function of the model that `run` calls, in which a debugger stops. */
+  readonly handler?: Handler | undefined;
   readonly from?: Address;
   readonly heard?: Message;
   /** Whether the reducer receives another stored value, namely an answer or the state of a destroyed node. */
@@ -82,15 +85,22 @@ export function deliveryTo(node: Address, { on }: AnyNode, { from, message }: En
   const what = `${node}: ${message.type} from ${from}`;
   const runWith = (draft: object, context: Delivery, given: Message) => on[message.type]?.(draft, given, context);
   const run: Stimulus["run"] = (draft, context) => runWith(draft, context, message);
-  return { what, from, heard: message, run, runWith, isTrusted: isTrusted(on[message.type]) };
+  const handler = on[message.type];
+  return { what, handler, from, heard: message, run, runWith, isTrusted: isTrusted(handler) };
 }
 
 /** Returns the stimulus for starting, restarting or replacing a node. Only `replace` receives `destroyed`. */
 export function beginningOf(node: Address, definition: AnyNode, kind: Beginning, destroyed?: Value): Stimulus {
   const what = `${node}: ${kind}`;
+  const handler = definition[kind];
   if (kind === "replace")
-    return { what, hasOtherInput: true, run: (draft, context) => definition.replace?.(draft, context, destroyed) };
-  return { what, run: (draft, context) => definition[kind]?.(draft, context) };
+    return {
+      what,
+      handler,
+      hasOtherInput: true,
+      run: (draft, context) => definition.replace?.(draft, context, destroyed),
+    };
+  return { what, handler, run: (draft, context) => definition[kind]?.(draft, context) };
 }
 
 /** Returns the reaction to a single event. The audit has no knowledge of the node's earlier steps. */

@@ -2,6 +2,7 @@
  * `synod explain`: renders a saved trace in one of several formats. A trace that no longer replays is shown as it was
  * saved.
  */
+
 import { printable } from "../base/printable.ts";
 import { suggestion } from "../define/names.ts";
 import { shownEvent } from "../define/shown.ts";
@@ -21,11 +22,13 @@ import { compared, type NamedTrace, replayedFrom, showIfUndecided, traceNamed } 
 import { EXIT } from "./shared/cli/exit.ts";
 import type { Options } from "./shared/cli/options.ts";
 import { exceptionTrace, layoutOf, type Terminal } from "./shared/cli/terminal.ts";
+import { withLatestFailure } from "./shared/loading/latest-failure.ts";
 
 const FORMATS = ["text", "html", "mermaid", "shiviz", "itf"] as const;
 type Format = (typeof FORMATS)[number];
 
-export async function explainCommand(terminal: Terminal, options: Options): Promise<number> {
+export async function explainCommand(terminal: Terminal, given: Options): Promise<number> {
+  const options = withLatestFailure(terminal, given);
   const format = FORMATS.find((each) => each === options.format);
   if (format === undefined)
     throw new SynodError("unknownOption", `unknown format ${JSON.stringify(options.format)}`, {

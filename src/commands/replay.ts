@@ -2,6 +2,7 @@
  * `synod replay`: runs a saved trace through the current reducers. Use `--set` to see whether a different parameter
  * value avoids the failure.
  */
+
 import { resolve } from "node:path";
 import { withText } from "../base/shell.ts";
 import { cutOffIn } from "../define/continuations.ts";
@@ -14,30 +15,102 @@ import { settingsText } from "../job/chosen.ts";
 import { explanationOf } from "../report/explanation.ts";
 import { replayJson } from "../report/json.ts";
 import { type Confirmation, type Replayed, replayText, undecidedText } from "../report/parts/failure.ts";
+import { impossibleRunText } from "../report/parts/impossible-run.ts";
 import { present } from "../report/parts/layout.ts";
 import { briefSettings } from "../report/parts/trace-text.ts";
 import { nearLine } from "../report/trace/trace-of.ts";
-import { type Reevaluated, reevaluate, subjectOf } from "../trace/exception.ts";
+import { ModelError, type Reevaluated, reevaluate, subjectOf } from "../trace/exception.ts";
+import { type Execution, executionsOf } from "../trace/executions.ts";
+import { divertConsole } from "../trace/printed.ts";
+import { missingFromSystem } from "../trace/renamed.ts";
+import type { ReplayedStep } from "../trace/replay.ts";
+import type { Events } from "../trace/retrace.ts";
 import { isDeparture, KEPT } from "../trace/saved.ts";
 import { readTrace, type Trace } from "../trace/trace-file.ts";
+import { debugStep } from "./debugger.ts";
 import { EXIT } from "./shared/cli/exit.ts";
 import type { Options } from "./shared/cli/options.ts";
 import { layoutOf, type Terminal } from "./shared/cli/terminal.ts";
 import { additionsIn, withAdditions } from "./shared/loading/additions.ts";
+import { withLatestFailure } from "./shared/loading/latest-failure.ts";
 import { loadModels, modelNamed } from "./shared/loading/models.ts";
 import { recheckLine } from "./shared/loading/recheck.ts";
 import { requireModelOf } from "./shared/loading/selection.ts";
 import { Comparison } from "./shared/revision/comparison.ts";
 
-export async function replayCommand(terminal: Terminal, options: Options): Promise<number> {
+export async function replayCommand(terminal: Terminal, given: Options): Promise<number> {
+  const options = withLatestFailure(terminal, given);
   const named = await traceNamed("replay", terminal.folder, options);
-  const confirmation = confirmationFor(named, terminal, options);
-  const reevaluated = reevaluatedWithHint(named, terminal, options, confirmation);
-  if (reevaluated.exception !== undefined) throw reevaluated.exception;
+  // Checking and explaining a run calls each handler many times, so the output comes from a separate execution.
+  let hasPrinted = false;
+  const restoreConsole = divertConsole(() => {
+    hasPrinted = true;
+  });
+  try {
+    const outcome = outcomeOf(named, options);
+    const executions = hasPrinted || options.debug !== undefined ? executionsFor(named, outcome) : [];
+    if (options.debug !== undefined) await debugStep(executions, options.debug, terminal);
+    const showsSteps = options.isText && ("run" in outcome || outcome.thrown instanceof ModelError);
+    printOutput(showsSteps ? executions.slice(0, 1) : executions, terminal);
+    if ("run" in outcome) return await reportRun(outcome, executions, named, terminal, options);
+    const { thrown } = outcome;
+    if (showsSteps && thrown instanceof ModelError) throw new ModelError(thrown, withOutput(thrown.run, executions));
+    return reportUnfinished(thrown, named, terminal, options);
+  } finally {
+    restoreConsole();
+  }
+}
+
+type Outcome = Reevaluated | { readonly thrown: unknown };
+
+function outcomeOf({ whole, subject, trace }: NamedTrace, { limits }: Options): Outcome {
+  try {
+    const reevaluated = reevaluate(whole, subject, trace, limits.maxStates);
+    return reevaluated.exception === undefined ? reevaluated : { thrown: reevaluated.exception };
+  } catch (thrown) {
+    return { thrown };
+  }
+}
+
+function executionsFor({ whole, trace }: NamedTrace, outcome: Outcome): Execution[] {
+  const execute = (run: Events, propertyName = trace.property) => {
+    const property = whole.properties.find(({ name }) => name === propertyName);
+    return executionsOf(whole.system, property, run);
+  };
+  if ("run" in outcome) return execute({ initial: outcome.initial, steps: outcome.run.steps });
+  const { thrown } = outcome;
+  return thrown instanceof ModelError ? execute(thrown.run, thrown.run.property) : execute(trace);
+}
+
+function withOutput<Run extends { readonly steps: readonly ReplayedStep[] }>(
+  run: Run,
+  executions: readonly Execution[],
+): Run {
+  const steps = run.steps.map((step, at) => {
+    const printed = executions[at + 1]?.printed ?? [];
+    return printed.length === 0 ? step : { ...step, printed };
+  });
+  return { ...run, steps };
+}
+
+/** Prints the output for which the report has no step. */
+function printOutput(executions: readonly Execution[], { stderr }: Terminal): void {
+  for (const [step, { printed }] of executions.entries())
+    for (const line of printed) stderr.write(`${step === 0 ? "initial state" : `step ${step}`}: ${line}\n`);
+}
+
+async function reportRun(
+  reevaluated: Reevaluated,
+  executions: readonly Execution[],
+  named: NamedTrace,
+  terminal: Terminal,
+  options: Options,
+): Promise<number> {
   const replayed = replayedFrom(named, reevaluated);
   const exitCode = replayed.evidence === undefined ? EXIT.held : EXIT.violated;
   if (options.isText) {
-    const shown = await compared(replayed, terminal, options, named, reevaluated);
+    const shown = withOutput(await compared(replayed, terminal, options, named, reevaluated), executions);
+    const confirmation = confirmationFor(named, terminal, options);
     terminal.stdout.write(`${replayText(shown, layoutOf(terminal, options), confirmation)}\n`);
   } else terminal.stdout.write(replayJson("replay", exitCode, replayed, terminal.folder));
   return exitCode;
@@ -50,21 +123,26 @@ function confirmationFor(named: NamedTrace, terminal: Terminal, options: Options
   return { again: recheckLine(named, terminal, options), near: isEvaluable(subject.property) ? near : undefined };
 }
 
-/** A fix usually makes a step of the trace impossible, so that error names the commands too. */
-function reevaluatedWithHint(named: NamedTrace, terminal: Terminal, options: Options, confirmation?: Confirmation) {
-  try {
-    return reevaluate(named.whole, named.subject, named.trace, options.limits.maxStates);
-  } catch (thrown) {
-    if (options.isText) showIfUndecided(thrown, named, terminal, options);
-    if (!(thrown instanceof SynodError) || thrown.kind !== "stepNotEnabled" || confirmation === undefined) throw thrown;
-    const { again, near } = confirmation;
-    const hint = present(
-      `If a fix is the reason, check again with \`${again}\`.`,
-      near && `If that is not exhaustive, also try \`${near}\`.`,
-      thrown.hint,
-    ).join(" ");
-    throw new SynodError(thrown.kind, thrown.message, { hint });
+/** A fix usually makes a step of the trace impossible, which is good news. Anything else is thrown as an error. */
+function reportUnfinished(thrown: unknown, named: NamedTrace, terminal: Terminal, options: Options): number {
+  const { whole, trace } = named;
+  if (options.isText) showIfUndecided(thrown, named, terminal, options);
+  const confirmation = confirmationFor(named, terminal, options);
+  if (!(thrown instanceof SynodError) || thrown.kind !== "stepNotEnabled" || confirmation === undefined) throw thrown;
+  if (options.isText) {
+    const missing = missingFromSystem(whole.system, trace);
+    terminal.stdout.write(
+      `${impossibleRunText({ trace, thrown, missing }, layoutOf(terminal, options), confirmation)}\n`,
+    );
+    return EXIT.error;
   }
+  const { again, near } = confirmation;
+  const hint = present(
+    `If a fix is the reason, check again with \`${again}\`.`,
+    near && `If that is not exhaustive, also try \`${near}\`.`,
+    thrown.hint,
+  ).join(" ");
+  throw new SynodError(thrown.kind, thrown.message, { hint });
 }
 
 /** Prints the run if its replay has thrown because a fault-free run was cut off. The error remains the verdict. */

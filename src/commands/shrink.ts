@@ -13,7 +13,7 @@ import { reasonOf } from "../errors.ts";
 import { drawingOfTrace } from "../job/drawn-traces.ts";
 import { replayJson } from "../report/json.ts";
 import { shrinkingErrorText, wordsOf } from "../report/parts/failure.ts";
-import { printable } from "../report/parts/layout.ts";
+import { present, printable } from "../report/parts/layout.ts";
 import { briefSettings, lengthText, type TraceView, traceText } from "../report/parts/trace-text.ts";
 import { replayLine, traceOf } from "../report/trace/trace-of.ts";
 import { shrinkWithParameters } from "../shrink/drawn.ts";
@@ -22,16 +22,18 @@ import { type ShrinkOptions, type Shrunk, TIME } from "../shrink/shrink.ts";
 import { digestOf } from "../trace/encoding.ts";
 import { reevaluate } from "../trace/exception.ts";
 import { textOfEvents } from "../trace/retrace.ts";
-import { type Trace, writeTrace } from "../trace/trace-file.ts";
+import { readTrace, type Trace, writeTrace } from "../trace/trace-file.ts";
 import { sameValue } from "../values/value.ts";
 import { compared, type NamedTrace, traceNamed } from "./replay.ts";
 import { awaitSignal, EXIT, exitBy } from "./shared/cli/exit.ts";
 import type { Options } from "./shared/cli/options.ts";
 import { layoutOf, type Terminal } from "./shared/cli/terminal.ts";
+import { recordLatestFailure, withLatestFailure } from "./shared/loading/latest-failure.ts";
 import { hasBetterTrace } from "./shared/session/better-trace.ts";
 import { pictureOfTrace, savePage } from "./shared/session/traces.ts";
 
-export async function shrinkCommand(terminal: Terminal, options: Options): Promise<number> {
+export async function shrinkCommand(terminal: Terminal, given: Options): Promise<number> {
+  const options = withLatestFailure(terminal, given);
   const { folder, signal, stdout, stderr } = terminal;
   const named = await traceNamed("shrink", folder, options);
   const { trace } = named;
@@ -67,10 +69,13 @@ export async function shrinkCommand(terminal: Terminal, options: Options): Promi
   const shorter = shorterTrace(named, shrunk);
   const usual = join(options.out, "traces", basename(named.path).replace(/(\.shrunk)?(\.json)?$/, ".shrunk.json"));
   const isNew = textOfEvents(shrunk) !== textOfEvents(trace) || !sameValue(parameters, failure.parameters);
-  const isTaken = isNew && hasBetterTrace(resolve(folder, usual), configured, shorter);
+  const isTaken = hasBetterTrace(resolve(folder, usual), configured, shorter);
   const path = isTaken ? usual.replace(/shrunk\.json$/, `${digestOf(textOfEvents(shrunk))}.shrunk.json`) : usual;
-  const remark = isTaken ? `${usual} has fewer steps or lower bounds, and was not replaced` : "";
+  const remark = isNew && isTaken ? `${usual} has fewer steps or lower bounds, and was not replaced` : "";
   if (isNew) writeTrace(resolve(folder, path), shorter);
+  const isOutdone = isTaken && readTrace(resolve(folder, usual)).steps.length < shrunk.steps.length;
+  if (given.words.length === 0 && (isNew || isOutdone))
+    recordLatestFailure(folder, options.out, isOutdone ? usual : path, named);
   await awaitSignal(signal);
   const failed = verdict === "violated" ? EXIT.violated : EXIT.error;
   const exitCode = shrunk.stoppedBy === "interrupted" ? exitBy(signal.reason) : failed;
@@ -87,6 +92,12 @@ export async function shrinkCommand(terminal: Terminal, options: Options): Promi
   }
   const { subject: about, verb } = wordsOf(verdict, shrunk.property);
   const effort = `${plural(shrunk.tries, "schedule")} tried in ${seconds(shrunk.seconds)}`;
+  if (isOutdone) {
+    const attempt = `this attempt reached ${plural(shrunk.steps.length, "step")}${isNew ? ` (${path})` : ""}`;
+    const notes = [attempt, effort, certaintyOf(shrunk), shrinkingErrorText(error)];
+    stdout.write(`${traceText(await keptView(usual, named, terminal, options, notes), layout)}\n`);
+    return exitCode;
+  }
   const view: TraceView = {
     ...shrunk,
     explanation: drawn?.explanation,
@@ -99,6 +110,30 @@ export async function shrinkCommand(terminal: Terminal, options: Options): Promi
   };
   stdout.write(`${traceText(view, layout)}\n`);
   return exitCode;
+}
+
+/** Shows the trace that an earlier, more successful attempt has left at `path`. */
+async function keptView(
+  path: string,
+  { file }: NamedTrace,
+  terminal: Terminal,
+  options: Options,
+  notes: readonly string[],
+): Promise<TraceView> {
+  const kept = await traceNamed("shrink", terminal.folder, { ...options, words: present(path, file) });
+  const reevaluated = reevaluate(kept.whole, kept.subject, kept.trace);
+  const { subject, verb } = wordsOf(kept.trace.verdict, kept.trace.property);
+  const { run, evidence } = reevaluated;
+  const explanation = pictureOfTrace(() => kept.whole, kept.trace, run.steps)?.explanation;
+  return {
+    ...(await compared({ ...run, evidence, explanation }, terminal, options, kept, reevaluated)),
+    mark: "✗",
+    property: subject,
+    model: kept.trace.model,
+    ending: `${verb}${lengthText(run)}, as shrunk earlier`,
+    notes: [...notes, briefSettings(setToIn(kept.whole))],
+    commands: { replay: replayLine(terminal.invocationOf("replay"), path, kept) },
+  };
 }
 
 function changeText({ steps, before }: Shrunk): string {

@@ -30,7 +30,9 @@ function giveUp({ message }: Error): never {
 process.on("uncaughtException", giveUp);
 
 const command = startCommand(() => setTimeout(tuneForLongCommand, LONG).unref());
-const endings: readonly EndingSignal[] = ["SIGINT", "SIGTERM"];
+// A thread that waits for a debugger cannot respond to a signal, and a replay has no partial results to report.
+const isDebugged = process.argv[2] === "replay" && process.argv.some((arg) => /^--debug(=|$)/.test(arg));
+const endings: readonly EndingSignal[] = isDebugged ? [] : ["SIGINT", "SIGTERM"];
 for (const ending of endings) process.on(ending, () => command.signal(ending));
 
 // Treat a closed pipe as an interruption, so that the unfinished check is not mistaken for a success.

@@ -16,6 +16,7 @@ import { traceNamed } from "../replay.ts";
 import { EXIT, exitBy } from "../shared/cli/exit.ts";
 import type { Options } from "../shared/cli/options.ts";
 import type { Terminal } from "../shared/cli/terminal.ts";
+import { latestFailureIn, withLatestFailure } from "../shared/loading/latest-failure.ts";
 import { choose } from "../shared/loading/selection.ts";
 import { Explorer } from "./explorer.ts";
 import { exploreInTerminal } from "./repl.ts";
@@ -27,7 +28,9 @@ const SEARCH = { maxStates: 3_000_000, time: 120 };
 /** How often to check that the parent process is still alive, in milliseconds. */
 const POLL_INTERVAL = 1000;
 
-export async function exploreCommand(terminal: Terminal, options: Options): Promise<number> {
+export async function exploreCommand(terminal: Terminal, given: Options): Promise<number> {
+  const isOfLatest = given.words.length === 0 && latestFailureIn(terminal.folder, given.out) !== undefined;
+  const options = isOfLatest ? withLatestFailure(terminal, given) : given;
   const { signal, stdout } = terminal;
   const { model, about, trace } = await subjectOf(terminal.folder, options);
   lookingAt(model.name);

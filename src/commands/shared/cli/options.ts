@@ -57,6 +57,7 @@ const servers = wholeNumber(1, 9, "a number of servers from 1 to 9");
 const clients = wholeNumber(1, 100, "a number of clients from 1 to 100");
 const threads = wholeNumber(1, 64, "a number of threads from 1 to 64");
 
+const stepNumber = wholeNumber(1, Number.MAX_SAFE_INTEGER, "the number of a step");
 const externalEvents = wholeNumber(0, MOST_EXTERNAL, `a number of events from 0 to ${MOST_EXTERNAL}`);
 
 const failures = wholeNumber(0, Number.MAX_SAFE_INTEGER, "a number of failures");
@@ -113,6 +114,8 @@ const STATES = {
 export const WITH_REPORTS = ["check", "simulate", "merge"];
 const aboutTime = (command: CommandName) =>
   `time limit per ${command === "follow" || command === "mutants" ? "run" : "configuration"}, such as 90s, 5m or 2h`;
+const aboutOut = (command: CommandName) =>
+  WRITING.includes(command) ? "output folder" : "folder with the latest failure";
 function aboutReporters(command: CommandName): string {
   if (command === "mutants") return "comma-separated list of text, json and github";
   return WITH_REPORTS.includes(command) ? "comma-separated list, such as text,junit" : "text or json";
@@ -207,6 +210,7 @@ const OPTIONS = {
   save: option("--save", "save failures in traces/ as regression tests", "check simulate", isGiven),
   strict: option("--strict", "fail on any warning", "check simulate merge", isGiven),
   against: option("--against REV", "git revision to compare a failure with", EXPLAINING, last, "HEAD"),
+  debug: option("--debug STEP", "wait for a debugger, and stop in this step's handler", "replay", stepNumber),
   coverage: option("--coverage", "report coverage, and write a plot to --out", "simulate", isGiven),
   only: option("--only KIND", "seeded (bugs) or source (mutants)", "mutants", mutantKind, "both"),
   mutate: option("--mutate PATH", "mutate only this file, folder or FILE:LINES (repeatable)", "mutants", names),
@@ -227,7 +231,7 @@ const OPTIONS = {
   paxos: option("--paxos", "create a Multi-Paxos to edit instead", "init", isGiven),
   replication: option("--replication", "create a replicated state machine instead", "init", isGiven),
   services: option("--services", "create a service with a queue and a database instead", "init", isGiven),
-  out: option("--out FOLDER", "output folder", WRITING, lastOr("reports"), "reports"),
+  out: option("--out FOLDER", aboutOut, `${WRITING} replay explain explore`, lastOr("reports"), "reports"),
   reporters: option("--reporter NAMES", aboutReporters, REPORTING, reporters, "text"),
   quiet: option("--quiet", "print only failures and warnings", "check simulate mutants costs follow merge", isGiven),
   verbose: option("--verbose", "print more detail, including stack traces", EVERY, isGiven),
@@ -239,7 +243,7 @@ const OPTIONS = {
  * ignored with a warning.
  */
 const ESSENTIAL =
-  "set draw with properties near external from to reduce merge shard save strict format reporters".split(" ");
+  "set draw with properties near external from to reduce merge shard save strict format reporters debug".split(" ");
 
 type Values<Table extends Readonly<Record<string, Option>>> = {
   readonly [Name in keyof Table]: ReturnType<Table[Name]["read"]>;

@@ -1,0 +1,50 @@
+/**
+ * `synod replay --debug`: repeats the handler of one step under Node's inspector. The inspector belongs to this
+ * thread and is open only for that step, so no breakpoint is hit by the other calls that a replay makes.
+ */
+import type { Session } from "node:inspector/promises";
+import { plural } from "../base/numbers.ts";
+import { printable } from "../base/printable.ts";
+import { SynodError } from "../errors.ts";
+import type { Execution } from "../trace/executions.ts";
+import type { Handler } from "../values/purity/handler-calls.ts";
+import type { Terminal } from "./shared/cli/terminal.ts";
+
+/** Waits for a debugger. Throws SYN004 if the step runs no handler, or if the inspector cannot listen. */
+export async function debugStep(executions: readonly Execution[], step: number, { stderr }: Terminal): Promise<void> {
+  const refusal = (problem: string, hint?: string) =>
+    new SynodError("badParameter", `cannot debug step ${step}: ${problem}`, { hint });
+  const calls = executions[step]?.calls;
+  if (calls === undefined) throw refusal(`the run ends after ${plural(executions.slice(1).length, "step")}`);
+  const { what, handler } = calls.find((call) => call.handler !== undefined) ?? {};
+  if (what === undefined || handler === undefined) throw refusal("it runs no handler");
+
+  const inspector = await import("node:inspector/promises");
+  inspector.open(process.debugPort);
+  if (inspector.url() === undefined)
+    throw refusal("the inspector cannot listen", "Choose another port, as in NODE_OPTIONS=--inspect-port=9230.");
+  stderr.write(`To stop in step ${step} (${printable(what)}), attach your editor or open chrome://inspect.\n`);
+  inspector.waitForDebugger();
+  const session = new inspector.Session();
+  session.connect();
+  await breakOnceIn(handler, session);
+  try {
+    for (const { run } of calls) run();
+  } catch {
+    // The replay reports this exception.
+  }
+  session.disconnect();
+  inspector.close();
+}
+
+/** The protocol can only refer to a function that an expression has returned. */
+const GLOBAL = "synodHandler";
+
+async function breakOnceIn(handler: Handler, session: Session): Promise<void> {
+  await session.post("Debugger.enable");
+  Reflect.set(globalThis, GLOBAL, handler);
+  const { result } = await session.post("Runtime.evaluate", { expression: GLOBAL });
+  // A handler may call itself, so the condition is true only the first time.
+  const condition = `"${GLOBAL}" in globalThis && delete globalThis.${GLOBAL}`;
+  await session.post("Debugger.setBreakpointOnFunctionCall", { objectId: result.objectId, condition });
+}
