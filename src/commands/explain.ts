@@ -2,6 +2,7 @@
  * `synod explain`: renders a saved trace in one of several formats. A trace that no longer replays is shown as it was
  * saved.
  */
+
 import { printable } from "../base/printable.ts";
 import { suggestion } from "../define/names.ts";
 import { shownEvent } from "../define/shown.ts";
@@ -21,11 +22,13 @@ import { compared, type NamedTrace, replayedFrom, showIfUndecided, traceNamed } 
 import { EXIT } from "./shared/cli/exit.ts";
 import type { Options } from "./shared/cli/options.ts";
 import { exceptionTrace, layoutOf, type Terminal } from "./shared/cli/terminal.ts";
+import { withLatestFailure } from "./shared/loading/latest-failure.ts";
 
 const FORMATS = ["text", "html", "mermaid", "shiviz", "itf"] as const;
 type Format = (typeof FORMATS)[number];
 
-export async function explainCommand(terminal: Terminal, options: Options): Promise<number> {
+export async function explainCommand(terminal: Terminal, given: Options): Promise<number> {
+  const options = withLatestFailure(terminal, given);
   const format = FORMATS.find((each) => each === options.format);
   if (format === undefined)
     throw new SynodError("unknownOption", `unknown format ${JSON.stringify(options.format)}`, {
@@ -99,9 +102,9 @@ function savedText(terminal: Terminal, options: Options, { trace, subject }: Nam
       shown: shownEvent(event, show),
     };
   });
-  const notes = ["shown as saved: the current model cannot reproduce this trace", briefSettings(trace)];
+  const context = ["shown as saved: the current model cannot reproduce this trace", briefSettings(trace)];
   const layout = layoutOf(terminal, options);
   const shown = { message: evidence?.message ?? "" };
-  const view: TraceView = { mark: "✗", property: about, model, ending, evidence: shown, start, steps, loop, notes };
+  const view: TraceView = { mark: "✗", property: about, model, ending, evidence: shown, start, steps, loop, context };
   return `${traceText(view, layout)}\n`;
 }

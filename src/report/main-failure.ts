@@ -7,7 +7,7 @@ import { accountOf } from "./account.ts";
 import { byInterest } from "./interest.ts";
 import { exceptionText, failureText } from "./parts/failure.ts";
 import { fitsIn, type Layout, printable } from "./parts/layout.ts";
-import type { Broken, Found } from "./run.ts";
+import { type Broken, type Found, isFound } from "./run.ts";
 
 /** The most lines that name other failures. */
 const MOST_OTHERS = 3;
@@ -47,7 +47,7 @@ export function mainFailureText(outcomes: readonly Found[], layout: Layout, repl
 }
 
 /** Returns the errors that have a trace, grouped by the place that threw them, each group with the shortest first. */
-export function exceptionsOf(outcomes: readonly Broken[]) {
+function exceptionsOf(outcomes: readonly Broken[]) {
   const traced = outcomes
     .flatMap(({ exception, ...outcome }) => (exception ? [{ ...outcome, exception }] : []))
     .sort((a, b) => a.exception.steps.length - b.exception.steps.length);
@@ -60,6 +60,18 @@ export function exceptionTexts(outcomes: readonly Broken[], layout: Layout): str
     const notes = names.length === 0 ? [] : [withPlaces("also thrown", names, layout)];
     return first ? exceptionText(first.exception, first.error.message, layout, { notes }) : [];
   });
+}
+
+/** Returns the file of the main failure, or else that of the last exception, with the name of its configuration. */
+export function lastTraceOf(outcomes: readonly (Found | Broken)[]) {
+  const main = mainFailureOf(outcomes.filter(isFound));
+  if (main !== undefined)
+    return {
+      name: main.found.name,
+      path: main.failure.shrunk?.trace ?? main.found.traces.get(main.counterexample.property),
+    };
+  const [broken] = exceptionsOf(outcomes.filter((each) => "error" in each)).at(-1) ?? [];
+  return broken && { name: broken.name, path: broken.error.trace };
 }
 
 /** Adds as many configurations as fit on the line. */

@@ -35,9 +35,9 @@ function runText(result: MutantResult, run: Run, layout: Layout): string | undef
     return failure?.kind === "error" ? exceptionText(run.run, run.message, layout) : undefined;
   if (failure?.kind !== "violated") return undefined;
   const { parameters, changed, needs } = run;
-  const notes = present(parameters && briefSettings({ parameters, changed, needs }));
+  const context = present(parameters && briefSettings({ parameters, changed, needs }));
   return traceText(
-    { ...run, notes, mark: "✗", model: failure.configuration, ending: `violated ${lengthText(run)}` },
+    { ...run, context, mark: "✗", model: failure.configuration, ending: `violated ${lengthText(run)}` },
     layout,
   );
 }

@@ -41,7 +41,8 @@ export function briefSteps(steps: readonly Labelled[], keys: readonly number[], 
 
     const [first] = gist.relevant;
     const reserved = first === undefined ? 0 : Math.min(columnsOf(GAP + first), Math.ceil(room * EFFECT_SHARE));
-    const isAligned = !isKey && step.sentIn === undefined && fitsIn(inColumn)(textWithout(eventOf(step), constants));
+    const isAligned =
+      main !== "" && step.sentIn === undefined && fitsIn(inColumn)(textWithout(eventOf(step), constants));
     const event = padded(isKey ? whole : eventIn(isAligned ? inColumn : room - reserved, step, constants), inColumn);
     return [(start + event + GAP + effectsIn(room - columnsOf(event + GAP), gist, layout)).trimEnd()];
   });
@@ -82,7 +83,7 @@ function eventIn(room: number, step: ReplayedStep, constants: readonly string[])
   const event = eventOf(step);
   const whole = textOf(event);
   if (fitsIn(room)(whole + sentText(step))) return whole + sentText(step);
-  const rankOf = ([name, value]: [string, unknown]) => (constants.includes(name) ? 0 : isNothing(value) ? 1 : 2);
+  const rankOf = ([name, value]: [string, unknown]) => (constants.includes(name) ? 0 : 2) + (isNothing(value) ? 0 : 1);
   const order = fieldsOf(event)
     .reverse()
     .sort((a, b) => rankOf(a) - rankOf(b))

@@ -115,7 +115,7 @@ function aggregate(outline: Outline, totals: readonly RoundTotals[], found: Part
   };
 
   const failures = inOrder.filter((failure) => failure === failureOf(failure.counterexample.property));
-  const properties = outline.properties.map(({ name, kind, about, source, isRecovery, down, definedAt }) => {
+  const properties = outline.properties.map(({ name, kind, about, source, role, isRecovery, down, definedAt }) => {
     const violated = failureOf(name) !== undefined;
     const evaluations = found.evaluations.get(name) ?? 0;
     const times = violated || ending ? undefined : found.goalTimes.get(name);
@@ -129,6 +129,7 @@ function aggregate(outline: Outline, totals: readonly RoundTotals[], found: Part
       violated,
       evaluations,
       ...(isEmpty && { isEmpty }),
+      ...(role && { role }),
       ...(isRecovery && { isRecovery }),
       ...(down && { down }),
       ...(undecided !== undefined && { undecided }),

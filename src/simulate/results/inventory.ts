@@ -12,7 +12,7 @@ export type Defined = { readonly name: string; readonly definedAt?: Sites | unde
 
 export interface Inventory {
   readonly properties: readonly (Defined &
-    Pick<SimulatedProperty, "about" | "source" | "isRecovery" | "down"> & { readonly kind: string })[];
+    Pick<SimulatedProperty, "about" | "source" | "role" | "isRecovery" | "down"> & { readonly kind: string })[];
   readonly witnesses: readonly (Defined & Pick<SimulatedProperty, "about">)[];
   readonly actions: readonly { readonly name: string; readonly isIdle: boolean }[];
   readonly unchecked: readonly UncheckedProperty[];

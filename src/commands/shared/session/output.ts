@@ -8,7 +8,7 @@ import { combinationText } from "../../../define/draws.ts";
 import type { Chosen } from "../../../job/chosen.ts";
 import { type Ending, modelLine, outcomeText, remarksText } from "../../../report/ending.ts";
 import { skipsLiveness } from "../../../report/external.ts";
-import { exceptionTexts, mainFailureText } from "../../../report/main-failure.ts";
+import { exceptionTexts, lastTraceOf, mainFailureText } from "../../../report/main-failure.ts";
 import { goneText } from "../../../report/parts/failure.ts";
 import { type Layout, printable, widest } from "../../../report/parts/layout.ts";
 import { passesText } from "../../../report/passes.ts";
@@ -28,9 +28,10 @@ import { coverageLines } from "../../../report/runs-covered.ts";
 import { resultText, warningLines } from "../../../report/text.ts";
 import { nearLine } from "../../../report/trace/trace-of.ts";
 import { isFile } from "../cli/model-argument.ts";
-import type { Options } from "../cli/options.ts";
+import { type Options, OUT } from "../cli/options.ts";
 import { StatusLine } from "../cli/status-line.ts";
 import { layoutOf, printError, type Terminal } from "../cli/terminal.ts";
+import { recordLatestFailure } from "../loading/latest-failure.ts";
 import { groupsOf } from "../loading/selection.ts";
 import { Previews } from "./previews.ts";
 import { Progress } from "./progress.ts";
@@ -101,7 +102,10 @@ export class Printer {
     if (!this.isBrief) this.previews.withdraw();
     if (isFound(outcome)) this.printFound(outcome);
     else {
-      if (!this.isBrief) this.printBlocks(exceptionTexts([outcome], this.layout));
+      if (!this.isBrief) {
+        this.remember([outcome]);
+        this.printBlocks(exceptionTexts([outcome], this.layout));
+      }
       this.printKept(outcome.exception?.kept === undefined ? [] : [outcome.exception.kept]);
     }
   }
@@ -150,10 +154,12 @@ export class Printer {
   /** Returns the traces of each model. Warnings precede them, since they often point at the cause. */
   private failureTexts(): string[] {
     const { layout } = this;
-    return groupedBy(this.failures, ({ name }) => this.groupOf(name)?.members[0]?.name ?? name).flatMap((failures) => [
+    const byModel = groupedBy(this.failures, ({ name }) => this.groupOf(name)?.members[0]?.name ?? name);
+    const last = byModel.at(-1);
+    return byModel.flatMap((failures) => [
       ...new Set(resultsIn(failures).map((result) => warningLines(result, layout).join("\n"))),
       ...exceptionTexts(failures.filter(isBroken), layout),
-      mainFailureText(failures.filter(isFound), layout),
+      mainFailureText(failures.filter(isFound), layout, last === failures ? this.remember(failures) : undefined),
     ]);
   }
 
@@ -164,7 +170,9 @@ export class Printer {
     if (isBrief && isFailure(outcome)) this.previews.holdBack(this.failuresBeside(name));
     else if (!isSummedUp && !isGone(outcome)) {
       const covered = options.coverage && "coverage" in result && result.coverage;
-      this.printBlocks([resultText(outcome, layout), covered ? coverageLines(covered, layout).join("\n") : ""]);
+      const replay = this.remember([outcome]);
+      const report = resultText(outcome, layout, this.chosen.length === 1 ? replay : undefined);
+      this.printBlocks([report, covered ? coverageLines(covered, layout).join("\n") : ""]);
     }
     this.printKept([...(kept?.values() ?? [])]);
     const files = this.chosen.find((each) => each.name === name) ?? {};
@@ -183,6 +191,24 @@ export class Printer {
     if (!isOverview || options.quiet || ended.length === 0) return;
     const models = this.groups.map((each) => each.model);
     this.print(modelLine({ outcomes: ended, left }, model, widest(models, MOST_COLUMNS), layout), "line");
+  }
+
+  /**
+   * Makes the trace that is shown last the default of `synod replay`. Returns that short command on a terminal. A log
+   * outlives the latest failure, so it needs the path.
+   */
+  private remember(outcomes: readonly AnyOutcome[]): string | undefined {
+    const { terminal, options } = this;
+    const { name, path } = lastTraceOf(outcomes) ?? {};
+    if (path === undefined) return undefined;
+    try {
+      recordLatestFailure(terminal.folder, options.out, path, this.chosen.find((each) => each.name === name) ?? {});
+    } catch {
+      // The report names the trace instead.
+      return undefined;
+    }
+    const isShort = this.status.isLive && terminal.stdout.isTTY && options.out === OUT && !options.verbose;
+    return isShort ? terminal.invocationOf("replay") : undefined;
   }
 
   /** Names the files that `--save` has written. */
