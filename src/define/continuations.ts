@@ -2,8 +2,12 @@
  * An invariant may run the system on from the state that it checks (recovery/). Such a *continuation* takes
  * work, and may be cut off before it shows anything. It reports both here, since it runs inside a user's function.
  */
+
 import { SynodError } from "../errors.ts";
+import type { Value } from "../values/value.ts";
+import type { Event } from "./event.ts";
 import type { Finding } from "./evidence.ts";
+import type { System } from "./system.ts";
 
 /** What the continuations of one property have done so far. */
 export interface Tally {
@@ -20,6 +24,14 @@ export interface Tally {
   readonly warnings: Set<string>;
   /** Whether anybody reads the evidence of a violation, which takes far longer than the verdict. */
   readonly needsEvidence: boolean;
+  /** Receives the steps of a continuation that misses its goal, if evidence is needed. Observers are not up to date. */
+  readonly onMiss?: (system: System<unknown>, steps: readonly Attempted[]) => void;
+}
+
+/** An event, and the state in which it happens. */
+export interface Attempted {
+  readonly before: readonly Value[];
+  readonly event: Event;
 }
 
 export function newTally(needs: "verdicts" | "evidence"): Tally {

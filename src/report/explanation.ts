@@ -7,7 +7,7 @@ import { printable } from "../base/printable.ts";
 import { type Event, sameEvent } from "../define/event.ts";
 import type { Evidence } from "../define/evidence.ts";
 import type { Checkable } from "../define/model.ts";
-import { isEvaluable, isRecovery } from "../define/property.ts";
+import { isEvaluable, isRecovery, type Property } from "../define/property.ts";
 import { shownEvent } from "../define/shown.ts";
 import { type Component, type System, zoneComponentOf } from "../define/system.ts";
 import { isRecord } from "../define/views.ts";
@@ -16,10 +16,10 @@ import { answerWords, describeEvent, eventWords } from "../trace/describe.ts";
 import { type Change, differences } from "../trace/difference.ts";
 import { History, observerTexts } from "../trace/history.ts";
 import { initialTimerTexts, internalTexts, onlyIn } from "../trace/internal-effects.ts";
-import { type Enabled, enabledIn, type Values } from "../trace/interpret.ts";
+import type { Enabled, Values } from "../trace/interpret.ts";
 import type { Replay } from "../trace/replay.ts";
 import { Flights, sendingTexts } from "../trace/sent.ts";
-import { canonicalText, sameValue } from "../values/value.ts";
+import { sameValue } from "../values/value.ts";
 import {
   type Consequence,
   type Correction,
@@ -28,8 +28,11 @@ import {
   violatesNothing,
   withResultOf,
 } from "./correction.ts";
+import { type LaterStep, nearestSteps, stalledSteps } from "./later-steps.ts";
+import { NewFields } from "./new-fields.ts";
 import { evaluationsOf, isBroken } from "./page/evaluations.ts";
 import type { Cause, Explanation } from "./page/picture.ts";
+import { propertyPlaceOf } from "./property-place.ts";
 
 export function explanationOf<State>(
   model: Checkable<State>,
@@ -38,10 +41,7 @@ export function explanationOf<State>(
   { message }: Evidence,
 ): Explanation {
   const end = run.steps.length;
-  const others = evaluationsOf(model, run.states)
-    .map(({ name, statuses, findings }) => ({ name, statuses, findings, step: statuses.findIndex(isBroken) }))
-    .filter(({ name, step }) => name !== property && step >= 0 && (step < end || run.loop !== undefined))
-    .sort((a, b) => a.step - b.step);
+  const others = earlierBreaksIn(model, run, property);
   const [first] = others;
   const next = others.find(({ step, statuses }) => step > (first?.step ?? end) && isBroken(statuses.at(-1)));
   const before = [first, next].flatMap((each) =>
@@ -50,8 +50,34 @@ export function explanationOf<State>(
   const violation = { ...(run.loop === undefined && { step: end }), property, message };
   return {
     breaks: [...before, violation],
-    cause: causeOf(model, run, property, [property, ...others.map(({ name }) => name)], first?.step ?? end),
+    cause: causeOf(model, run, property)?.cause,
+    // Reading source maps is not worth it for a violation that a seeded bug is meant to cause.
+    ...(model.expect === undefined && propertyPlaceOf(model, property, run.states)),
   };
+}
+
+/** Returns the other properties that are violated before the end of a run, in the order of their first violations. */
+function earlierBreaksIn<State>(model: Checkable<State>, { states, steps, loop }: Replay, property: string) {
+  return evaluationsOf(model, states)
+    .map(({ name, statuses, findings }) => ({ name, statuses, findings, step: statuses.findIndex(isBroken) }))
+    .filter(({ name, step }) => name !== property && step >= 0 && (step < steps.length || loop !== undefined))
+    .sort((a, b) => a.step - b.step);
+}
+
+interface Diagnosis {
+  readonly cause: Cause;
+  /** The step of the cause, unless that is the initial state. */
+  readonly taken?: { readonly system: System<unknown>; readonly before: Values; readonly event: Event };
+  /** The numbers of all steps that differ from the correct model. */
+  readonly differing?: readonly number[];
+}
+
+/** Finds the cause with a revision as the correct model. New fields count only if nothing else differs. */
+export function causeSince<State>(revision: Checkable, current: Checkable<State>, run: Replay, property: string) {
+  const model = { ...current, sound: () => revision };
+  const fields = new NewFields();
+  fields.addedTo(current.system, revision.system.initial[0] ?? [], current.system.initial[0] ?? [], []);
+  return causeOf(model, run, property, fields) ?? (fields.isEmpty ? undefined : causeOf(model, run, property));
 }
 
 /** Returns one line per violated property. If there is only one, returns just its message. */
@@ -63,17 +89,6 @@ export function breakTexts(breaks: Explanation["breaks"]): readonly string[] {
   });
 }
 
-export function causeTexts(cause: Cause): readonly string[] {
-  const { step, event, isNext, happened, expected, isSufficient, revision } = cause;
-  const place = isNext ? `after step ${step}` : step === 0 ? "the initial state" : `step ${step}`;
-  return [
-    ...(revision === undefined ? [] : [`Compared with ${revision}:`]),
-    `${place}${isSufficient ? " is the cause" : ""}: ${event}`,
-    `happened: ${happened.join("; ")}`,
-    `expected: ${expected.join("; ")}`,
-  ];
-}
-
 /** The maximum number of steps to replay when looking for the cause. */
 const MOST_STEPS = 3_000;
 
@@ -81,18 +96,16 @@ const MOST_STEPS = 3_000;
  * Finds the step that caused a failure. It prefers the first sufficient step: one such that, if only that step behaves
  * as in the correct model and the rest of the run is replayed as far as possible, no property is violated.
  *
- * Failing that, it returns the last step up to `until` that differs from the correct model, preferring one whose
+ * Failing that, it returns the last step up to the first violation that differs, preferring one whose
  * expected outcome violates nothing, and whose correction is not known to leave the violation. For an unreached goal it
  * returns the first such step instead. If no step differs, it returns a differing step that could follow the run.
- * `broken` lists all violated properties.
  */
 function causeOf<State>(
   model: Checkable<State>,
   run: Replay,
   property: string,
-  broken: readonly string[],
-  until: number,
-): Cause | undefined {
+  newFields?: NewFields,
+): Diagnosis | undefined {
   const { system, properties } = model;
   const { states, steps } = run;
   try {
@@ -102,14 +115,23 @@ function causeOf<State>(
     if (sound?.components.map(({ name }) => name).join() !== system.components.map(({ name }) => name).join())
       return undefined;
     const subject = properties.find(({ name }) => name === property);
-    const versions = { system, sound, history: new History(system, subject, states) };
-    const differing = steps.slice(0, until).flatMap(({ event, choice }, at): Otherwise[] => {
-      const before = states[at] as Values;
-      const outcomes = outcomesOf(sound, before, event);
-      if (outcomes.some(({ after }) => sameValue(after, states[at + 1]))) return [];
-      const alike = withResultOf(event, outcomes);
-      return [{ at, expected: alike[choice] ?? alike[0] ?? outcomes[0] ?? { event, after: before } }];
-    });
+    const versions = { system, sound, history: new History(system, subject, states), newFields };
+    const others = earlierBreaksIn(model, run, property);
+    const broken = [property, ...others.map(({ name }) => name)];
+    const until = others[0]?.step ?? steps.length;
+    const differingIn = (some: Replay["steps"]) =>
+      some.flatMap(({ event, choice }, at): Otherwise[] => {
+        const before = states[at] as Values;
+        const outcomes = outcomesOf(sound, before, event).map((outcome) =>
+          comparable(versions, outcome, states[at + 1] as Values, before),
+        );
+        if (outcomes.some(({ after }) => sameValue(after, states[at + 1]))) return [];
+        const alike = withResultOf(event, outcomes);
+        return [{ at, expected: alike[choice] ?? alike[0] ?? outcomes[0] ?? { event, after: before } }];
+      });
+    const early = differingIn(steps.slice(0, until));
+    // A property that looks ahead, such as a recovery, can be violated before any step differs.
+    const differing = early.length > 0 || until === steps.length ? early : differingIn(steps);
     // Correcting one step says little about a goal, since the bug is still present in all that follows.
     const isOfStates = subject !== undefined && isEvaluable(subject) && !isRecovery(subject);
     const tried = differing.slice(0, isOfStates ? Math.ceil(MOST_STEPS / steps.length) : 0);
@@ -121,7 +143,7 @@ function causeOf<State>(
       return effect === "prevents" ? corrections.effectOf(model, correction) : effect;
     };
     const atStart = isOfStates ? initialTimersAsCause(versions, run, effectOf) : undefined;
-    if (atStart !== undefined) return atStart;
+    if (atStart !== undefined) return { cause: atStart };
     const effects = new Map<Otherwise, Consequence>();
     const sufficient = tried.find((each) => {
       effects.set(
@@ -144,20 +166,35 @@ function causeOf<State>(
     if (found === undefined || step === undefined) {
       // The correct model allows this run too. If the run also fails there, the bug is not the cause.
       const own = right && evaluationsOf(right, states).find(({ name }) => name === property);
-      return isBroken(own?.statuses.at(-1)) ? undefined : causeAfter(versions, run);
+      if (isBroken(own?.statuses.at(-1))) return undefined;
+      const ofStall = subject && isRecovery(subject) ? causeInRecovery(versions, subject, run) : undefined;
+      return ofStall ?? causeAmong(nearestSteps(system, sound, states.at(-1) as Values), versions, run);
     }
     const { at, expected } = found;
     const happened = { event: step.event, after: states[at + 1] as Values };
-    return {
+    const cause = {
       step: at + 1,
       event: describeEvent(step.shown) + sentText(step),
       ...contrast(versions, states[at] as Values, happened, expected),
       isSufficient: sufficient !== undefined,
     };
+    const taken = { system, before: states[at] as Values, event: step.event };
+    return { cause, taken, differing: leads.map((each) => each.at + 1) };
   } catch {
     // The correct model may throw on these states.
     return undefined;
   }
+}
+
+function comparable<State>(
+  { system, newFields }: Versions<State>,
+  expected: Enabled,
+  actual: Values,
+  before: Values,
+): Enabled {
+  return newFields === undefined
+    ? expected
+    : { ...expected, after: newFields.addedTo(system, expected.after, actual, before) };
 }
 
 function differsOnlyInTime(system: System<unknown>, one: Values, other: Values): boolean {
@@ -186,31 +223,43 @@ interface Versions<State> {
   readonly system: System<State>;
   readonly sound: System<unknown>;
   readonly history: History<State>;
+  readonly newFields: NewFields | undefined;
 }
 
 /** A step's index and its outcome in the correct model. */
 type Otherwise = { readonly at: number; readonly expected: Enabled };
 
-/** The maximum number of states to search beyond the end of the run, and of steps to compare there. */
-const MOST_STATES = 1_000;
+/** A recovery has no budget of timeouts, and the step that differs may be too far away for a search. */
+function causeInRecovery<State>(versions: Versions<State>, property: Property<State>, run: Replay) {
+  const source = versions.system;
+  const links = source.components.some(({ isPermanent }) => isPermanent) ? "stay cut" : "heal";
+  const [system, sound] = [source, versions.sound].map((each) => each.synchronous?.(links));
+  if (system === undefined || sound === undefined) return undefined;
+  const history = new History(system, undefined, system.initial);
+  return causeAmong(stalledSteps(source, sound, property, run), { ...versions, system, sound, history }, run);
+}
+
+/** The maximum number of steps to compare beyond the end of the run. */
 const MOST_COMPARED = 3_000;
 
-function causeAfter<State>(versions: Versions<State>, { states, steps }: Replay): Cause | undefined {
-  const { system, sound } = versions;
-  const reached = new Map([["", states.at(-1) as Values]]);
+function causeAmong<State>(
+  later: Iterable<LaterStep>,
+  versions: Versions<State>,
+  { steps }: Replay,
+): Diagnosis | undefined {
+  const { system } = versions;
   let compared = 0;
-  for (const end of reached.values()) {
-    for (const expected of enabledIn(sound, end)) {
-      if (++compared > MOST_COMPARED) return undefined;
-      const { event, after } = expected;
-      const own = outcomesOf(system, end, event);
-      if (sameValue(end, after) || own.some((each) => sameValue(each.after, after))) continue;
-      const happened = withResultOf(event, own)[0] ?? own[0] ?? { event, after: end };
-      const words = describeEvent(shownEvent(happened.event, system.show));
-      return { step: steps.length, event: words, isNext: true, ...contrast(versions, end, happened, expected) };
-    }
-    if (reached.size < MOST_STATES)
-      for (const { after } of enabledIn(system, end)) reached.set(canonicalText(after), after);
+  for (const [end, outcome] of later) {
+    if (++compared > MOST_COMPARED) return undefined;
+    const { event, after } = outcome;
+    const own = outcomesOf(system, end, event);
+    if (sameValue(end, after) || own.some((each) => sameValue(each.after, after))) continue;
+    const happened = withResultOf(event, own)[0] ?? own[0] ?? { event, after: end };
+    const expected = comparable(versions, outcome, happened.after, end);
+    if (sameValue(expected.after, happened.after)) continue;
+    const words = describeEvent(shownEvent(happened.event, system.show));
+    const cause = { step: steps.length, event: words, isNext: true, ...contrast(versions, end, happened, expected) };
+    return { cause, taken: { system, before: end, event: happened.event } };
   }
   return undefined;
 }

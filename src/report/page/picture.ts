@@ -1,9 +1,11 @@
 /**
  * The data for a run's HTML page. The browser reads it without the model or Node, so this file may import only types.
  */
+
 import type { Event } from "../../define/event.ts";
 import type { ParameterValue } from "../../define/parameters.ts";
 import type { TableRow } from "../../define/table.ts";
+import type { CodeChange, Executed, Place, Source } from "./code.ts";
 
 /** Steps are numbered from 1, and 0 denotes the initial state. */
 export interface Picture {
@@ -48,6 +50,8 @@ export interface Picture {
   readonly abstractSteps?: AbstractSteps | undefined;
   /** Absent unless the run fails. */
   readonly explanation?: Explanation | undefined;
+  /** Absent if coverage is unavailable. */
+  readonly source?: Source | undefined;
   /** The witnesses of a staged search, with the number of steps after which each was reached. */
   readonly stages: readonly { readonly reach: string; readonly steps: number }[];
   /**
@@ -203,6 +207,14 @@ export interface Explanation {
   /** The first property to be violated, a later one that stays violated, and finally the reported violation. */
   readonly breaks: readonly Break[];
   readonly cause?: Cause | undefined;
+  /** Where the property is defined or, if it is a library's, where the user's model gets it. */
+  readonly place?: Place;
+  /** The member on which `alwaysEach` or `stepEach` has failed: the address of a node, or else an index. */
+  readonly member?: string | number;
+  /** The user's functions that the decisive steps ran. Both the steps and the functions are in order of relevance. */
+  readonly ran?: readonly Pick<Executed, "when" | "functions">[];
+  /** The changes since the git revision that ran, in order of relevance. */
+  readonly changes?: readonly CodeChange[];
 }
 
 export interface Break {

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { broken, CHECK, expectPlainTrace, RIGHT, stampsIn } from "./broken-counter.ts";
 
 test("check compares with HEAD in every report, and leaves the project and the temporary directory alone", async () => {
-  const { folder, temporary, hash, cause, synod } = broken({ "next.js": `console.log("noise");\n${RIGHT}` });
+  const { folder, temporary, hash, cause, synod } = broken({ "next.js": `console.log("noi" + "se");\n${RIGHT}` });
   // A file that was only touched makes `git status` and `git diff` rewrite the index.
   utimesSync(join(folder, "package.json"), 1, 1);
   const before = stampsIn(folder);

@@ -21,8 +21,7 @@ export const WRONG = "export const next = (n) => (n === 2 ? 7 : n + 1);\n";
 export const CHECK = ["check", "./counter.js"];
 
 export const causeIn = (revision: string) => `
-    Compared with ${revision}:
-    step 3 is the cause: up
+    step 3 is the cause; compared with ${revision}:
     happened: n: 2 → 7
     expected: n: 2 → 3
 `;

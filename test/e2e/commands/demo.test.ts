@@ -12,9 +12,7 @@ test("the demo finds a seeded bug and writes its HTML page", async () => {
   expect(code).toBe(0);
   expect(stdout).toMatch(/^In Raft, each server votes/);
   expect(stdout).toContain("violated after 7 steps, as expected\n");
-  expect(stdout).toContain(
-    "step 4 is the cause: server 1 crashes and restarts\n    happened: votedFor: server 0 → –\n",
-  );
+  expect(stdout).toContain("step 4 is the cause:\n    happened: votedFor: server 0 → –\n");
   const [, page = ""] = /page: +(.*)\n/.exec(stdout) ?? [];
   expect(page).toMatch(/\.html$/);
   expect(existsSync(join(folder, page))).toBe(true);

@@ -167,7 +167,7 @@ test("the revision does not see a data file that is new", async () => {
   const unlessNew = (next: string) => reading("data/step.txt", next).replace("? 1 : 2", "? 2 : 1");
   const { hash, write, synod } = broken({ "next.js": unlessNew(RIGHT), "data/notes.txt": "" });
   write({ "next.js": unlessNew(RIGHT).replace("n + step", "n + step * step"), "data/step.txt": "1\n" });
-  expect((await synod(CHECK)).stdout).toContain(`Compared with HEAD (${hash}):\n    step 1 is the cause: up`);
+  expect((await synod(CHECK)).stdout).toContain(`step 1 is the cause; compared with HEAD (${hash}):`);
 });
 
 test("the revision can read its files after it has loaded", async () => {

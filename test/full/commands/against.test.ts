@@ -205,5 +205,5 @@ test("in Synod's own repository, a bundled model is compared with its source", (
   const file = "models/two-phase-commit/protocol.ts";
   write({ [file]: readFileSync(join(folder, file), "utf8").replace("tm.prepared.size === rms", "true") });
   const { stdout } = spawnSync("npm", ["run", "check", "--", "two-phase-commit/"], { cwd: folder, encoding: "utf8" });
-  expect(stdout).toMatch(new RegExp(`Compared with HEAD \\(${hash}\\):\\n +step 1 is the cause: TMCommit`));
+  expect(stdout).toContain(`step 1 is the cause; compared with HEAD (${hash}):`);
 });

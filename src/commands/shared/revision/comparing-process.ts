@@ -1,75 +1,120 @@
 /**
- * The process that loads a model from both the working tree and a revision, and finds the step of a trace in which the
- * two differ. The revision takes the place of the model without its seeded bug (report/explanation.ts).
+ * The process that loads a model again, to find the code that each step of a trace runs. It may also load a revision,
+ * and find the step in which the two differ. The revision then takes the place of the model without its seeded bug.
  */
+
 import { existsSync, rmSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { isAuthored } from "../../../base/site.ts";
+import { isAuthored, isOwnFile } from "../../../base/site.ts";
 import type { Checkable, Model } from "../../../define/model.ts";
 import { reasonOf } from "../../../errors.ts";
-import { explanationOf } from "../../../report/explanation.ts";
+import { causeSince } from "../../../report/explanation.ts";
+import type { Executed, Moment } from "../../../report/page/code.ts";
 import type { Cause } from "../../../report/page/picture.ts";
+import { stepsWith } from "../../../trace/interpret.ts";
 import { replay } from "../../../trace/replay.ts";
 import { reproduces } from "../../../trace/reproduces.ts";
 import { baseOf } from "../../../trace/saved.ts";
-import type { Trace } from "../../../trace/trace-file.ts";
 import { additionsIn, withAdditions } from "../loading/additions.ts";
 import { type Imports, recordImports } from "../loading/imports.ts";
 import { loadModels, modelNamed } from "../loading/models.ts";
 import { copyRevision, foldersAbove, isCode, pathInCopy } from "./copy.ts";
+import { Coverage } from "./coverage.ts";
+import { type CoveredRun, coverRun, type FailedRun } from "./covered-run.ts";
 import { type Revision, read } from "./git.ts";
-import { hintOf, Obstacle } from "./obstacle.ts";
+import { hintOf, Obstacle, OLDER_FAILURE } from "./obstacle.ts";
 import { type Repository, unfetchedIn, untrackedIn } from "./repository.ts";
 
-/** The first request. It is answered when both models have loaded. */
-export interface LoadRequest {
+export interface ModelRequest {
+  readonly folder: string;
+  /** The model's name, and its file if that was given on the command line. */
+  readonly name: string;
+  readonly file: string | undefined;
+  /** The source files that define the model. They stand in for an entry that is new or compiled. */
+  readonly sources: readonly string[];
+  /** The files of `--with`. Their properties are added only to the model in the working tree. */
+  readonly added: readonly string[];
+  /** Whether a revision will be loaded too. */
+  readonly isCompared: boolean;
+}
+
+export interface RevisionRequest {
   readonly revision: Revision;
   /** The revision's repository and its submodules. */
   readonly repositories: readonly Repository[];
   /** Whether the user named the revision. Otherwise it is loaded only if the model has changed since. */
   readonly isNamed: boolean;
-  /** An empty directory for the copy of the revision. */
-  readonly copy: string;
-  readonly folder: string;
-  /** The model's name, and its file if that was given on the command line. */
-  readonly name: string;
-  readonly file: string | undefined;
   /** The real path of the file that exports the model. */
   readonly entry: string;
-  /** The source files that define the model. They stand in for an entry that is new or compiled. */
-  readonly sources: readonly string[];
-  /** The files of `--with`. Their properties are added only to the model in the working tree. */
-  readonly added: readonly string[];
 }
 
-export type CompareRequest = Pick<Trace, "model" | "parameters" | "property" | "initial" | "steps" | "loop">;
+/** `copy` is an empty directory for the copy of the revision. */
+type LoadRequest = ModelRequest & RevisionRequest & { readonly copy: string };
+
+export interface Difference {
+  readonly cause: Cause;
+  /** The steps that behave differently in the revision: the cause, and then the others from the last to the first. */
+  readonly differing: readonly Moment[];
+  /** The code that the cause ran. */
+  readonly executed?: Executed | undefined;
+}
+
+/** The model must be loaded first, and the revision before a comparison. */
+export type Request =
+  | ({ readonly task: "load model" } & ModelRequest)
+  | ({ readonly task: "load revision" } & LoadRequest)
+  | { readonly task: "cover"; readonly trace: FailedRun; readonly wanted: readonly number[] }
+  | { readonly task: "compare"; readonly trace: FailedRun };
 
 export interface Reply {
-  readonly cause?: Cause;
-  /** Why there is no comparison, in words that follow "cannot compare with REV:". */
+  readonly covered?: CoveredRun | undefined;
+  readonly difference?: Difference;
+  /** Why the request has failed, in words that follow "cannot compare with REV:". */
   readonly problem?: string | undefined;
   readonly hint?: string | undefined;
 }
 
-interface Versions {
+interface WorkingTree {
   readonly current: Model;
+  readonly importsSoFar: () => Imports;
+  /** The files that the model imports, without those of `--with`. */
+  readonly imports: Imports;
+  readonly coverage: Coverage | undefined;
+  /** The code that ran while the model was loaded. */
+  readonly loading: Executed | undefined;
+}
+
+interface EarlierVersion {
   readonly earlier: Model;
   /** The working directory within the copy. */
   readonly earlierFolder: string;
 }
 
-async function load(request: LoadRequest): Promise<Versions> {
-  const { repositories, isNamed, folder, name, file, entry } = request;
+async function loadModel({ folder, name, file, sources, added, isCompared }: ModelRequest): Promise<WorkingTree> {
+  // Recording may start a loader thread, which a model in JavaScript does not otherwise need.
+  const importsSoFar = isCompared ? recordImports() : (): Imports => ({ graph: new Map(), opaque: new Set() });
+  const coverage = await Coverage.start(folder, !sources.some(isOwnFile)).catch(() => undefined);
+  const plain = modelNamed(await loadModels(folder, { file, name }), folder, { file, name });
+  const imports = structuredClone(importsSoFar());
+  const loading = await coverage?.take("setup").catch(() => undefined);
+  return { current: withAdditions(plain, await additionsIn(folder, added)), importsSoFar, imports, coverage, loading };
+}
+
+async function cover({ current, coverage, loading }: WorkingTree, trace: FailedRun, wanted: readonly number[]) {
+  if (coverage === undefined || loading === undefined) return undefined;
+  const covered = await coverRun(coverage, () => current(trace.parameters), trace, wanted);
+  return { ...covered, executed: [loading, ...covered.executed] };
+}
+
+async function loadRevision({ imports, importsSoFar }: WorkingTree, request: LoadRequest): Promise<EarlierVersion> {
+  const { repositories, isNamed, entry } = request;
   const changed = repositories.flatMap((each) => each.changed);
   const paths = await filesToLoad(request);
-  const importsSoFar = recordImports();
-  const plain = modelNamed(await loadModels(folder, { file, name }), folder, { file, name });
-  const { graph, opaque } = importsSoFar();
+  const { graph, opaque } = imports;
   // The imports of a compiled entry do not include its sources. JSON files may determine what an import refers to.
   const isKnown = paths.includes(entry) && ![...opaque].some(isAuthored);
   if (!isNamed && isKnown && !changed.some((path) => graph.has(path) || path.endsWith(".json")))
     throw new Error("the model has not changed");
-  const current = withAdditions(plain, await additionsIn(folder, request.added));
 
   const unfetched = new Set((await Promise.all(repositories.map(unfetchedIn))).flat());
   const fetched = repositories.map((each) => ({ ...each, files: each.files.filter((one) => !unfetched.has(one)) }));
@@ -99,9 +144,7 @@ async function load(request: LoadRequest): Promise<Versions> {
       if (failure instanceof Obstacle || unfetched.size === 0) throw failure;
       throw new Obstacle(reasonOf(failure), OUTSIDE);
     });
-  const earlierFolder = process.cwd();
-  process.chdir(folder);
-  return { current, earlier, earlierFolder };
+  return { earlier, earlierFolder: process.cwd() };
 }
 
 const OUTSIDE = "If it needs other directories, run: git sparse-checkout add DIRECTORY";
@@ -147,7 +190,11 @@ async function filesToLoad({ revision, repositories, name, entry, sources }: Loa
   return renamed;
 }
 
-function compare({ current, earlier, earlierFolder }: Versions, trace: CompareRequest): Cause {
+async function compare(
+  { current, coverage }: WorkingTree,
+  { earlier, earlierFolder }: EarlierVersion,
+  trace: FailedRun,
+): Promise<Difference> {
   const { parameters, property, initial, steps, loop } = trace;
   const [, configuration] = trace.model.split("/");
   const isIn = ({ configurations }: Model) => configurations.some(({ name }) => name === configuration);
@@ -156,17 +203,24 @@ function compare({ current, earlier, earlierFolder }: Versions, trace: CompareRe
   const sound = inFolder(earlierFolder, () => earlier(parameters));
   // Try today's version of the property too. If that fails in the revision, the change only exposed an older bug.
   const versions = [...sound.properties, ...model.properties].filter(({ name }) => name === property);
-  if (versions.some((each) => reproduces(sound.system, each, trace))) throw new Error("the same trace fails there too");
+  if (versions.some((each) => reproduces(sound.system, each, trace))) throw new Error(OLDER_FAILURE);
   const run = replay(model.system, initial, steps, loop);
-  const { cause } = explanationOf({ ...model, sound: () => sound }, run, property, { message: "", details: {} });
-  if (cause !== undefined) return cause;
+  const diagnosis = causeSince(sound, model, run, property);
+  if (diagnosis === undefined) throw new Error(whyNoCause(model, sound, trace));
+  const { cause, taken, differing = [] } = diagnosis;
+  if (taken === undefined) return { cause, differing: ["setup"] };
+  const when = cause.isNext ? "next" : cause.step;
+  const system = taken.system.fresh("uncached");
+  await coverage?.reset();
+  stepsWith(system, taken.before, taken.event);
+  const executed = await coverage?.take(when, taken.event).catch(() => undefined);
+  return { cause, differing: [when, ...differing.toReversed()], executed };
+}
+
+function whyNoCause(model: Checkable, sound: Checkable, trace: FailedRun): string {
   const namesIn = ({ system }: Checkable) => system.components.map(({ name }) => name).join();
-  const isAlike = namesIn(model) === namesIn(sound);
-  throw new Error(
-    isAlike
-      ? "no step was found to differ"
-      : `${baseOf(trace.model)} has different nodes or variables in that revision`,
-  );
+  if (namesIn(model) === namesIn(sound)) return "no step was found to differ";
+  return `${baseOf(trace.model)} has different nodes or variables in that revision`;
 }
 
 function inFolder<T>(folder: string, action: () => T): T {
@@ -179,21 +233,29 @@ function inFolder<T>(folder: string, action: () => T): T {
   }
 }
 
-let loaded: Versions | undefined;
+let workingTree: WorkingTree;
+let earlierVersion: EarlierVersion;
 let copyToRemove: string | undefined;
 
-async function replyTo(request: LoadRequest | CompareRequest): Promise<Reply> {
-  try {
-    if (loaded !== undefined) return { cause: compare(loaded, request as CompareRequest) };
-    copyToRemove = (request as LoadRequest).copy;
-    loaded = await load(request as LoadRequest);
-    return {};
-  } catch (failure) {
-    return { problem: reasonOf(failure), hint: hintOf(failure) };
+async function replyTo(request: Request): Promise<Reply> {
+  switch (request.task) {
+    case "load model":
+      workingTree = await loadModel(request);
+      return {};
+    case "cover":
+      return { covered: await cover(workingTree, request.trace, request.wanted) };
+    case "load revision":
+      copyToRemove = request.copy;
+      earlierVersion = await loadRevision(workingTree, request).finally(() => process.chdir(request.folder));
+      return {};
+    case "compare":
+      return { difference: await compare(workingTree, earlierVersion, request.trace) };
   }
 }
 
-process.on("message", async (request: LoadRequest | CompareRequest) => process.send?.(await replyTo(request)));
+const refusal = (failure: unknown): Reply => ({ problem: reasonOf(failure), hint: hintOf(failure) });
+
+process.on("message", async (request: Request) => process.send?.(await replyTo(request).catch(refusal)));
 // The command has died without cleaning up. Exit with it, even if a model left timers or connections open.
 process.on("disconnect", () => {
   if (copyToRemove !== undefined) rmSync(copyToRemove, { recursive: true, force: true });

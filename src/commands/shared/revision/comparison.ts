@@ -1,26 +1,30 @@
 /**
  * Finds the cause of a failure by comparing the model with a git revision: the one that `--against` names, or else HEAD
- * if the model has changed since. A comparison that cannot be made leaves the explanation as it is.
+ * if the model has changed since. It also names the code that ran, which needs no git. Whichever of the two cannot be
+ * done is left out of the explanation.
  *
  * A seeded bug takes precedence over the revision unless `--against` is given. Exceptions are not compared. A check
  * that passes does not run git, and so does not validate `--against`. Synod never fetches: if a clone lacks something,
  * the warning gives the command to run.
  */
-import { realpathSync } from "node:fs";
+
+import { realpath } from "node:fs/promises";
 import { dirname } from "node:path";
 import { printable } from "../../../base/printable.ts";
-import { isAuthored } from "../../../base/site.ts";
+import { definingSites, isAuthored, isOwnFile } from "../../../base/site.ts";
 import type { Checkable } from "../../../define/model.ts";
 import { reasonOf } from "../../../errors.ts";
-import type { Explanation } from "../../../report/page/picture.ts";
+import type { Explanation, Picture } from "../../../report/page/picture.ts";
 import { baseOf } from "../../../trace/saved.ts";
 import type { Options } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";
 import { fileOfModel } from "../loading/models.ts";
-import type { CompareRequest } from "./comparing-process.ts";
+import type { Difference, ModelRequest, RevisionRequest } from "./comparing-process.ts";
 import { isCode } from "./copy.ts";
-import { LoadedRevision } from "./loaded-revision.ts";
-import { hintOf } from "./obstacle.ts";
+import type { CoveredRun, FailedRun } from "./covered-run.ts";
+import { ModelProcess } from "./model-process.ts";
+import { withCode } from "./named-code.ts";
+import { hintOf, OLDER_FAILURE } from "./obstacle.ts";
 import { repositoriesAt } from "./repository.ts";
 import { revisionAt } from "./revision-name.ts";
 
@@ -30,68 +34,135 @@ export type Origin = Pick<Checkable, "definedAt"> & { readonly file: string | un
 /** The number of digits of a commit's hash that reports show. */
 const DIGITS = 7;
 
+/** A model whose failures are explained. It has a baseline, a reason why it has none, or no changes. */
+interface Subject {
+  readonly key: string;
+  readonly model: ModelRequest;
+  /** `label` is the revision's name for reports. */
+  readonly baseline?: (RevisionRequest & { readonly label: string }) | undefined;
+  readonly obstacle?: unknown;
+}
+
+type Surroundings = Pick<Terminal, "folder" | "signal">;
+
 export class Comparison {
-  private readonly terminal: Terminal;
+  private readonly terminal: Surroundings;
   private readonly against: string | undefined;
   private readonly added: readonly string[];
   private readonly warn: (line: string) => void;
   private readonly warned = new Set<string>();
-  /** The model that was compared last, which is kept for its other failures. `label` resolves once it has loaded. */
-  private latest: { readonly key: string; readonly label: Promise<string> } | undefined;
-  private loaded: LoadedRevision | undefined;
+  /** The model that was explained last, and its process, which are kept for its other failures. */
+  private latest: Subject | undefined;
+  private process: ModelProcess | undefined;
 
-  constructor(terminal: Terminal, options: Options, warn: (line: string) => void) {
+  constructor(terminal: Surroundings, options: Pick<Options, "against" | "with">, warn: (line: string) => void) {
     this.terminal = terminal;
     this.against = options.against;
     this.added = options.with;
     this.warn = warn;
   }
 
-  /** Returns the explanation of a violation, with the cause that the revision shows, if any. Never throws. */
-  async explain(explanation: Explanation | undefined, origin: Origin, trace: CompareRequest) {
-    const { signal } = this.terminal;
-    if (explanation === undefined || signal.aborted) return explanation;
+  /** Adds the cause that the revision shows to a violation, and the code that ran if `namesCode` is set. */
+  async explain<Shown extends Pick<Picture, "explanation">>(
+    shown: Shown,
+    origin: Origin,
+    trace: FailedRun,
+    namesCode = true,
+  ): Promise<Shown> {
+    const { explanation: plain } = shown;
+    if (plain === undefined || this.terminal.signal.aborted) return shown;
     // A seeded bug already explains the failure.
-    if (explanation.cause !== undefined && this.against === undefined) return explanation;
-    try {
-      const name = baseOf(trace.model);
-      const key = `${name} ${origin.file}`;
-      if (this.latest?.key !== key) this.latest = { key, label: this.load(name, origin) };
-      const revision = await this.latest.label;
-      const cause = await this.loaded?.compare(trace);
-      return cause === undefined ? explanation : { ...explanation, cause: { ...cause, revision } };
-    } catch (failure) {
-      if (this.against === undefined || signal.aborted) return explanation;
-      const line = printable(`warning: cannot compare with ${this.against || '""'}: ${reasonOf(failure)}`, 400);
-      const hint = hintOf(failure);
-      if (!this.warned.has(line)) this.warn(hint === undefined ? line : `${line}\n      ${printable(hint)}`);
-      this.warned.add(line);
-      return explanation;
-    }
+    const isSeeded = plain.cause !== undefined && this.against === undefined;
+    if (isSeeded && !definingSites(origin.definedAt).some(({ file }) => isOwnFile(file))) return shown;
+    const subject = await this.subjectFor(baseOf(trace.model), origin);
+    const { model, baseline } = subject;
+    // This comes first, because the code of the revision may hang or exit.
+    const covered = namesCode ? await this.cover(subject, trace, plain) : undefined;
+    const { difference, isOlder = false } = isSeeded ? {} : await this.compare(subject, trace);
+    const cause = difference && baseline ? { ...difference.cause, revision: baseline.label } : plain.cause;
+    const explanation = { ...plain, cause };
+    if (covered === undefined) return { ...shown, explanation };
+    const project = { folder: model.folder, repositories: isSeeded || isOlder ? [] : (baseline?.repositories ?? []) };
+    const code = withCode(explanation, withCause(covered, difference), difference?.differing ?? [], project);
+    // A source file may have been deleted in the meantime.
+    return { ...shown, ...(await code.catch(() => ({ explanation }))) };
   }
 
   async end(): Promise<void> {
-    await this.loaded?.end();
-    this.loaded = undefined;
+    await this.process?.end();
+    this.process = undefined;
   }
 
-  /** Loads a model of the revision, unless there is nothing to compare. Returns the revision's name for reports. */
-  private async load(name: string, { file, definedAt }: Origin): Promise<string> {
+  private processFor({ model }: Subject): ModelProcess {
+    this.process ??= new ModelProcess(model, this.terminal.signal);
+    return this.process;
+  }
+
+  private async cover(subject: Subject, trace: FailedRun, { breaks, cause }: Explanation) {
+    const { sources, isCompared } = subject.model;
+    // A bundled model is the user's code only in a clone of Synod that has been edited.
+    if (!sources.some(isCompared ? isAuthored : isOwnFile) || process.env.SYNOD_NO_SOURCE) return undefined;
+    const wanted = [...breaks, cause].flatMap((each) => each?.step ?? []);
+    try {
+      return await this.processFor(subject).cover(trace, wanted);
+    } catch {
+      return undefined;
+    }
+  }
+
+  private async compare(subject: Subject, trace: FailedRun) {
+    const { baseline, obstacle } = subject;
+    try {
+      if (obstacle !== undefined) throw obstacle;
+      return { difference: baseline && (await this.processFor(subject).compare(trace, baseline)) };
+    } catch (failure) {
+      this.warnOf(failure);
+      return { isOlder: reasonOf(failure) === OLDER_FAILURE };
+    }
+  }
+
+  private warnOf(failure: unknown): void {
+    if (this.against === undefined || this.terminal.signal.aborted) return;
+    const line = printable(`warning: cannot compare with ${this.against || '""'}: ${reasonOf(failure)}`, 400);
+    const hint = hintOf(failure);
+    if (!this.warned.has(line)) this.warn(hint === undefined ? line : `${line}\n      ${printable(hint)}`);
+    this.warned.add(line);
+  }
+
+  private async subjectFor(name: string, { file, definedAt }: Origin): Promise<Subject> {
+    const key = `${name} ${file}`;
+    if (this.latest?.key === key) return this.latest;
     await this.end();
-    const { signal } = this.terminal;
-    const { against = "HEAD", added } = this;
-    const folder = realpathSync(this.terminal.folder);
-    const entry = realpathSync(await fileOfModel(folder, { file, name }));
-    const { name: label, ...revision } = await revisionAt(dirname(entry), against);
+    const folder = await realpath(this.terminal.folder).catch(() => this.terminal.folder);
+    const sources = [...new Set(definingSites(definedAt).map((site) => site.file))].filter(isAuthored);
+    const model = { folder, name, file, sources, added: this.added, isCompared: false };
+    try {
+      const baseline = await this.baselineOf(model);
+      this.latest = { key, model: { ...model, isCompared: baseline !== undefined }, baseline };
+    } catch (obstacle) {
+      this.latest = { key, model, obstacle };
+    }
+    return this.latest;
+  }
+
+  /** Returns undefined if there is nothing to compare. */
+  private async baselineOf({ folder, name, file }: ModelRequest): Promise<Subject["baseline"]> {
+    const { against = "HEAD" } = this;
+    const entry = await realpath(await fileOfModel(folder, { file, name }));
+    const { name: understood, ...revision } = await revisionAt(dirname(entry), against);
     const repositories = await repositoriesAt(revision);
     const isNamed = this.against !== undefined;
     // The child process finds out which files the model imports, because recording that would slow down every check.
-    if (isNamed || repositories.some(({ changed }) => changed.some(isCode))) {
-      const sources = [...new Set(definedAt?.().map((site) => site.file))].filter(isAuthored);
-      this.loaded = new LoadedRevision(folder, signal);
-      await this.loaded.load({ revision, repositories, isNamed, folder, name, file, entry, sources, added });
-    }
+    if (!isNamed && !repositories.some(({ changed }) => changed.some(isCode))) return undefined;
     const hash = revision.commit.slice(0, DIGITS);
-    return revision.commit.startsWith(against) && against.length >= DIGITS ? hash : `${label} (${hash})`;
+    const label = revision.commit.startsWith(against) && against.length >= DIGITS ? hash : `${understood} (${hash})`;
+    return { revision, repositories, isNamed, entry, label };
   }
+}
+
+/** The cause may come early in a long run, or after its end. */
+function withCause(covered: CoveredRun, difference: Difference | undefined): CoveredRun {
+  const cause = difference?.executed;
+  if (cause === undefined || covered.executed.some(({ when }) => when === cause.when)) return covered;
+  return { ...covered, executed: [cause, ...covered.executed] };
 }

@@ -9,4 +9,7 @@ export class Obstacle extends Error {
   }
 }
 
+/** The one reason that also clears the changes since the revision. */
+export const OLDER_FAILURE = "the same trace fails there too";
+
 export const hintOf = (failure: unknown) => (failure instanceof Obstacle ? failure.hint : undefined);

@@ -55,6 +55,8 @@ interface SaveOptions extends Partial<Pick<Picture, "notes" | "stages">> {
   readonly hasPage: boolean;
   /** Whether to look for the cause in a git revision. */
   readonly isCompared: boolean;
+  /** Set if the report gives this failure only one line, so that its code is not worth a replay. */
+  readonly isSecondary?: boolean;
   readonly isShrunk?: boolean;
   /** Another trace that gets a copy of the page, so that it has one, and not that of an earlier failure. */
   readonly alias?: string | undefined;
@@ -99,8 +101,8 @@ export class TraceSaver {
     const { terminal, options } = this.context;
     // The HTML overview links to the page of every run.
     const hasPage = this.isShownInFull(result) || options.reporters.includes("html");
-    const showsOthers =
-      toShrink.length === 0 || options.shard !== undefined || options.reporters.some((name) => !TERSE.includes(name));
+    const isTerse = options.shard === undefined && options.reporters.every((name) => TERSE.includes(name));
+    const showsOthers = toShrink.length === 0 || !isTerse;
     // The trace of `--near` may be anywhere, whereas any other saved failure is kept already.
     const isOfNear = externalIn(result)?.isReplay === true;
     const saved: SavedFiles[] = [];
@@ -113,6 +115,7 @@ export class TraceSaver {
           (counterexample.saved === undefined || isOfNear),
         hasPage: hasPage && !toShrink.includes(counterexample) && (showsOthers || random === undefined),
         isCompared: !result.asExpected,
+        isSecondary: saved.length > 0 && isTerse && !options.verbose,
         notes: [shortestText(result, counterexample)].filter((note) => note !== ""),
         stages: isOfRuns(result) ? [] : result.stages,
       });
@@ -227,24 +230,24 @@ export class TraceSaver {
     return kept && join(KEPT, kept.name);
   }
 
-  private async addComparison(picture: Picture, { file, outline }: Chosen, trace: Trace): Promise<Picture> {
+  private async addComparison(picture: Picture, { file, outline }: Chosen, trace: Trace, namesCode: boolean) {
     const { terminal, options, warn } = this.context;
     // Import lazily, since a check that passes compares nothing.
     this.comparison ??= new (await import("../revision/comparison.ts")).Comparison(terminal, options, warn);
     const origin = { file, definedAt: outline?.definedAt };
-    return { ...picture, explanation: await this.comparison.explain(picture.explanation, origin, trace) };
+    return await this.comparison.explain(picture, origin, trace, namesCode);
   }
 
   private async save(
     chosen: Chosen,
     trace: Trace,
     steps: readonly ReplayedStep[],
-    { isKept, hasPage, isCompared, isShrunk, alias, ...notes }: SaveOptions,
+    { isKept, hasPage, isCompared, isSecondary, isShrunk, alias, ...notes }: SaveOptions,
   ): Promise<SavedFiles> {
     const { terminal, options, canWrite, onWriteError } = this.context;
     const { folder } = terminal;
     const drawn = hasPage ? pictureOfTrace(() => modelOfTrace(chosen, trace), trace, steps, notes) : undefined;
-    const picture = drawn && isCompared ? await this.addComparison(drawn, chosen, trace) : drawn;
+    const picture = drawn && isCompared ? await this.addComparison(drawn, chosen, trace, !isSecondary) : drawn;
     const files: SavedFiles = { property: trace.property, explanation: picture?.explanation };
     if (!canWrite()) return files;
     try {

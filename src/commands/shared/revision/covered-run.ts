@@ -1,0 +1,55 @@
+/** Replays a trace with coverage, to find the code that each step runs. */
+import type { Checkable } from "../../../define/model.ts";
+import { isRecovery } from "../../../define/property.ts";
+import type { Executed } from "../../../report/page/code.ts";
+import { type Enabled, startOf, stepsWith, type Values } from "../../../trace/interpret.ts";
+import { evidenceAtEnd } from "../../../trace/replay.ts";
+import { flightsOf } from "../../../trace/sent.ts";
+import type { Trace } from "../../../trace/trace-file.ts";
+import type { Coverage } from "./coverage.ts";
+
+export type FailedRun = Pick<Trace, "model" | "parameters" | "property" | "initial" | "steps" | "loop">;
+
+export interface CoveredRun {
+  /** The setup, which has several entries, then the steps in order, and then any continuation. */
+  readonly executed: readonly Executed[];
+  readonly executable: Executed["lines"];
+  /** For each step that handles a message, the number of the step that sent it. */
+  readonly senders: readonly (number | undefined)[];
+}
+
+/** Reading the counters takes milliseconds, so a long run gets that only for this many of its last steps. */
+const LAST_STEPS = 50;
+/** How many states beyond a dead end are explored. */
+const FOLLOWING = 200;
+
+/** `wanted` has the numbers of the steps that are covered however early they are. */
+export async function coverRun(
+  coverage: Coverage,
+  build: () => Checkable,
+  { initial, steps, property: name }: FailedRun,
+  wanted: readonly number[],
+): Promise<CoveredRun> {
+  await coverage.reset();
+  const model = build();
+  const system = model.system.fresh("uncached");
+  const states = [startOf(system, initial)];
+  const executed = [await coverage.take("setup")];
+  const isCovered = (step: number) => step === 0 || step > steps.length - LAST_STEPS || wanted.includes(step);
+  for (const [at, { event, choice }] of steps.entries()) {
+    if (isCovered(at + 1) && !isCovered(at)) await coverage.reset();
+    states.push((stepsWith(system, states[at] as Values, event)[choice] as Enabled).after);
+    if (isCovered(at + 1)) executed.push(await coverage.take(at + 1, event));
+  }
+  const property = model.properties.find((each) => each.name === name);
+  if (property !== undefined && (isRecovery(property) || property.kind === "possible")) {
+    try {
+      evidenceAtEnd(system, property, { states, steps }, FOLLOWING);
+    } catch {
+      // The verdict is known already, so it does not matter that a limit has cut this evaluation short.
+    }
+    executed.push(await coverage.take("afterwards"));
+  }
+  const senders = flightsOf(system.components, { states, steps }).copies.map((copy) => copy?.sentIn);
+  return { executed, executable: coverage.executable, senders };
+}

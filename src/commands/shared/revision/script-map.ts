@@ -1,0 +1,36 @@
+/** Relates the offsets in a script, as V8 has compiled it, to the lines of the user's files. */
+import { readFileSync } from "node:fs";
+import { isAuthored, originsIn } from "../../../base/site.ts";
+
+export interface Token {
+  readonly offset: number;
+  /** An absolute path. */
+  readonly file: string;
+  readonly line: number;
+}
+
+export const isCommentOrBlank = (line: string): boolean =>
+  /^\s*(?:$|\/\/|\/\*(?!.*\*\/\s*\S)|\*(?:\s|\/|$))/.test(line);
+
+export const linesOf = (file: string): string[] => readFileSync(file, "utf8").split(/\r?\n/);
+
+/** Returns the tokens that come from the user's files, in order. The helpers that a compiler adds have none. */
+export function tokensOf(path: string, code: string): Token[] {
+  const originAt = originsIn(path, code);
+  const tokens: Token[] = [];
+  let start = 0;
+  for (const [at, text] of code.split("\n").entries()) {
+    for (const { index } of isCommentOrBlank(text) ? [] : text.matchAll(/[\w$]+|[(["'`]/g)) {
+      const origin = originAt(at + 1, index + 1);
+      if (origin !== undefined) tokens.push({ offset: start + index, ...origin });
+    }
+    start += text.length + 1;
+  }
+  const authored = new Set([...new Set(tokens.map(({ file }) => file))].filter(isAuthored));
+  return tokens.filter(({ file }) => authored.has(file));
+}
+
+/** tsx wraps a function expression in a call that names it, so that V8 itself infers no name. */
+export function nameGivenAt(code: string, start: number, end: number): string | undefined {
+  return code.endsWith("__name(", start) ? /^,\s*"([^"]+)"\)/.exec(code.slice(end, end + 200))?.[1] : undefined;
+}

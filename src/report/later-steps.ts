@@ -1,0 +1,45 @@
+/** Lists steps that may follow a run, among which to look for one that a bug changes. */
+import { type Attempted, newTally, tallying } from "../define/continuations.ts";
+import type { Property } from "../define/property.ts";
+import type { System } from "../define/system.ts";
+import { type Course, type Enabled, enabledIn, startOf, type Values } from "../trace/interpret.ts";
+import { evidenceAtEnd } from "../trace/replay.ts";
+import { canonicalText } from "../values/value.ts";
+import { outcomesOf } from "./correction.ts";
+
+/** A state, and the outcome of a step from it in the correct model. */
+export type LaterStep = readonly [before: Values, outcome: Enabled];
+
+const MOST_STATES = 1_000;
+/** A stalled run soon repeats itself. */
+const MOST_STEPS = 500;
+
+/** Yields the steps of `sound` in the states that `system` can reach, breadth-first. */
+export function* nearestSteps(system: System<unknown>, sound: System<unknown>, start: Values): Generator<LaterStep> {
+  const reached = new Map([["", start]]);
+  for (const values of reached.values()) {
+    for (const outcome of enabledIn(sound, values)) yield [values, outcome];
+    if (reached.size < MOST_STATES)
+      for (const { after } of enabledIn(system, values)) reached.set(canonicalText(after), after);
+  }
+}
+
+/** Yields the steps of the fault-free run that violates a `recovers` property. `sound` must be synchronous. */
+export function* stalledSteps<State>(
+  system: System<State>,
+  sound: System<unknown>,
+  property: Property<State>,
+  run: Course,
+): Generator<LaterStep> {
+  let stalled: readonly Attempted[] = [];
+  const onMiss = (source: System<unknown>, steps: readonly Attempted[]) => {
+    // The property may have a system of its own, with other budgets.
+    const places = sound.components.map(({ name }) => source.components.findIndex((each) => each.name === name));
+    const initial = startOf(sound, 0);
+    const moved = (values: Values) => places.map((place, at) => (place < 0 ? initial[at] : values[place]));
+    stalled = steps.slice(0, MOST_STEPS).map(({ before, event }) => ({ before: moved(before), event }));
+  };
+  tallying({ ...newTally("evidence"), onMiss }, () => evidenceAtEnd(system, property, run));
+  for (const { before, event } of stalled)
+    for (const outcome of outcomesOf(sound, before, event)) yield [before, outcome];
+}

@@ -1,0 +1,60 @@
+/** What reports know about the user's code. Like picture.ts, this file is also read by the browser. */
+
+export interface Place {
+  /** A path with forward slashes, relative to the working directory. */
+  readonly file: string;
+  readonly line: number;
+}
+
+export interface FunctionPlace extends Place {
+  readonly name: string;
+  readonly lastLine: number;
+}
+
+/**
+ * When code ran: in the step with this number, while the model was loaded and built, in the step that a `Cause` with
+ * `isNext` describes, or while the property looked beyond the last step.
+ */
+export type Moment = number | "setup" | "next" | "afterwards";
+
+/** The code that ran at one moment. */
+export interface Executed {
+  readonly when: Moment;
+  /** For a step, the type of its message or the name of its timer or action. */
+  readonly trigger?: string | undefined;
+  readonly functions: readonly FunctionPlace[];
+  /** The numbers of the lines of which some part ran, by file. */
+  readonly lines: Readonly<Record<string, readonly number[]>>;
+}
+
+/** The changes to one function since a git revision. Its added lines ran or, if it has none, a neighbour did. */
+export interface CodeChange extends Place {
+  readonly when: Moment;
+  /** The name of the function, unless the change is outside of all functions. */
+  readonly within?: string | undefined;
+  readonly lines: readonly ChangedLine[];
+}
+
+export interface ChangedLine {
+  readonly text: string;
+  /** Absent for a deleted line. */
+  readonly line?: number;
+}
+
+/** The source pane of a page. */
+export interface Source {
+  /** The lines of each of the model's own files. */
+  readonly files: Readonly<Record<string, readonly string[]>>;
+  readonly executed: readonly Executed[];
+}
+
+export function momentText(when: Moment): string {
+  if (typeof when === "number") return `step ${when}`;
+  return { setup: "the model's setup", next: "that step", afterwards: "the continuation" }[when];
+}
+
+/** Describes where a property is defined, and the member on which it has failed. */
+export function placeText(place: Place | undefined, member: string | number | undefined): string {
+  const subject = typeof member === "number" ? `the member at index ${member}` : member;
+  return [place && `${place.file}:${place.line}`, subject && `for ${subject}`].filter(Boolean).join(", ");
+}

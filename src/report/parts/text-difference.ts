@@ -1,0 +1,23 @@
+/** Shortens a string without hiding where it differs from similar ones. */
+import { columnsOf, wrapped } from "./layout.ts";
+
+/** How many characters are kept before the first difference. */
+const CONTEXT = 12;
+
+/** Fits a string into `columns`. It drops whole words: first those shared with one of `others`, then its last. */
+export function fromDifference(text: string, others: readonly string[], columns: number): string {
+  const excess = columnsOf(text) - columns;
+  if (excess <= 0) return text;
+  const shared = Math.max(0, ...others.map((other) => sharedLength(text, other)));
+  const latest = shared < columns / 3 ? -1 : text.lastIndexOf(" ", shared - CONTEXT);
+  const enough = text.indexOf(" ", excess + 1);
+  const start = enough < 0 ? latest : Math.min(latest, enough);
+  const rest = start > 0 ? `…${text.slice(start)}` : text;
+  return columnsOf(rest) <= columns ? rest : `${wrapped(rest, columns - 2)[0]} …`;
+}
+
+function sharedLength(one: string, other: string): number {
+  let length = 0;
+  while (length < one.length && one[length] === other[length]) length++;
+  return length;
+}

@@ -1,0 +1,37 @@
+/** Gives the failure of a test the code and the comparison with git that a command would show. */
+import type * as processes from "node:child_process";
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import { deserialize, serialize } from "node:v8";
+import { PACKAGE, type Site } from "../base/site.ts";
+import type { Files, Trace } from "../trace/trace-file.ts";
+import type { Picture } from "./page/picture.ts";
+
+export interface TestFailure extends Pick<Picture, "explanation"> {
+  /** The files from which a command loads the model. */
+  readonly files: Files;
+  /** The call stack of the model's definition. */
+  readonly sites: readonly Site[];
+  readonly trace: Trace;
+}
+
+const MOST_SECONDS = 60;
+
+/** Returns what has been found within the given time, which may be nothing. */
+export function explainedApart(failure: TestFailure, seconds: number): Pick<Picture, "explanation" | "source"> {
+  try {
+    // Load lazily, since every model imports this file through `schedules`.
+    const { spawnSync }: typeof processes = createRequire(import.meta.url)("node:child_process");
+    const { output } = spawnSync(process.execPath, [join(PACKAGE, "dist/comparing-for-test.js")], {
+      input: serialize(failure),
+      stdio: ["pipe", "ignore", "ignore", "pipe"],
+      // The replay must not count towards the coverage of the tests.
+      env: { ...process.env, NODE_V8_COVERAGE: "" },
+      timeout: Math.ceil(1000 * Math.min(seconds, MOST_SECONDS)),
+      maxBuffer: Number.POSITIVE_INFINITY,
+    });
+    return deserialize(output[3] as Buffer);
+  } catch {
+    return {};
+  }
+}
