@@ -1,6 +1,8 @@
 /** Shows the step that a bug changes, comparing its actual effect with its effect without the bug. */
+import { printable } from "../base/printable.ts";
 import type { Cause as Step } from "../report/page/picture.ts";
 import { Text } from "./value.tsx";
+import { differingWords } from "./word-difference.ts";
 
 export function Cause({ step, event, isNext = false, happened, expected, isSufficient = false, revision }: Step) {
   return (
@@ -23,7 +25,7 @@ export function Cause({ step, event, isNext = false, happened, expected, isSuffi
               <td key={side}>
                 {texts.map((text) => (
                   <div key={text}>
-                    <Text text={text} limit={300} />
+                    <Phrase text={text} others={side === 0 ? expected : happened} />
                   </div>
                 ))}
               </td>
@@ -34,4 +36,18 @@ export function Cause({ step, event, isNext = false, happened, expected, isSuffi
       {isSufficient && <p>With step {step} as expected, the rest of the run violates no property.</p>}
     </section>
   );
+}
+
+/** Comparing takes quadratic time, so longer phrases and longer lists are shown plainly. */
+const MOST_CHARACTERS = 300;
+const MOST_PHRASES = 30;
+
+function Phrase({ text, others }: { readonly text: string; readonly others: readonly string[] }) {
+  if (text.length > MOST_CHARACTERS || others.length > MOST_PHRASES)
+    return <Text text={text} limit={MOST_CHARACTERS} />;
+  const words = differingWords(
+    printable(text),
+    others.map((other) => printable(other)),
+  );
+  return <bdi>{words.map((word, at) => (word.differs ? <mark key={at}>{word.text}</mark> : word.text))}</bdi>;
 }

@@ -1,12 +1,15 @@
 /** The page header: the violated properties, the step at which each fails, and the replay command. */
+
 import { useState } from "preact/hooks";
+import { placeText } from "../report/page/code.ts";
 import type { Picture } from "../report/page/picture.ts";
 import { Brief, Text } from "./value.tsx";
 
 export function Head({ picture, select }: { readonly picture: Picture; readonly select: (row: number) => void }) {
   const { verdict, property, model, evidence, about, steps, loop, notes, parameters, replay, judgements } = picture;
-  const { breaks = [] } = picture.explanation ?? {};
+  const { breaks = [], place, member } = picture.explanation ?? {};
   const rule = judgements.find(({ name }) => name === breaks[0]?.property)?.about ?? about;
+  const origin = placeText(place, member);
   const count = `${steps.length} ${steps.length === 1 ? "step" : "steps"}`;
   const facts = [count, ...(steps.length === 0 || loop !== undefined ? [] : notes)];
   const settings = Object.entries(parameters).map(([name, value]) => `${name}=${value}`);
@@ -68,6 +71,11 @@ export function Head({ picture, select }: { readonly picture: Picture; readonly 
             ),
           )}
           {evidence.length === 0 && (property === "" ? "no violation" : "holds at the end of this run")}
+          {origin !== "" && (
+            <small class="place">
+              <Brief text={origin} limit={200} />
+            </small>
+          )}
         </li>
       </ol>
       {rule !== "" && (

@@ -13,18 +13,14 @@ export const FEW = 30;
 const FATES: Readonly<Record<MessageFault, Arrow["kind"]>> = { lose: "is lost", duplicate: "is duplicated" };
 
 /** The padding and line height of a row. */
-const PADDING = 10;
+const PADDING = 12.5;
 const LINE = 16.5;
-/** The average character width of the small text in a row. */
-const LETTER = 6.7;
-/** The same for the heading of a row, and for the bold name in it. */
+/** The average character width of the heading of a row, and of the bold name in it. */
 const HEADING_LETTER = 7.5;
 const NAME_LETTER = 8.6;
 /** The maximum lengths of the two parts of a heading. */
 export const MOST_WHO = 80;
 export const MOST_WHAT = 60;
-/** The maximum number of lines per text. The full text is shown in the state panel. */
-const MOST_LINES = 2;
 /** The height of the arrow for a message that is never delivered. */
 const DROP = 15;
 
@@ -59,11 +55,8 @@ export function headingLines(heading: Heading, room: number): number {
   return (heading.who === "" ? 0 : 1) + Math.ceil(nameWidth(heading.what) / room);
 }
 
-/** Estimates the height of a row from the lines of its heading and tags, its text and the available width. */
-export function rowHeight(above: number, texts: readonly string[], room: number): number {
-  const lines = texts.map((text) => Math.min(MOST_LINES, Math.ceil((text.length * LETTER) / room)));
-  return PADDING + LINE * Math.max(2, above + lines.reduce((sum, each) => sum + each, 0));
-}
+/** Returns the height of a row whose heading and tags take this many lines. */
+export const rowHeight = (lines: number): number => PADDING + LINE * lines;
 
 export class Places {
   /** The width of a lane that is not collapsed. */

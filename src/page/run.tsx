@@ -1,4 +1,5 @@
 /** The trace viewer. It shows the violation, the steps, and the state after the selected step. */
+
 import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { roleOf } from "../define/event.ts";
@@ -7,6 +8,7 @@ import { AbstractSteps } from "./abstract-steps.tsx";
 import { rememberStep, stepInAddress } from "./address.ts";
 import { bandsOf, type Chosen, chosenAtFirst } from "./bands.ts";
 import { Cause } from "./cause.tsx";
+import { Code } from "./code.tsx";
 import { colourOf } from "./colours.ts";
 import { type Complete, completing } from "./completing.ts";
 import { findIn } from "./find.ts";
@@ -91,6 +93,7 @@ export function Run({ picture, beside, shown, onShow }: RunOf) {
         <section class="right" aria-label="The state" tabIndex={0}>
           <Now picture={picture} at={selected} />
           {cause?.step === selected && <Cause {...cause} />}
+          <Code picture={picture} at={selected} />
           {selected === last && <Afterwards sections={picture.afterwards} />}
           {selected === last && picture.abstractSteps && <AbstractSteps {...picture.abstractSteps} />}
           {beside?.(selected, complete)}

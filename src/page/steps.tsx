@@ -52,9 +52,8 @@ export function Story({ picture, selected, select, found, bands }: Story) {
     const room = Math.max(words, size.width - widths.all) - margin;
     const heights = Array.from({ length: steps.length + 1 }, (_, row) => {
       const step = steps[row - 1];
-      const above = (step ? headingLines(step, room) : 1) + tagsOf(picture, row, marks.get(row)).length;
-      const texts = [...textsOf(picture, row), ...(step?.internal ?? [])];
-      return Math.max(rowHeight(above, texts, room), labelsHeight(tracks, row));
+      const lines = (step ? headingLines(step, room) : 1) + tagsOf(picture, row, marks.get(row)).length;
+      return Math.max(rowHeight(lines), labelsHeight(tracks, row));
     });
     return new Places(picture, widths, heights);
   }, [picture, widths, marks]);
@@ -182,27 +181,25 @@ interface WordsOf extends Pick<RowOf, "picture" | "row"> {
 
 function Words({ picture, row, tags }: WordsOf) {
   const { who = "", what = "start", internal = [] } = picture.steps[row - 1] ?? {};
+  const texts = [...textsOf(picture, row), ...internal];
   return (
     <span class="words">
       {who !== "" && <Brief text={who} limit={MOST_WHO} />}{" "}
       <b>
         <Brief text={what} limit={MOST_WHAT} />
       </b>
+      <span class="rest" title={printable(texts.filter(Boolean).join("; "), 2000)}>
+        {texts.map(
+          (text, at) =>
+            text !== "" && (
+              <small key={at} class={["", "changes", "history"][at] ?? "internal"}>
+                <Brief text={text} limit={300} />
+              </small>
+            ),
+        )}
+      </span>
       {tags.map((tag) => (
         <Tag key={tag.sign} {...tag} />
-      ))}
-      {textsOf(picture, row).map(
-        (text, at) =>
-          text !== "" && (
-            <small key={at} class={["", "changes", "history"][at]} title={printable(text, 2000)}>
-              <Brief text={text} limit={300} />
-            </small>
-          ),
-      )}
-      {internal.map((text) => (
-        <small key={text} class="internal" title={printable(text, 2000)}>
-          <Brief text={text} limit={300} />
-        </small>
       ))}
     </span>
   );
@@ -214,7 +211,7 @@ function textsOf({ steps, start = "" }: Picture, row: number): readonly [string,
   return [[source, details].filter(Boolean).join(" · "), changes.join("; "), history.join("; ")];
 }
 
-/** Returns the tags that appear between the event and the details of a row, one per line. */
+/** Returns the tags that appear below the event of a row, one per line. */
 function tagsOf({ steps, loop, explanation }: Picture, row: number, marks?: Landmarks): TagOf[] {
   const { cause } = explanation ?? {};
   const { broken = [], reached = [] } = marks ?? {};

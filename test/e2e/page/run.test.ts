@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -14,6 +15,7 @@ import { executedTwice, pictureOfViolation } from "../../properties/fact-models.
 import { run } from "../../run-cli.ts";
 import { disk, lease, links } from "../../trace/fixtures/faults.ts";
 import { walk } from "../../trace/walk.ts";
+import { broken, CHECK } from "../commands/broken-counter.ts";
 import { countWork, executablePath, foundByAxe, HIDDEN, type Look, Screen, textOn } from "./browser.ts";
 import { overlappingLeases } from "./late-lease.ts";
 import { brokenBy, drawn, ring } from "./runs.ts";
@@ -49,6 +51,27 @@ describe.skipIf(executablePath === undefined)("the HTML page of a run", () => {
     const says = async (text: string) => await expect.poll(() => page.locator("output").innerText()).toBe(text);
     return { page, requests, complaints, isAt, says };
   };
+
+  test("shows the lines that a step ran as text, and the words in which the cause differs", async () => {
+    const next = `export function next(n) {\n  if (n === 2) return 7; // </script><b>\n  return n + 1;\n}\n`;
+    const { folder, synod } = broken({}, { "next.js": next });
+    await synod(CHECK);
+    const { page, isAt } = await opened(readFileSync(join(folder, "reports/traces/counter.small.html"), "utf8"));
+    const ran = () => page.locator(".code mark").allInnerTexts();
+    expect(await page.locator("section.cause mark").allInnerTexts()).toEqual(["7", "3"]);
+    expect(await ran()).toContain("  if (n === 2) return 7; // </script><b>");
+    expect(await ran()).not.toContain("  return n + 1;");
+    expect(await foundByAxe(page)).toEqual([]);
+    await page.keyboard.press("ArrowUp");
+    await isAt(2);
+    expect(await ran()).toContain("  return n + 1;");
+  });
+
+  test("fits 14 steps on the screen of a laptop", async () => {
+    const { page } = await opened(goesRound(3, 14), { width: 1366, height: 768 });
+    const [rows, frame] = await Promise.all([".rows", ".story"].map((each) => page.locator(each).boundingBox()));
+    expect(rows?.height).toBeLessThan((frame?.height ?? 0) - 30);
+  });
 
   test("shows the table of a hidden observer instead of its fields, with links to the steps", async () => {
     const picture = await pictureOfViolation(executedTwice("<i>a</i>"), "exactly-once");
