@@ -1,15 +1,20 @@
-/** Saves the traces of failed tests, and builds the commands that replay and shrink them. */
+/** Saves the traces and pages of failed tests, and builds the commands that replay and shrink them. */
+
 import { relative, resolve, sep } from "node:path";
 import { packageManagerOf } from "../base/package-manager.ts";
 import { quoted } from "../base/shell.ts";
-import { isAuthored, PACKAGE, type Site, type Sites, shippedFile } from "../base/site.ts";
+import { definingSites, isAuthored, isOwnFile, PACKAGE, type Site, type Sites, shippedFile } from "../base/site.ts";
 import type { Checkable } from "../define/model.ts";
 import { reasonOf } from "../errors.ts";
+import { pageOf } from "../report/page/page.ts";
+import { pictureOf } from "../report/page/picture-of.ts";
 import type { TraceView } from "../report/parts/trace-text.ts";
+import { explainedApart } from "../report/test-failure.ts";
 import { replayLine, traceFileName } from "../report/trace/trace-of.ts";
 import { digestOf } from "../trace/encoding.ts";
+import { replay } from "../trace/replay.ts";
 import { baseOf } from "../trace/saved.ts";
-import { type Files, type Trace, writeTrace } from "../trace/trace-file.ts";
+import { type Files, type Trace, writeTrace, writeWhole } from "../trace/trace-file.ts";
 import { canonicalText } from "../values/value.ts";
 import type { RunningTest } from "./running-test.ts";
 
@@ -29,6 +34,8 @@ interface Saved {
   readonly path: string;
   readonly commands?: { readonly replay: string; readonly shrink: string };
   readonly note?: string;
+  /** The files from which to load the model, if it is the user's own. */
+  readonly files?: Files | undefined;
 }
 
 /**
@@ -43,7 +50,56 @@ export function savedTrace(model: Checkable, trace: Trace, text: string, test: R
     return { path, note: `The trace: ${path}. To use \`synod replay\`, ${ADVICE[files]}.` };
   const lineOf = (command: string) =>
     replayLine(isSource ? `npm run ${command} --` : `${execCommand()} synod ${command}`, path, files);
-  return { path, commands: { replay: lineOf("replay"), shrink: lineOf("shrink") } };
+  return {
+    path,
+    files: ownFilesOf(model, files, test),
+    commands: { replay: lineOf("replay"), shrink: lineOf("shrink") },
+  };
+}
+
+/** A library function such as `logModel` may have defined the model on behalf of the user's file. */
+function ownFilesOf({ definedAt }: Checkable, files: Files, test: RunningTest): Files | undefined {
+  if (files.file !== undefined && isOwnFile(resolve(files.file))) return files;
+  const file = moduleOf(() => definingSites(definedAt).filter((site) => isOwnFile(site.file)), test);
+  return file === undefined ? undefined : { ...files, file };
+}
+
+/** What the reports call the function that `fc.property` is given. */
+export const PREDICATE = "your predicate";
+
+interface Drawn extends Pick<TraceView, "explanation"> {
+  readonly page?: string;
+}
+
+/** Explains a saved failure as a command would, within `seconds`, and writes its page next to the trace. */
+export function savedPage(
+  whole: Checkable,
+  trace: Trace,
+  { path, files, commands }: Saved,
+  seconds: number,
+  checked: Checkable["properties"] = [],
+): Drawn {
+  const { initial, steps, loop, evidence, wasFine } = trace;
+  const name = wasFine ? PREDICATE : trace.property;
+  const own = whole.properties.find((each) => each.name === name);
+  const foreign = own ? [] : checked.filter((each) => each.name === name);
+  const model = { ...whole, properties: [...whole.properties, ...foreign] };
+  try {
+    const run = replay(model.system.fresh("trusting"), initial, steps, loop);
+    const property = own ?? foreign[0] ?? { name, about: "" };
+    const plain = pictureOf({ model, run, property, verdict: "violated", evidence, replay: commands?.replay });
+    // Only the test can evaluate a predicate or a property of its own, so no other model can show their cause.
+    const explanation = own ? plain.explanation : plain.explanation && { ...plain.explanation, cause: undefined };
+    const sites = model.definedAt?.() ?? [];
+    const code = own && files && explainedApart({ explanation, files, sites, trace }, seconds);
+    const picture = { ...plain, explanation, ...code };
+    const page = path.replace(/json$/, "html");
+    writeWhole(resolve(page), pageOf(picture));
+    return { explanation: picture.explanation, page };
+  } catch {
+    // Drawing runs more of the model's code than a search does, and must not hide the failure.
+    return {};
+  }
 }
 
 /** Returns the command that runs a test again. That repeats a search, but not the random runs of fast-check. */
@@ -116,16 +172,22 @@ function placeOf(site: Site | undefined): string | undefined {
   return place !== "" && !place.startsWith("..") && !place.split(sep).includes("node_modules") ? place : undefined;
 }
 
+/** The seconds that an explanation may take if the timeout of the test is unknown. */
+const WITHOUT_TEST = 15;
+
 /**
  * Saves the trace of a fast-check run. Its seed is not enough, because it would produce a different run once the model
  * changes.
  */
-export function followUpOf(model: Checkable, trace: Trace): Pick<TraceView, "notes" | "commands"> {
+export function followUpOf(model: Checkable, trace: Trace): Pick<TraceView, "notes" | "commands" | "explanation"> {
   const { parameters, initial, steps } = trace;
   const run = [parameters, initial, steps.map(({ event, choice }) => ({ event, choice }))];
   try {
-    const { commands = {}, note } = savedTrace(model, trace, canonicalText(run));
-    return { commands, notes: note === undefined ? [] : [note] };
+    const saved = savedTrace(model, trace, canonicalText(run));
+    const { commands, note } = saved;
+    const isException = trace.verdict !== "violated" && !trace.wasFine;
+    const { explanation, page } = isException ? {} : savedPage(model, trace, saved, WITHOUT_TEST);
+    return { explanation, commands: { ...commands, page }, notes: note === undefined ? [] : [note] };
   } catch (failure) {
     return { notes: [`the trace could not be saved: ${reasonOf(failure)}`] };
   }

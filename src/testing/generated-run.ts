@@ -21,11 +21,13 @@ import { History } from "../trace/history.ts";
 import { effectsWith, type Values } from "../trace/interpret.ts";
 import { type Replay, replay } from "../trace/replay.ts";
 import { messagesSentBy } from "../trace/sent.ts";
+import { NOTHING_THROWS } from "../trace/throwing.ts";
+import type { Trace } from "../trace/trace-file.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import { sameValue } from "../values/value.ts";
 import { type Cells, valuesOf } from "../walk/step.ts";
 import type { Schedule } from "../walk/walk.ts";
-import { followUpOf } from "./follow-up.ts";
+import { followUpOf, PREDICATE } from "./follow-up.ts";
 import type { Source } from "./sources.ts";
 
 /** A run of a model. fast-check prints it as a readable trace. */
@@ -100,6 +102,9 @@ export class GeneratedRun<State> {
   private outputs: readonly StepOutput[] | undefined;
   /** Whether shrinking has moved on to another run. In verbose mode, fast-check prints such runs too. */
   private isPassed = false;
+  /** Whether fast-check has tried to shrink this run, which is the only sign that the predicate has failed on it. */
+  private hasFailed = false;
+  private followUp: ReturnType<typeof followUpOf> | undefined;
 
   /** Throws SYN023 if the run's violation does not reproduce. */
   static of<State>(
@@ -167,6 +172,7 @@ export class GeneratedRun<State> {
    */
   *simpler(): Generator<GeneratedRun<State>> {
     const { parent } = this.origin;
+    this.hasFailed = true;
     if (parent !== undefined) parent.isPassed = true;
     for (const generated of this.candidates()) {
       yield generated;
@@ -246,24 +252,37 @@ export class GeneratedRun<State> {
     const { model } = this.source;
     const { parent, lengthAtFirst } = this.origin;
     const { start, steps } = failure ?? this.auditedReplay();
-    const isSaved = failure !== undefined && !this.isPassed;
-    const { notes = [], commands = {} } = isSaved ? followUpOf(model, traceOf(model, failure)) : {};
-    const ending = failure === undefined ? `of ${plural(steps.length, "step")}` : `violated ${lengthText(failure)}`;
+    if (!this.isPassed && (failure !== undefined || this.hasFailed))
+      this.followUp ??= followUpOf(model, failure ? traceOf(model, failure) : this.traceOfPredicate({ start, steps }));
+    const { notes = [], commands = {}, explanation } = this.followUp ?? {};
+    const [subject, verb] = this.hasFailed ? [PREDICATE, "failed after"] : ["a run", "of"];
+    const ending = failure ? `violated ${lengthText(failure)}` : `${verb} ${plural(steps.length, "step")}`;
+    const caveat = failure === undefined && commands.replay !== undefined ? [ONLY_STEPS] : [];
     const view: TraceView = {
       mark: "✗",
       model: model.name,
-      property: failure?.property ?? "a run",
+      property: failure?.property ?? subject,
       ending: steps.length < lengthAtFirst ? `${ending}, down from ${count(lengthAtFirst)}` : ending,
       evidence: failure?.evidence,
+      explanation: failure && explanation,
       start,
       steps,
       loop: failure?.loop,
-      notes: [briefSettings(setToIn(model)), ...notes],
-      commands: parent === undefined ? commands : { replay: commands.replay },
+      notes: [briefSettings(setToIn(model)), ...notes, ...caveat],
+      commands: failure && parent === undefined ? commands : { replay: commands.replay, page: commands.page },
     };
     return traceText(view, PAGE);
   }
+
+  /** To a command, this is a run without a failure. Even a model without properties must not throw in it. */
+  private traceOfPredicate({ start, steps }: Pick<Replay, "start" | "steps">): Trace {
+    const evidence = { message: "the predicate of the test fails on this run", details: {} };
+    const run = { property: NOTHING_THROWS, evidence, initial: this.candidate.initial, start, steps };
+    return { ...traceOf(this.source.model, run), verdict: "step threw", wasFine: true };
+  }
 }
+
+const ONLY_STEPS = "a replay shows the steps, but only the test evaluates the predicate";
 
 function outputsOf(system: System<unknown>, { steps }: Schedule, states: readonly Values[]): StepOutput[] {
   const history = new History(system, undefined, states);

@@ -96,7 +96,9 @@ test("prints a run that fails a custom assertion without violating any model pro
     fc.property(runs, ({ events }) => events.length < 9),
     { seed: 3 },
   );
-  expect(fc.defaultReportMessage(details)).toMatch(/\n✗ a run {2}a system {2}of 9 steps.*\n\n {3}1 {2}primary \d/);
+  expect(fc.defaultReportMessage(details)).toMatch(
+    /\n✗ your predicate {2}a system {2}failed after 9 steps.*\n\n {3}1 {2}primary \d/,
+  );
 });
 
 const textOf = ({ events, holds }: Run<unknown>) => `${holds} ${canonicalText(events)}`;
