@@ -28,7 +28,7 @@ import {
   violatesNothing,
   withResultOf,
 } from "./correction.ts";
-import { type LaterStep, nearestSteps, stalledSteps } from "./later-steps.ts";
+import { type LaterStep, nearestSteps, outcomesIn, stalledRun, withoutFaults } from "./later-steps.ts";
 import { NewFields } from "./new-fields.ts";
 import { evaluationsOf, isBroken } from "./page/evaluations.ts";
 import type { Cause, Explanation } from "./page/picture.ts";
@@ -232,11 +232,11 @@ type Otherwise = { readonly at: number; readonly expected: Enabled };
 /** A recovery has no budget of timeouts, and the step that differs may be too far away for a search. */
 function causeInRecovery<State>(versions: Versions<State>, property: Property<State>, run: Replay) {
   const source = versions.system;
-  const links = source.components.some(({ isPermanent }) => isPermanent) ? "stay cut" : "heal";
-  const [system, sound] = [source, versions.sound].map((each) => each.synchronous?.(links));
+  const [system, sound] = [source, versions.sound].map(withoutFaults);
   if (system === undefined || sound === undefined) return undefined;
   const history = new History(system, undefined, system.initial);
-  return causeAmong(stalledSteps(source, sound, property, run), { ...versions, system, sound, history }, run);
+  const later = outcomesIn(sound, stalledRun(source, sound, property, run));
+  return causeAmong(later, { ...versions, system, sound, history }, run);
 }
 
 /** The maximum number of steps to compare beyond the end of the run. */

@@ -24,22 +24,31 @@ export function* nearestSteps(system: System<unknown>, sound: System<unknown>, s
   }
 }
 
-/** Yields the steps of the fault-free run that violates a `recovers` property. `sound` must be synchronous. */
-export function* stalledSteps<State>(
+/** Returns the version of a system in which `recovers` makes its runs. */
+export function withoutFaults({ components, synchronous }: System<unknown>): System<unknown> | undefined {
+  return synchronous?.(components.some(({ isPermanent }) => isPermanent) ? "stay cut" : "heal");
+}
+
+/** Returns the fault-free run that violates a `recovers` property, as steps of `target`, which has no faults. */
+export function stalledRun<State>(
   system: System<State>,
-  sound: System<unknown>,
+  target: System<unknown>,
   property: Property<State>,
   run: Course,
-): Generator<LaterStep> {
+): readonly Attempted[] {
   let stalled: readonly Attempted[] = [];
   const onMiss = (source: System<unknown>, steps: readonly Attempted[]) => {
     // The property may have a system of its own, with other budgets.
-    const places = sound.components.map(({ name }) => source.components.findIndex((each) => each.name === name));
-    const initial = startOf(sound, 0);
+    const places = target.components.map(({ name }) => source.components.findIndex((each) => each.name === name));
+    const initial = startOf(target, 0);
     const moved = (values: Values) => places.map((place, at) => (place < 0 ? initial[at] : values[place]));
     stalled = steps.slice(0, MOST_STEPS).map(({ before, event }) => ({ before: moved(before), event }));
   };
   tallying({ ...newTally("evidence"), onMiss }, () => evidenceAtEnd(system, property, run));
-  for (const { before, event } of stalled)
+  return stalled;
+}
+
+export function* outcomesIn(sound: System<unknown>, steps: readonly Attempted[]): Generator<LaterStep> {
+  for (const { before, event } of steps)
     for (const outcome of outcomesOf(sound, before, event)) yield [before, outcome];
 }

@@ -5,7 +5,7 @@
 
 import { existsSync } from "node:fs";
 import type { Profiler, Session } from "node:inspector/promises";
-import { isAbsolute, relative, sep } from "node:path";
+import { isAbsolute, join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { memoised } from "../../../base/memo.ts";
 import { isAuthored, isOwnFile, PACKAGE } from "../../../base/site.ts";
@@ -19,6 +19,8 @@ interface Script {
   /** Their files are relative to the working directory. */
   readonly tokens: readonly Token[];
 }
+
+const MODELS = join(PACKAGE, "models", sep);
 
 export class Coverage {
   private readonly session: Session;
@@ -76,7 +78,9 @@ export class Coverage {
     const { scriptSource: code } = await this.session.post("Debugger.getScriptSource", { scriptId });
     const names = new Map<string, string>();
     const nameOf = (file: string) =>
-      (this.isBundled || isOwnFile(file)) && existsSync(file) ? relative(this.folder, file).replaceAll(sep, "/") : "";
+      (isOwnFile(file) || file.startsWith(MODELS)) && existsSync(file)
+        ? relative(this.folder, file).replaceAll(sep, "/")
+        : "";
     const tokens = tokensOf(path, code).map((token) => ({ ...token, file: memoised(names, token.file, nameOf) }));
     return { code, tokens: tokens.filter(({ file }) => file !== "") };
   }
@@ -96,7 +100,8 @@ function functionsRun({ code, tokens }: Script, functions: readonly Profiler.Fun
   let coveredUntil = 0;
   for (const { functionName, ranges } of functions) {
     const [{ startOffset, endOffset, count }] = ranges as [Profiler.CoverageRange];
-    const name = nameGivenAt(code, startOffset, endOffset) ?? functionName;
+    // A bundler numbers the names that several files use.
+    const name = nameGivenAt(code, startOffset, endOffset) ?? functionName.replace(/\$\d+$/, "");
     if (count === 0 || (name === "" && endOffset <= coveredUntil)) continue;
     const own = tokens.filter(({ offset }) => startOffset <= offset && offset < endOffset);
     const [first] = own;

@@ -1,8 +1,11 @@
 /** Replays a trace with coverage, to find the code that each step runs. */
+
 import type { Checkable } from "../../../define/model.ts";
-import { isRecovery } from "../../../define/property.ts";
+import { isRecovery, type Property } from "../../../define/property.ts";
+import type { System } from "../../../define/system.ts";
+import { stalledRun, withoutFaults } from "../../../report/later-steps.ts";
 import type { Executed } from "../../../report/page/code.ts";
-import { type Enabled, startOf, stepsWith, type Values } from "../../../trace/interpret.ts";
+import { type Course, type Enabled, startOf, stepsWith, type Values } from "../../../trace/interpret.ts";
 import { evidenceAtEnd } from "../../../trace/replay.ts";
 import { flightsOf } from "../../../trace/sent.ts";
 import type { Trace } from "../../../trace/trace-file.ts";
@@ -20,7 +23,7 @@ export interface CoveredRun {
 
 /** Reading the counters takes milliseconds, so a long run gets that only for this many of its last steps. */
 const LAST_STEPS = 50;
-/** How many states beyond a dead end are explored. */
+/** How many states are explored beyond the end of a run. */
 const FOLLOWING = 200;
 
 /** `wanted` has the numbers of the steps that are covered however early they are. */
@@ -44,7 +47,7 @@ export async function coverRun(
   const property = model.properties.find((each) => each.name === name);
   if (property !== undefined && (isRecovery(property) || property.kind === "possible")) {
     try {
-      evidenceAtEnd(system, property, { states, steps }, FOLLOWING);
+      await continueRun(coverage, system, property, { states, steps });
     } catch {
       // The verdict is known already, so it does not matter that a limit has cut this evaluation short.
     }
@@ -52,4 +55,16 @@ export async function coverRun(
   }
   const senders = flightsOf(system.components, { states, steps }).copies.map((copy) => copy?.sentIn);
   return { executed, executable: coverage.executable, senders };
+}
+
+async function continueRun(coverage: Coverage, system: System<unknown>, property: Property<unknown>, run: Course) {
+  const faultFree = isRecovery(property) ? withoutFaults(system) : undefined;
+  if (faultFree === undefined) {
+    evidenceAtEnd(system, property, run, FOLLOWING);
+    return;
+  }
+  const stalled = stalledRun(system, faultFree, property, run);
+  // The property has also made runs that recover, with other nodes down.
+  await coverage.reset();
+  for (const { before, event } of stalled.slice(0, FOLLOWING)) stepsWith(faultFree, before, event);
 }

@@ -41,7 +41,10 @@ export async function withCode(
   };
 }
 
-/** Returns the cause, the steps that violate a property, and the continuation, as far as they ran the user's code. */
+/**
+ * Returns the cause, the steps that violate a property, and the continuation or else the sender of the last message, as
+ * far as they ran the user's code.
+ */
 function decisiveIn({ cause, breaks }: Explanation, { executed, senders }: CoveredRun): Executed[] {
   const own = executed.filter(({ functions }) => functions.length > 0);
   const at = (moment: Moment | undefined) => own.find(({ when }) => when === moment);
@@ -49,7 +52,7 @@ function decisiveIn({ cause, breaks }: Explanation, { executed, senders }: Cover
   const behind = (step: number) =>
     at(step) ?? at(senders[step - 1]) ?? own.findLast(({ when }) => typeof when === "number" && when < step);
   const violating = breaks.map(({ step = senders.length }) => behind(step));
-  const all = [at(cause?.isNext ? "next" : cause?.step), ...violating, at("afterwards")];
+  const all = [at(cause?.isNext ? "next" : cause?.step), ...violating, at("afterwards") ?? at(senders.at(-1))];
   return [...new Set(all)].filter((each) => each !== undefined);
 }
 
@@ -59,15 +62,16 @@ const sizeOf = ({ line, lastLine }: FunctionPlace): number => lastLine - line;
 function byRarity(step: Executed, { executed: all }: CoveredRun): FunctionPlace[] {
   const usesOf = ({ file, line }: FunctionPlace) =>
     all.filter(({ functions }) => functions.some((each) => each.file === file && each.line === line)).length;
-  const ranked = step.functions.map((place) => ({ place, uses: usesOf(place) }));
+  // A continuation has many steps, so all of its handlers matter alike.
+  const ranked = step.functions.map((place) => ({ place, uses: step.when === "afterwards" ? 0 : usesOf(place) }));
   ranked.sort((a, b) => a.uses - b.uses || sizeOf(b.place) - sizeOf(a.place));
   return ranked.map(({ place }) => place);
 }
 
 /** Coverage has no call stack, so the handler is taken to be the longest function that is named after the event. */
 function withHandlerFirst(functions: readonly FunctionPlace[], { trigger }: Executed): readonly FunctionPlace[] {
-  const plain = (name: string) => name.toLowerCase().replaceAll(/[-_ ]/g, "");
-  const named = functions.filter(({ name }) => trigger !== undefined && plain(name).endsWith(plain(trigger)));
+  const plain = (name: string) => name.toLowerCase().replaceAll(/^(?:on|handle)|[-_ ]/g, "");
+  const named = functions.filter(({ name }) => trigger !== undefined && plain(name) === plain(trigger));
   const [handler] = named.sort((a, b) => sizeOf(b) - sizeOf(a));
   return handler === undefined ? functions : [...new Set([handler, ...functions])];
 }
