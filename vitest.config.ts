@@ -80,6 +80,8 @@ export default defineConfig({
     env: {
       // Failures are compared with HEAD. Hide this repository, so that no test depends on uncommitted changes.
       GIT_CEILING_DIRECTORIES: import.meta.dirname,
+      // Naming the code of a failure takes a process, which would compile the sources again. Its tests switch it on.
+      SYNOD_NO_SOURCE: "1",
     },
     // Server and browser tests mostly wait, so one worker per core would leave some cores idle.
     maxWorkers: availableParallelism() + 1,

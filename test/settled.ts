@@ -35,8 +35,8 @@ export function settled(text: string, folder: string): string {
 /** The figures that depend on which runs a seed gives, and their masks. */
 const BY_SEED: readonly (readonly [RegExp, string])[] = [
   [/[\d,]+ steps? · [\d,]+ states? · [\d,]+ local states?/g, "N steps · N states · N local states"],
+  [/[\d,]+ steps? · [\d,]+ states?$/gm, "N steps · N states"],
   [/[\d,]+ steps?(?= in 0\.00 s| · states are counted)/g, "N steps"],
-  [/(?<=no failure in .*\S) +[\d,]+ steps?(?= {2}0\.00 s)/g, "  N steps"],
   [/(?<=violated.*\S) +[\d,]+ steps?(?= {2}0\.00 s\n(?:(?!\$ ).*\n)*.* runs? with seed)/g, "  N steps"],
   [/^ *plus [\d,]+ runs? in the simulator.*\n/gm, ""],
   [/[\d,]+(?= sampled in the simulator)/g, "N"],
@@ -45,6 +45,7 @@ const BY_SEED: readonly (readonly [RegExp, string])[] = [
   [/(?<=furthest runs: .*)\d+(?:,\d+)*/g, "N"],
   [/(?<=\(run |reached in run )[\d,]+/g, "N"],
   [/run [\d,]+ (with seed \d+), strategy [\w-]+/g, "run N $1, strategy S"],
+  [/run [\d,]+(?= with seed)/g, "run N"],
   // A simulation stops at its first failure.
   [/((?:failed: |bugs? caught).* {3})[\d,]+ runs?(?= with seed)/g, "$1N runs"],
   // The failing run may be as short as the shrunk one.

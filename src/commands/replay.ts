@@ -179,9 +179,9 @@ export async function compared<Shown extends Pick<Replayed, "explanation">>(
   const { parameters, definedAt } = whole;
   const comparison = new Comparison(terminal, options, (line) => terminal.stderr.write(`${line}\n`));
   const request = { ...trace, parameters, initial, steps, loop };
-  const explanation = await comparison.explain(shown.explanation, { file, definedAt }, request);
+  const explained = await comparison.explain(shown, { file, definedAt }, request);
   await comparison.end();
-  return { ...shown, explanation };
+  return explained;
 }
 
 export type NamedTrace = Awaited<ReturnType<typeof traceNamed>>;

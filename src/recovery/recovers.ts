@@ -23,6 +23,7 @@ import { type Continuation, continuing, type Setup, type Start } from "./continu
 import { type AnyNodes, anyNodesText, requireAnyNodes, setsOf } from "./down.ts";
 import { asBoolean, goalIn } from "./goal.ts";
 import { leavingRoomFor, recoveringIn, untilRecovered } from "./recovering.ts";
+import { stepsUpTo } from "./run-state.ts";
 import { explain } from "./stuck.ts";
 import { WITHIN } from "./synchronous-run.ts";
 
@@ -240,6 +241,7 @@ function missFrom<State>(
   if (!tally.needsEvidence) return { evidence: UNEXPLAINED, cutOff };
 
   const run = attempt.missedRun();
+  tally.onMiss?.(continuation.cluster.system, stepsUpTo(run.runState));
   const missing = (state: State) => recovery.missing(state, down);
   const reason = missingIn({ name, missing }, continuation.stateAt(run.runState));
   const miss = { run, isGoal: goal.isMet, within, down, isUndecided, isEditable: !isOfBundledModel(definedAt) };

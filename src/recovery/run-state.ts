@@ -1,6 +1,7 @@
 /** The states of a fault-free run. Each knows the step that has led to it. */
+import type { Attempted } from "../define/continuations.ts";
 import type { InternedEvent } from "../walk/interned-event.ts";
-import { type Cell, type Cells, fingerprintOf, isSameState, type Step } from "../walk/step.ts";
+import { type Cell, type Cells, fingerprintOf, isSameState, type Step, valuesOf } from "../walk/step.ts";
 
 /** A move with its step, or with one outcome of that step. */
 export interface Enabled {
@@ -24,6 +25,14 @@ export function runStatesBetween(first: RunState, last: RunState): RunState[] {
   const runStates: RunState[] = [];
   for (let each = last; each !== first; each = each.before!) runStates.push(each);
   return runStates.reverse();
+}
+
+/** Returns the steps that have led to a run state, with plain values. */
+export function stepsUpTo(last: RunState): Attempted[] {
+  const steps: Attempted[] = [];
+  for (let each = last; each.before !== undefined; each = each.before)
+    if (each.taken !== undefined) steps.push({ before: valuesOf(each.before.cells), event: each.taken.move.event });
+  return steps.reverse();
 }
 
 /** Returns the value of an observer. `atStart` supplies it for the first run state of the run. */

@@ -1,4 +1,5 @@
 // Where the bounds leave room, some runs are long, and fault-free runs do not crowd them out.
+
 import fc from "fast-check";
 import {
   actorSystem,
@@ -13,6 +14,7 @@ import {
   violation,
 } from "synod";
 import { expect, test } from "vitest";
+import { PAGE } from "../../src/report/parts/layout.ts";
 import { cutText } from "../../src/report/text.ts";
 import { ROUND, Runner } from "../../src/simulate/runner.ts";
 import { Random } from "../../src/walk/random.ts";
@@ -73,7 +75,7 @@ test("the limit on simulated runs grows when it cuts one off", async () => {
 test("a given depth cuts simulated runs off, and the report says so", async () => {
   const result = await simulate(modelOf(rally(500), below(500)), { seed: 1, runs: 2, depth: 300 });
   expect(result.failures).toEqual([]);
-  expect(cutText(result)).toMatch(/^(\d+) of \1 runs cut off after 300 steps \(--depth\)/);
+  expect(cutText(result, { ...PAGE, verbose: true })).toMatch(/^(\d+) of \1 runs cut off after 300 steps \(--depth\)/);
 });
 
 test.each([

@@ -8,10 +8,12 @@ import type { ParameterValue } from "../../define/parameters.ts";
 import { stepsCitedIn } from "../../trace/earlier-steps.ts";
 import { type Replay, type ReplayedStep, retimedText } from "../../trace/replay.ts";
 import { dueText } from "../../trace/timers.ts";
-import { breakTexts, causeTexts } from "../explanation.ts";
+import { breakTexts } from "../explanation.ts";
 import type { Explanation } from "../page/picture.ts";
 import { abstractStepLines } from "./abstract-steps.ts";
 import { ABRIDGEMENTS, type Abridgement, afterwardsLines } from "./afterwards.ts";
+import { causeTexts } from "./cause.ts";
+import { codeLines, propertyPlaceText } from "./code.ts";
 import { effectiveIn, type SetOrDrawn } from "./effective.ts";
 import { SCREEN } from "./key-steps.ts";
 import type { Layout, Style } from "./layout.ts";
@@ -88,6 +90,7 @@ function closingLines(view: TraceView, layout: Layout): string[] {
   const { style, width, verbose } = layout;
   const { evidence, explanation, thrownAt, retimed, notes = [], commands = {} } = view;
   const { cause } = explanation ?? {};
+  const place = propertyPlaceText(explanation);
   const earlier = breakTexts(breaksIn(view, layout))
     .slice(0, -1)
     .map((text) => printable(text));
@@ -95,8 +98,10 @@ function closingLines(view: TraceView, layout: Layout): string[] {
     ...indented([printable(evidence?.message ?? "")], width, style.bold),
     // Keep the location on one line so that terminals can turn it into a link.
     ...(thrownAt === undefined ? [] : [`    thrown at ${printable(thrownAt)}`]),
+    ...(place === "" ? [] : [style.dim(`    property: ${place}`)]),
     ...earlier.flatMap((text) => hanging(verbose ? text : fitted(text, 2 * (width - 12)), width)),
-    ...(cause === undefined ? [] : causeTexts(cause).flatMap((text) => hanging(text, width))),
+    ...(cause === undefined ? [] : causeTexts(cause, layout).flatMap((text) => hanging(text, width))),
+    ...codeLines(explanation, layout),
     ...indented([retimed === undefined ? "" : printable(retimedText(retimed), 600)], width, style.yellow),
     ...indented(
       notes.map((note) => printable(note, 1000)),

@@ -60,7 +60,8 @@ export function errorOf(role: Role, found: Found): SynodError & { readonly depar
     ).join(", "),
     // The sentence opens the error's message, where it may be longer than a trace allows.
     evidence: undefined,
-    notes: present(...notes, briefSettings(setToIn(model)), failure),
+    context: [briefSettings(setToIn(model))],
+    notes: present(...notes, failure),
     commands: {
       "to run it again, pass the option": files.trace && `{ trace: ${JSON.stringify(files.trace)} }`,
       page: files.page,

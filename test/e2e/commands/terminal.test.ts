@@ -5,7 +5,7 @@ import { helpFor } from "../../../src/commands/commands.ts";
 import { COMMAND_NAMES, readOptions } from "../../../src/commands/shared/cli/options.ts";
 import { StatusLine } from "../../../src/commands/shared/cli/status-line.ts";
 import { layoutOf, type Terminal } from "../../../src/commands/shared/cli/terminal.ts";
-import { printerFor } from "../../../src/commands/shared/session/output.ts";
+import { Printer } from "../../../src/commands/shared/session/output.ts";
 import { columnsOf } from "../../../src/report/parts/layout.ts";
 
 type Env = Readonly<Record<string, string>>;
@@ -72,8 +72,8 @@ test("reports a budget without effect once, during the search", () => {
   const { terminal, written } = terminalWith({}, false);
   const options = readOptions([], "check");
   const chosen = { name: "counts", build, file: undefined };
-  const printer = printerFor(terminal, options, [chosen], "check");
-  for (const elapsed of [0.5, 1, 2]) printer.cover(chosen, coverage, elapsed);
+  const printer = new Printer(terminal, options, [chosen], "check");
+  for (const elapsed of [0.5, 1, 2]) printer.progress.cover(chosen, coverage, elapsed);
   expect(written).toEqual([
     "counts  warning: the timeout budget has no effect: none of its nodes has `timers` [ineffective-option: timeout budget]\n",
   ]);
