@@ -268,7 +268,8 @@ export class GeneratedRun<State> {
       start,
       steps,
       loop: failure?.loop,
-      notes: [briefSettings(setToIn(model)), ...notes, ...caveat],
+      context: [briefSettings(setToIn(model))],
+      notes: [...notes, ...caveat],
       commands: failure && parent === undefined ? commands : { replay: commands.replay, page: commands.page },
     };
     return traceText(view, PAGE);

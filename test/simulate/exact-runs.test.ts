@@ -73,8 +73,8 @@ test("a seed gives the same runs with each strategy", async () => {
 test("a seed gives the same report of a pass", async () => {
   expect(await printed("key.ts", "--set serves=first --runs 20 --coverage")).toMatchInlineSnapshot(`
     "✓ key  no failure in 21 runs  with serves=first returns=true
-        seed 1 · strategy portfolio
-        11,261 steps · 157 states · 26 local states
+        seed 1
+        11,261 steps · 157 states
         20 runs checked in every step, and 1 sampled in the simulator
         0.00 s · N steps/s · N MB
         13 of 21 runs cut off after up to 4,000 steps
@@ -95,26 +95,25 @@ test("a seed gives the same report of a pass", async () => {
 test("a seed gives the same report of a failure", async () => {
   expect(await printed("lock.ts", "--set clients=3 --set bug=double-grant")).toMatchInlineSnapshot(`
     "✗ mutual-exclusion  lock  violated after 6 steps, down from 11
-        client 0 and client 1 hold the lock
-        step 5 is the cause: client 1 → server 0 request
-        happened: holder: client 0 → client 1; queue: stays []; sends grant to client 1
-        expected: holder: stays client 0; queue gains client 1; sends nothing
+        run 1 with seed 1 · no shorter trace exists · with clients=3 bug=double-grant
 
        1  client 0             ask       phase: idle → waiting
        2  client 0 → server 0  request   holder: – → client 0
        3  server 0 → client 0  grant     phase: waiting → holding
        4  client 1             ask       phase: idle → waiting
-       5  client 1 → server 0  request   holder: client 0 → client 1
+    ▶  5  client 1 → server 0  request   holder: client 0 → client 1
        6  server 0 → client 1  grant     phase: waiting → holding
 
-        run 1 with seed 1, strategy uniform
-        11 steps in 0.00 s, no shorter trace exists
-        with clients=3 bug=double-grant
+        client 0 and client 1 hold the lock
+        property: test/fixtures/lock.ts:98
+        step 5 is the cause:
+        happened: holder: client 0 → client 1; queue: stays []; sends grant to client 1
+        expected: holder: stays client 0; queue gains client 1; sends nothing
         replay: synod replay reports/traces/lock.mutual-exclusion.random.shrunk.json lock.ts
         page: reports/traces/lock.mutual-exclusion.random.shrunk.html
         original: reports/traces/lock.mutual-exclusion.random.json
 
-    1 failed: lock   1 run with seed 1, 11 steps in 0.00 s
+    FAIL  1 failed: lock   1 run with seed 1, 11 steps in 0.00 s
     "
   `);
 });

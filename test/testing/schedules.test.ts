@@ -28,7 +28,7 @@ test("a failing property prints the shrunk trace instead of a list of numbers", 
     { seed: 3, path: N, endOnFailure: true }
     Counterexample: [
     ✗ agreement  primary-backup  violated after 10 steps
-        primary 0 decided a, but primary 1 decided b
+        with primaries=2 backups=3 commit=majority
 
        1  primary 0              start           phase: idle → storing
        2  primary 0 → backup 0   store value a   value: – → a
@@ -41,9 +41,11 @@ test("a failing property prints the shrunk trace instead of a list of numbers", 
        9  primary 1 → backup 2   store value b   value: – → b
       10  backup 2  → primary 1  stored          phase: storing → committed; stored gains backup 2
 
-        with primaries=2 backups=3 commit=majority
+        primary 0 decided a, but primary 1 decided b
+        property: properties/agreement/agreement.ts:20
         replay:
     npm run replay -- reports/traces/primary-backup.agreement.1de3e357.json models/primary-backup/index.ts
+        page: reports/traces/primary-backup.agreement.1de3e357.html
     ]
     Shrunk 2 time(s)
 
