@@ -12,10 +12,14 @@ interface Group {
 const SHORT = 10;
 /** The most items that a shortened collection keeps. */
 const MOST_ITEMS = 8;
+/** No line has room for more groups than this, so later ones are not worth shortening. */
+const MOST_GROUPS = 12;
 
 /** Yields a text, and then ever shorter versions of it. They shorten its collections and objects, the longest first. */
 export function* shorterForms(text: string): Generator<string> {
-  const groups = groupsIn(text).map((group) => ({ ...group, forms: formsOf(text, group) }));
+  const groups = groupsIn(text)
+    .slice(0, MOST_GROUPS)
+    .map((group) => ({ ...group, forms: formsOf(text, group) }));
   const lengthOf = ({ forms: [form = ""] }: (typeof groups)[number]) => form.length;
   for (;;) {
     yield groups.reduceRight((rest, { start, end, forms }) => rest.slice(0, start) + forms[0] + rest.slice(end), text);

@@ -108,8 +108,6 @@ export const ACCEPTABLE = [
 
 /** These stand for a verdict other than a pass, are not about a built model, or can always be settled. */
 export const UNACCEPTABLE = [
-  // The project has no model of the given name, so the bundled one is checked.
-  "bundled-model",
   // A program passed `conforms`, but ended with a failing exit code or a signal.
   "failing-exit",
   // An option of the command or the search is ignored.

@@ -121,7 +121,7 @@ export function outcomeText(ending: Ending, { style, width }: Layout): string {
   return `${style.bold(style[colour](word))}  ${lines.join(`\n${" ".repeat(width - room)}`)}`;
 }
 
-function countsOf(ending: Ending): string[] {
+function countsOf(ending: Pick<Ending, "command" | "outcomes" | "left">): string[] {
   const { command = "check", outcomes, left } = ending;
   const { held, partial, sampled, caught, replayed } = tallyOf(outcomes);
   const searches = resultsIn(outcomes).flatMap((result) => (isOfRuns(result) ? [] : [result]));
@@ -184,16 +184,12 @@ export function modelLine(
   layout: Layout,
 ): string {
   const { style, width } = layout;
-  const { held, partial, sampled, caught, replayed, troubled } = tallyOf(end.outcomes);
-  const counts = present(
-    held > 0 && `${count(held).padStart(3)} held`,
-    partial > 0 && `${count(partial)} held ${RESTRICTED}`,
-    sampled > 0 && `${count(sampled)} without a failure`,
-    caught > 0 && `${plural(caught, "bug")} caught`,
-    replayed > 0 && `${plural(replayed, "saved failure")} not reproduced`,
+  const { held, troubled } = tallyOf(end.outcomes);
+  const [first = "", ...others] = [
+    ...countsOf(end),
     ...troubled.map(({ label, names }) => `${count(names.length)} ${label}`),
-    end.left > 0 && `${count(end.left)} not checked`,
-  );
+  ];
+  const counts = [held > 0 ? first.padStart("123 held".length) : first, ...others];
   const isFailed = troubled.some(({ colour }) => colour === "red");
   const isOpen = troubled.length + end.left > 0;
   const [mark, paint] = isFailed ? ["✗", style.red] : isOpen ? ["?", style.yellow] : ["✓", style.green];

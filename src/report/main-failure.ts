@@ -3,14 +3,12 @@
 import type { Counterexample } from "../analysis/result.ts";
 import { groupedBy } from "../base/grouped.ts";
 import { count } from "../base/numbers.ts";
+import { acceptedIn, warningsIn } from "../define/accepted-warnings.ts";
 import { accountOf } from "./account.ts";
 import { byInterest } from "./interest.ts";
 import { exceptionText, failureText } from "./parts/failure.ts";
-import { fitsIn, type Layout, printable } from "./parts/layout.ts";
+import { fitsIn, indented, type Layout, printable } from "./parts/layout.ts";
 import { type Broken, type Found, isFound } from "./run.ts";
-
-/** The most lines that name other failures. */
-const MOST_OTHERS = 3;
 
 function failuresOf(outcomes: readonly Found[]) {
   return outcomes.flatMap((found) =>
@@ -36,13 +34,10 @@ export function mainFailureText(outcomes: readonly Found[], layout: Layout, repl
   const [main, ...others] = failuresOf(outcomes).sort(byInterest);
   if (main === undefined) return "";
   const groups = groupedBy(others, ({ counterexample }) => counterexample.property);
-  const lines = groups.map((alike) => {
+  const notes = groups.map((alike) => {
     const names = alike.map(({ found }) => found.name);
     return withPlaces(`also violated: ${printable(alike[0]?.counterexample.property ?? "", 60)}`, names, layout);
   });
-  const rest = groups.slice(MOST_OTHERS - 1).map(([first]) => first?.counterexample.property);
-  const notes =
-    lines.length > MOST_OTHERS ? [...lines.slice(0, MOST_OTHERS - 1), `also violated: ${rest.join(", ")}`] : lines;
   return failureText(main.found, main.failure, layout, { notes, replay });
 }
 
@@ -60,6 +55,19 @@ export function exceptionTexts(outcomes: readonly Broken[], layout: Layout): str
     const notes = names.length === 0 ? [] : [withPlaces("also thrown", names, layout)];
     return first ? exceptionText(first.exception, first.error.message, layout, { notes }) : [];
   });
+}
+
+/** Gives each warning once, under the names of its configurations. */
+export function warningsText(outcomes: readonly Found[], { style, width }: Layout): string {
+  const all = outcomes.flatMap(({ name, result }) => [
+    ...warningsIn(result).map((text) => ({ name, label: "warning", text })),
+    ...acceptedIn(result).map((text) => ({ name, label: "accepted warning", text })),
+  ]);
+  const texts = groupedBy(all, ({ label, text }) => label + text).map(([first, ...others]) => {
+    const more = others.length === 0 ? "" : ` and ${count(others.length)} more`;
+    return printable(`${first?.name}${more}  ${first?.label}: ${first?.text}`, 1000);
+  });
+  return indented(texts, width, style.yellow, 0).join("\n");
 }
 
 /** Returns the file of the main failure, or else that of the last exception, with the name of its configuration. */

@@ -28,7 +28,7 @@ export function passesText(results: readonly Result[], { style, width, verbose =
     lines.map((line, at) => `${at === 0 ? style.bold(label.padStart(LABEL)) : " ".repeat(LABEL)}  ${line}`);
   const listed = (label: string, items: readonly string[]) => section(label, flowed(items, " ", room));
 
-  const properties = propertiesIn(sound, verbose);
+  const properties = propertiesIn(sound);
   const guarantees = properties.filter(({ role }) => role === "guarantee");
   const auxiliary = properties.filter(({ role }) => role === "auxiliary");
   const own = properties.filter((each) => !guarantees.includes(each) && !auxiliary.includes(each));
@@ -57,8 +57,8 @@ function textsOf(properties: readonly Checked[]): string[] {
   return sampled.length === 0 ? texts : [...texts, "(· random runs only)"];
 }
 
-/** A property gets a check mark only from a search. If a search has left it open, it also gets a count. */
-function propertiesIn(results: readonly Result[], verbose: boolean) {
+/** A property gets a check mark only from a search, and a count unless it has one from all of them. */
+function propertiesIn(results: readonly Result[]) {
   const searches = results.filter((each) => !isOfRuns(each));
   const pointsOf = (result: Result) => {
     const { points } = accountOf(result);
@@ -68,9 +68,9 @@ function propertiesIn(results: readonly Result[], verbose: boolean) {
   return distinct(points.map(({ name }) => name)).map((name) => {
     const own = points.filter((each) => each.name === name);
     const held = own.filter(({ mark }) => mark === "✓").length;
-    const asked = searches.filter(({ properties }) => verbose || properties.some((each) => each.name === name)).length;
     const mark: Mark = held > 0 ? "✓" : own.some((each) => each.mark === "·") ? "·" : "?";
-    const remark = held > 0 && held < asked ? ` (${count(held)} of ${count(asked)} searches)` : "";
+    const remark =
+      held > 0 && held < searches.length ? ` (in ${count(held)} ${held === 1 ? "search" : "searches"})` : "";
     return { mark, role: own[0]?.role, text: printable(name, 60) + remark };
   });
 }

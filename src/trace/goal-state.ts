@@ -21,7 +21,7 @@ export function goalState<State>(system: System<State>, property: Aimed<State>, 
     ([name, component]) => [name, shownPart(system, component, values[component], reads.get(component))] as const,
   );
   if (hasNodes(system)) return { ...finalNodes(new Map(states)), title: `the nodes ${when}:` };
-  return { ...finalNodes(new Map([["components", Object.fromEntries(states)]])), title: `the state ${when}:` };
+  return { ...finalNodes(new Map([["variables", Object.fromEntries(states)]])), title: `the state ${when}:` };
 }
 
 function fieldsRead<State>(system: System<State>, property: Aimed<State>, values: Values): Map<number, Fields> {

@@ -155,7 +155,7 @@ export function livenessViolation<State>(
   const continuation = [...afterwardsIn(missing?.details), ...(state.lines.length > 0 ? [state] : [])];
   return {
     message: `${ending}${reason}${never.length === 0 ? "" : neverDone}`,
-    details: { goal: property.name, neverDone: never, continuation, ...missing?.details },
+    details: { goal: property.name, neverDone: never, ...missing?.details, continuation },
   };
 }
 

@@ -3,7 +3,7 @@ import { briefSteps } from "./brief-steps.ts";
 import { fullSteps } from "./full-steps.ts";
 import { gapText, keySteps, type Mentions } from "./key-steps.ts";
 import type { Layout } from "./layout.ts";
-import { PAGE, printable } from "./layout.ts";
+import { PAGE } from "./layout.ts";
 import { foldAt } from "./repetitions.ts";
 import { type Listed, withSources } from "./source-lines.ts";
 import { GAP, type Labelled, labelled, legendLines, NUMBER } from "./step-labels.ts";
@@ -63,8 +63,7 @@ function entriesOf(steps: readonly ReplayedStep[], focus: Focus): (number | stri
 
 /** Formats what the handlers of a step have printed. */
 function printedLines({ step: { printed = [] }, below }: Labelled, { style }: Layout): string[] {
-  const lines = printed.flatMap((text) => text.split("\n"));
-  return lines.map((line) => `${" ".repeat(below)}${style.dim("│")} ${printable(line, Number.POSITIVE_INFINITY)}`);
+  return printed.map((line) => `${" ".repeat(below)}${style.dim("│")} ${line}`);
 }
 
 /** Formats the steps of a run as a plain-text table, with the number, node, event and changes of each step. */

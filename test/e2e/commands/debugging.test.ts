@@ -1,6 +1,6 @@
 // Printing from a replay, the latest failure as a default, and what the commands say after a fix.
 import { spawn } from "node:child_process";
-import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { recordLatestFailure } from "../../../src/commands/shared/loading/latest-failure.ts";
@@ -119,14 +119,4 @@ test("--debug stops once, in the handler of the chosen step", async () => {
   const { stdout } = await ended(spawn(process.execPath, ["--experimental-websocket", "-e", DEBUGGER, url]));
   expect(stdout).toBe("add\n1\n");
   expect((await replayed).code).toBe(1);
-});
-
-test("a project can check a bundled model, but not mistake it for its own", async () => {
-  const { folder, synod } = await failed();
-  writeFileSync(join(folder, "package.json"), JSON.stringify({ synod: { models: file } }));
-  const check = ["check", "paxos/burst", "--set", "requests=2", "--workers", "1"];
-  expect(await synod(...check)).toMatchObject({ code: 0, text: expect.stringContaining("[bundled-model]") });
-  expect((await synod(...check, "--strict")).code).toBe(2);
-  mkdirSync(join(folder, "paxos"));
-  expect((await synod(...check)).stderr).toContain("unknown model");
 });

@@ -1,10 +1,12 @@
 // A violation is named when it is found, and a terminal also shows its trace while shrinking goes on.
+
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { RandomRuns } from "../../../src/check/random-runs.ts";
 import { times, withTurns } from "../../check/turns.ts";
 import { temporaryFolder } from "../../folder.ts";
 import { run } from "../../run-cli.ts";
+import { screenOf } from "../../screen.ts";
 
 const folder = temporaryFolder("previews");
 const OVERFLOW = join(import.meta.dirname, "../../check/overflow.ts");
@@ -38,10 +40,10 @@ test("a failure that a worker has found ahead of its turn comes with no promise 
   expect(stderr).not.toContain("shorter");
 });
 
-test.each(Object.entries(COMMANDS))("%s shows a terminal the trace early, and does not repeat it", async (_, args) => {
+test.each(Object.entries(COMMANDS))("%s shows a terminal the trace early, and then replaces it", async (_, args) => {
   const { text, stderr } = await ran(args, true);
-  expect([stepsIn(stderr), stepsIn(text)]).toEqual([1, 1]);
-  expect(text).toMatch(/25 +append.*looking for a shorter trace.*the same run as above.*synod replay/s);
+  expect([stepsIn(stderr), stepsIn(screenOf(text))]).toEqual([1, 1]);
+  expect(text).toMatch(/25 +append.*looking for a shorter trace.*synod replay/s);
 });
 
 test("JSON stays one final report", async () => {
@@ -85,7 +87,7 @@ test.each([
   ["text", ["--shard", "1/1"], true],
   ["text,json", ["--no-statistics"], false],
 ])("with the reporters %s and %j, waiting for statistics is %s", async (reporters, more, waits) => {
-  const args = ["check", "two-phase-commit", "--set", "rms=4", "--reporter", reporters, ...more];
+  const args = ["check", "two-phase-commit", "--set", "rms=4", "--verbose", "--reporter", reporters, ...more];
   const { code, stdout, stderr } = await withTurns(["diagrams"], () => run(folder, args));
   expect(code).toBe(0);
   expect(stderr.match(/waiting only for statistics, which --no-statistics skips/g) ?? []).toHaveLength(waits ? 1 : 0);

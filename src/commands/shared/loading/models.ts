@@ -1,5 +1,5 @@
 /** Finds models, in a file that is passed on the command line or in the files that the project declares. */
-import { existsSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { shippedFile } from "../../../base/site.ts";
 import { isModel, type Model } from "../../../define/model.ts";
@@ -30,20 +30,6 @@ function modelsListed(manifest: Manifest, listed: string, path = locationOf(mani
   return exportedModels(path, `${listed}${origin},`, origin);
 }
 
-/**
- * Returns the file of the bundled model for a name that the project lacks. A folder of that name is probably the
- * project's own copy, for which the bundled model must not stand in.
- */
-export function bundledFileFor(
-  models: readonly Model[],
-  folder: string,
-  { file, name = "" }: Word,
-): string | undefined {
-  const base = baseOf(name);
-  if (file !== undefined || models.some(({ modelName }) => modelName === base)) return undefined;
-  return existsSync(resolve(folder, base)) ? undefined : shippedFile(folder, base);
-}
-
 const OWN_HINT = " These models are bundled with Synod. To use your own, pass its file, such as ./protocols/lease.ts.";
 
 /** Looks up the model for a name such as `raft/duel`. Throws SYN001 if it is unknown. */
@@ -53,6 +39,7 @@ export function modelNamed(models: readonly Model[], folder: string, { file, nam
   const known = models.map(({ modelName }) => modelName);
   const isOwn = file !== undefined || hasModels(folder) || nearest(name, known) !== undefined;
   const usual = `${suggestion(name, known)} \`synod list\` lists them all.${isOwn ? "" : OWN_HINT}`;
+  // Only suggest the bundled model. Falling back to it could hide that the project's own model has gone missing.
   const shipped = file === undefined && shippedFile(folder, baseOf(name));
   const listing = `add "synod/models/${baseOf(name)}" to the array "synod.models" in package.json`;
   const hint = shipped ? `${usual} To use the bundled model, ${listing}, or pass its file: ${shipped}` : usual;

@@ -2,7 +2,6 @@
 
 import { resolve } from "node:path";
 import { withText } from "../../../base/shell.ts";
-import { warning } from "../../../base/warning.ts";
 import { addedTo, type Model } from "../../../define/model.ts";
 import { suggestion } from "../../../define/names.ts";
 import { resolveParameters, type Settings } from "../../../define/parameters.ts";
@@ -26,7 +25,7 @@ import { readTrace, type Trace } from "../../../trace/trace-file.ts";
 import { partsOf } from "../cli/model-argument.ts";
 import type { Options } from "../cli/options.ts";
 import { additionsIn, leftOutOf, nothingAdded, withAdditions } from "./additions.ts";
-import { bundledFileFor, loadModels, modelNamed } from "./models.ts";
+import { loadModels, modelNamed } from "./models.ts";
 
 /** Resolves the command-line arguments, defaulting to all models. Throws SYN001 or SYN005. */
 export async function entriesFor(
@@ -43,11 +42,7 @@ export async function entriesFor(
   // Entries are compared by the identity of their models.
   const extended = new Map(entries.map(({ model }) => [model, withAdditions(model, additions)]));
   return entries.map((entry) => {
-    const warnings = [
-      ...(entry.warnings ?? []),
-      ...additions.warnings,
-      ...leftOutOf(entry.model, additions, options.set),
-    ];
+    const warnings = [...additions.warnings, ...leftOutOf(entry.model, additions, options.set)];
     return { ...entry, model: extended.get(entry.model) as Model, warnings };
   });
 }
@@ -56,21 +51,12 @@ async function entriesNamed(folder: string, words: readonly string[]): Promise<r
   const found: Entry[] = [];
   for (const { file, name } of words.length === 0 ? [{}] : words.map((word) => partsOf(folder, word))) {
     const models = await loadModels(folder, { file, name });
-    const bundled = bundledFileFor(models, folder, { file, name });
     if (name === undefined) found.push(...models.map((model) => ({ model, file })));
-    else if (bundled !== undefined) found.push(await bundledEntry(folder, bundled, name));
     else if (name === "" && file !== undefined)
       found.push(...models.map(({ modelName }) => entryNamed(models, folder, file, `${modelName}/`)));
     else found.push(entryNamed(models, folder, file, file === undefined ? name : wholeName(models, name)));
   }
   return found;
-}
-
-/** The warning fails `--strict`, so that CI notices if a project's own model of that name has gone missing. */
-async function bundledEntry(folder: string, file: string, name: string): Promise<Entry> {
-  const entry = entryNamed(await loadModels(folder, { file }), folder, file, name);
-  const sentence = `the project has no model ${baseOf(name)}, so this is the one bundled with Synod`;
-  return { ...entry, warnings: [warning("bundled-model", [], sentence)] };
 }
 
 /** Returns the distinct models of the entries, omitting those without configurations. */

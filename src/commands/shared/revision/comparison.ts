@@ -82,7 +82,7 @@ export class Comparison {
     const cause = difference && baseline ? { ...difference.cause, revision: baseline.label } : plain.cause;
     const explanation = { ...plain, cause };
     if (covered === undefined) return { ...shown, explanation };
-    const project = { folder: model.folder, repositories: isSeeded || isOlder ? [] : (baseline?.repositories ?? []) };
+    const project = { ...model, repositories: isSeeded || isOlder ? [] : (baseline?.repositories ?? []) };
     const code = withCode(explanation, withCause(covered, difference), difference?.differing ?? [], project);
     // A source file may have been deleted in the meantime.
     return { ...shown, ...(await code.catch(() => ({ explanation }))) };

@@ -1,5 +1,5 @@
 /** Selects the code that the report of a failure names, and the source that its page shows. */
-import { resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import type { Executed, FunctionPlace, Moment, Source } from "../../../report/page/code.ts";
 import type { Explanation } from "../../../report/page/picture.ts";
 import { changesRun } from "./changes-run.ts";
@@ -10,6 +10,8 @@ import { linesOf } from "./script-map.ts";
 
 interface Project {
   readonly folder: string;
+  /** The files that define the model. */
+  readonly sources: readonly string[];
   /** Empty if the changes since the revision have nothing to do with the failure. */
   readonly repositories: readonly Repository[];
 }
@@ -22,7 +24,7 @@ export async function withCode(
   explanation: Explanation,
   run: CoveredRun,
   differing: readonly Moment[],
-  { folder, repositories }: Project,
+  { folder, sources, repositories }: Project,
 ): Promise<{ readonly explanation: Explanation; readonly source: Source }> {
   const executed = run.executed.map((each) => ({ ...each, functions: withHandlerFirst(byRarity(each, run), each) }));
   const decisive = decisiveIn(explanation, { ...run, executed });
@@ -35,9 +37,12 @@ export async function withCode(
   const changes = changesRun(hunks, run, differing, moments);
   const steps = executed.filter(({ when }) => when !== "setup");
   const files = [...decisive, ...steps].flatMap(({ lines }) => Object.keys(lines));
+  // A page may be shared, so code from elsewhere, such as a linked package, is only named.
+  const homes = [folder, ...sources.map((file) => dirname(file))];
+  const own = files.filter((file) => homes.some((home) => resolve(folder, file).startsWith(join(home, "/"))));
   return {
     explanation: { ...explanation, ran, changes },
-    source: { files: embedded(folder, new Set(files)), executed: steps },
+    source: { files: embedded(folder, new Set(own)), executed: steps },
   };
 }
 

@@ -8,7 +8,7 @@ import { combinationText } from "../../../define/draws.ts";
 import type { Chosen } from "../../../job/chosen.ts";
 import { type Ending, modelLine, outcomeText, remarksText } from "../../../report/ending.ts";
 import { skipsLiveness } from "../../../report/external.ts";
-import { exceptionTexts, lastTraceOf, mainFailureText } from "../../../report/main-failure.ts";
+import { exceptionTexts, lastTraceOf, mainFailureText, warningsText } from "../../../report/main-failure.ts";
 import { goneText } from "../../../report/parts/failure.ts";
 import { type Layout, printable, widest } from "../../../report/parts/layout.ts";
 import { passesText } from "../../../report/passes.ts";
@@ -133,22 +133,29 @@ export class Printer {
     if (!isPrinted) this.printModel(group.model, ended, left);
   }
 
-  ending(given: Ending): void {
-    const { chosen, layout, isBrief, isOverview, options } = this;
-    const ending = { ...given, isOverview, settings: isBrief ? combinationText(options.set) : "" };
-    const results = resultsIn(ending.outcomes);
+  /** Prints the failures that have waited. */
+  ending(ending: Ending): void {
+    const { isBrief, isOverview } = this;
+    const settings = isBrief ? combinationText(this.options.set) : "";
+    const remarks = remarksText({ ...ending, isOverview, settings }, this.layout);
+    const traces = isBrief ? this.failureTexts() : [];
     this.previews.withdraw();
+    this.printBlocks([remarks, ...traces]);
+    // The last line directly follows the remarks, and is set apart from anything else.
+    if (this.last !== undefined) this.last = remarks !== "" && traces.length === 0 ? "line" : "block";
+  }
+
+  /** Prints the last line. It follows the other reports, since an error in one of those changes the exit code. */
+  conclude(ending: Ending): void {
+    const { chosen, isOverview, options } = this;
+    const results = resultsIn(ending.outcomes);
     // Silence would suggest that every property has held.
     const hasCaveat =
       options.quiet && results.some((each) => !isOfRuns(each) && each.verdict === "held" && skipsLiveness(each));
     const hasTrace = this.failures.length > 0 || results.some(({ verdict }) => verdict === "violated");
     // A single result is its own summary.
-    if (chosen.length + (ending.skips?.length ?? 0) <= 1 && !hasCaveat && !hasTrace) return;
-
-    const remarks = remarksText(ending, layout);
-    const traces = isBrief ? this.failureTexts() : [];
-    const outcome = outcomeText(ending, layout);
-    this.printBlocks(traces.length > 0 ? [remarks, ...traces, outcome] : [`${remarks}\n${outcome}`.trimStart()]);
+    if (chosen.length + (ending.skips?.length ?? 0) > 1 || hasCaveat || hasTrace)
+      this.print(outcomeText({ ...ending, isOverview }, this.layout), "line");
   }
 
   /** Returns the traces of each model. Warnings precede them, since they often point at the cause. */
@@ -157,7 +164,7 @@ export class Printer {
     const byModel = groupedBy(this.failures, ({ name }) => this.groupOf(name)?.members[0]?.name ?? name);
     const last = byModel.at(-1);
     return byModel.flatMap((failures) => [
-      ...new Set(resultsIn(failures).map((result) => warningLines(result, layout).join("\n"))),
+      warningsText(failures.filter(isFound), layout),
       ...exceptionTexts(failures.filter(isBroken), layout),
       mainFailureText(failures.filter(isFound), layout, last === failures ? this.remember(failures) : undefined),
     ]);
@@ -167,8 +174,10 @@ export class Printer {
     const { layout, options, isBrief, terminal } = this;
     const { name, result, kept } = outcome;
     const isSummedUp = isBrief ? result.asExpected : options.quiet && isFine(outcome);
-    if (isBrief && isFailure(outcome)) this.previews.holdBack(this.failuresBeside(name));
-    else if (!isSummedUp && !isGone(outcome)) {
+    if (isBrief && isFailure(outcome)) {
+      const goesOn = this.progress.finished.size + 1 < this.chosen.length && this.failures.length < options.bail;
+      if (goesOn) this.previews.holdBack(this.failuresBeside(name));
+    } else if (!isSummedUp && !isGone(outcome)) {
       const covered = options.coverage && "coverage" in result && result.coverage;
       const replay = this.remember([outcome]);
       const report = resultText(outcome, layout, this.chosen.length === 1 ? replay : undefined);

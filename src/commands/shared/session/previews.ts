@@ -66,7 +66,7 @@ export class Previews {
     const main = mainFailureOf(failed);
     if (main === undefined) return;
     if (this.showsTraces) this.showTrace(mainFailureText(failed, this.layout), HELD_BACK);
-    else this.queued.set(main.found.name, main.counterexample);
+    else this.announce(main.found.name, violationText(main.counterexample), HELD_BACK);
   }
 
   /** Names an exception in a random run, while the search looks for an earlier failure. */

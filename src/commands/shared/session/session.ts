@@ -6,6 +6,7 @@
 
 import { performance } from "node:perf_hooks";
 import { setImmediate } from "node:timers";
+import type { Counterexample } from "../../../analysis/result.ts";
 import { count } from "../../../base/numbers.ts";
 import { requireNoWarnings } from "../../../define/accepted-warnings.ts";
 import { emittedWarnings } from "../../../define/fields.ts";
@@ -148,8 +149,10 @@ class Session {
     if (job.options.strict) this.failOn(emittedWarnings());
     const seconds = merged?.seconds ?? (performance.now() - startedAt) / 1000;
     const left = chosen.map(({ name }) => name).filter((name) => !outcomes.some((outcome) => outcome.name === name));
-    printer.ending({ outcomes, left: left.length, skips, command, seconds, exitCode: this.exitCode() });
+    const ending = { outcomes, left: left.length, skips, command, seconds };
+    printer.ending({ ...ending, exitCode: this.exitCode() });
     await this.deliverAll(reporters, seconds, left);
+    printer.conclude({ ...ending, exitCode: this.exitCode() });
     return this.exitCode();
   }
 
@@ -236,10 +239,9 @@ class Session {
       this.last?.noteResult(chosen, answer.result);
       if (options.strict && answer.result.asExpected)
         requireNoWarnings(defersStrict(this.job.command, options) ? irrefutableIn(answer.result) : answer.result);
-      if (this.isOutdone(chosen, answer.result)) {
-        const withoutPage = accountOf(answer.result).failures.map(({ counterexample }) => counterexample);
-        return { ...described, ...answer, ...(await this.saver.saveFailures(chosen, answer, withoutPage)) };
-      }
+      const outdone = this.outdoneIn(chosen, answer.result);
+      if (outdone.length > 0)
+        return { ...described, ...answer, ...(await this.saver.saveFailures(chosen, answer, outdone)) };
       // Save the originals first, so that they survive even if shrinking has to be killed.
       const willShrink = source.shrink && !("gone" in answer) && this.saver.isShownInFull(answer.result);
       const files = await this.saver.saveFailures(chosen, answer, willShrink ? shownRuns(answer.result, options) : []);
@@ -256,12 +258,17 @@ class Session {
     }
   }
 
-  /** Returns whether no report will show a result's traces, since its model has as short a one for that property. */
-  private isOutdone({ name }: Chosen, result: Result): boolean {
+  /**
+   * If the model already has as short a trace for a result's main failure, the text shows none of its traces. This then
+   * returns those that add nothing, and so are neither shrunk nor drawn. The other reporters show every failure.
+   */
+  private outdoneIn({ name }: Chosen, result: Result): Counterexample[] {
     const { verbose, coverage, save, shard, reporters } = this.job.options;
     const showsAll = verbose || coverage || save || shard !== undefined || reporters.some((each) => each !== "text");
-    const [own] = showsAll || result.expected !== undefined ? [] : accountOf(result).failures;
-    return own !== undefined && hasAsShort(this.printer.failuresBeside(name), own.counterexample);
+    if (showsAll || this.job.merged !== undefined || result.expected !== undefined) return [];
+    const all = accountOf(result).failures.map(({ counterexample }) => counterexample);
+    const outdone = all.filter((each) => hasAsShort(this.printer.failuresBeside(name), each));
+    return outdone[0] === all[0] ? outdone : [];
   }
 
   /** Returns an outcome whose shrinking has killed an earlier thread. The failure stands, with a note on the loss. */

@@ -32,7 +32,7 @@ import { sameValue } from "../../../values/value.ts";
 import type { Options } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";
 import type { Comparison } from "../revision/comparison.ts";
-import { modelOfTrace, originOf, pictureOfTrace, savePage } from "./traces.ts";
+import { modelOfTrace, originOf, pictureOfTrace, removePage, savePage } from "./traces.ts";
 
 interface SaverContext {
   readonly terminal: Terminal;
@@ -94,15 +94,15 @@ export class TraceSaver {
 
   /**
    * Saves the failures in a result, and returns their files keyed by property. A page and a comparison take seconds for
-   * a long run, so the runs in `toShrink` get neither, and those beside them only if a report shows them.
+   * a long run, so the runs in `undrawn` get neither, and those beside them only if a report shows them.
    */
-  async saveFailures(chosen: Chosen, answer: Answer, toShrink: readonly Counterexample[]): Promise<FilesByProperty> {
+  async saveFailures(chosen: Chosen, answer: Answer, undrawn: readonly Counterexample[]): Promise<FilesByProperty> {
     const { result, explanations, pictures } = answer;
     const { terminal, options } = this.context;
     // The HTML overview links to the page of every run.
     const hasPage = this.isShownInFull(result) || options.reporters.includes("html");
     const isTerse = options.shard === undefined && options.reporters.every((name) => TERSE.includes(name));
-    const showsOthers = toShrink.length === 0 || !isTerse;
+    const showsOthers = undrawn.length === 0 || !isTerse;
     // The trace of `--near` may be anywhere, whereas any other saved failure is kept already.
     const isOfNear = externalIn(result)?.isReplay === true;
     const saved: SavedFiles[] = [];
@@ -113,12 +113,13 @@ export class TraceSaver {
           (counterexample.parameters === undefined || random === undefined) &&
           counterexample.property !== result.expected &&
           (counterexample.saved === undefined || isOfNear),
-        hasPage: hasPage && !toShrink.includes(counterexample) && (showsOthers || random === undefined),
+        hasPage: hasPage && !undrawn.includes(counterexample) && (showsOthers || random === undefined),
         isCompared: !result.asExpected,
         isSecondary: saved.length > 0 && isTerse && !options.verbose,
         notes: [shortestText(result, counterexample)].filter((note) => note !== ""),
         stages: isOfRuns(result) ? [] : result.stages,
       });
+      if (files.trace !== undefined && undrawn.includes(counterexample)) removePage(terminal.folder, files.trace);
       saved.push(files);
     }
     for (const run of result.verdict === "inconclusive" ? undecidedRunsIn(result) : []) {

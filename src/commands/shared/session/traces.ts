@@ -1,5 +1,6 @@
 /** Helpers for the trace files and HTML pages of failures in the `--out` folder. */
 
+import { rmSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { replayBehind } from "../../../analysis/counterexample.ts";
 import { instanceOf } from "../../../define/instances.ts";
@@ -53,9 +54,17 @@ export function pictureOfTrace(
   }
 }
 
+const pagePathOf = (trace: string): string => trace.replace(/(\.json)?$/, ".html");
+
+/** Removes the page that an earlier failure has left next to a trace. */
+export function removePage(folder: string, path: string): void {
+  const page = resolve(folder, pagePathOf(path));
+  if (statSync(page, { throwIfNoEntry: false })?.isFile()) rmSync(page, { force: true });
+}
+
 /** Writes a run's HTML page next to its trace and returns the page's path. Throws SYN030 on failure. */
 export function savePage(folder: string, path: string, picture: Picture): string {
-  const page = path.replace(/(\.json)?$/, ".html");
+  const page = pagePathOf(path);
   writeWhole(resolve(folder, page), pageOf(picture));
   return page;
 }
