@@ -2,10 +2,10 @@
 
 /** Returns what a terminal of 80 columns shows in the end. */
 export function screenOf(output: string): string {
-  const [first = "", ...rest] = output.split("\r\u001b[");
+  const [first = "", ...rest] = output.split("\r\u001b[2K");
   return rest.reduce((screen, part) => {
-    const [control = "", up = "0"] = /^(?:2K|(\d+)A.\[J)/.exec(part) ?? [];
+    const pieces = part.split("\u001b[A\u001b[2K");
     const rows = screen.match(/.{0,80}\n|.{80}/g) ?? [];
-    return rows.slice(0, rows.length - Number(up)).join("") + part.slice(control.length);
+    return rows.slice(0, rows.length - (pieces.length - 1)).join("") + pieces.join("");
   }, first);
 }

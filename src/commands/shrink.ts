@@ -14,13 +14,14 @@ import { drawingOfTrace } from "../job/drawn-traces.ts";
 import { replayJson } from "../report/json.ts";
 import { shrinkingErrorText, wordsOf } from "../report/parts/failure.ts";
 import { present, printable } from "../report/parts/layout.ts";
-import { briefSettings, lengthText, type TraceView, traceText } from "../report/parts/trace-text.ts";
+import { briefSettings, commandLines, lengthText, type TraceView, traceText } from "../report/parts/trace-text.ts";
 import { replayLine, traceOf } from "../report/trace/trace-of.ts";
 import { shrinkWithParameters } from "../shrink/drawn.ts";
 import { shrinkThrowing } from "../shrink/exception.ts";
 import { type ShrinkOptions, type Shrunk, TIME } from "../shrink/shrink.ts";
 import { digestOf } from "../trace/encoding.ts";
 import { reevaluate } from "../trace/exception.ts";
+import { recordLatestFailure } from "../trace/latest-failure.ts";
 import { textOfEvents } from "../trace/retrace.ts";
 import { readTrace, type Trace, writeTrace } from "../trace/trace-file.ts";
 import { sameValue } from "../values/value.ts";
@@ -28,7 +29,8 @@ import { compared, type NamedTrace, traceNamed } from "./replay.ts";
 import { awaitSignal, EXIT, exitBy } from "./shared/cli/exit.ts";
 import type { Options } from "./shared/cli/options.ts";
 import { layoutOf, type Terminal } from "./shared/cli/terminal.ts";
-import { recordLatestFailure, withLatestFailure } from "./shared/loading/latest-failure.ts";
+import { withLatestFailure } from "./shared/loading/latest-failure.ts";
+import { recheckLine } from "./shared/loading/recheck.ts";
 import { hasBetterTrace } from "./shared/session/better-trace.ts";
 import { pictureOfTrace, savePage } from "./shared/session/traces.ts";
 
@@ -62,8 +64,12 @@ export async function shrinkCommand(terminal: Terminal, given: Options): Promise
     await requireGone(named, signal, options);
     const gone = trace.wasFine ? "this trace has no failure" : "this trace no longer fails";
     const run = { steps: [], model, parameters, property, evidence: undefined };
+    const again = trace.wasFine ? undefined : recheckLine(named, terminal, options);
+    const next = commandLines("to confirm the fix, check again", again, layout.width);
     const line = layout.style.green(`✓ ${printable(property)}  ${printable(model)}  ${gone}`);
-    stdout.write(options.isText ? `${line}\n` : replayJson("shrink", EXIT.held, run, terminal.folder));
+    stdout.write(
+      options.isText ? `${[line, ...next].join("\n")}\n` : replayJson("shrink", EXIT.held, run, terminal.folder),
+    );
     return EXIT.held;
   }
   const shorter = shorterTrace(named, shrunk);

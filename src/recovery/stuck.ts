@@ -61,7 +61,7 @@ export function explain<State>(miss: MissedRun<State>, reason: string | undefine
   const last = withJoinedSenders(withBroadcasts(distinctSteps(loop))).map(textOf);
   const title = isDead
     ? "no fair step is enabled"
-    : `without further faults, these steps ${isStuckForGood ? "repeat forever" : "come last"}:`;
+    : `without further faults, ${isStuckForGood ? "these steps repeat forever" : "such steps come last"}:`;
   const problem = isStuckForGood ? "stuck for good, although the faults are over" : problemOf(miss);
   const setting = down.length === 0 ? "" : `with ${down.join(" and ")} down, `;
   const headline = `${setting}${problem}${reason === undefined ? "" : `: ${reason}`}`;

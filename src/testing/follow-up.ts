@@ -12,14 +12,16 @@ import type { TraceView } from "../report/parts/trace-text.ts";
 import { explainedApart } from "../report/test-failure.ts";
 import { replayLine, traceFileName } from "../report/trace/trace-of.ts";
 import { digestOf } from "../trace/encoding.ts";
+import { recordLatestFailure } from "../trace/latest-failure.ts";
 import { replay } from "../trace/replay.ts";
 import { baseOf } from "../trace/saved.ts";
 import { type Files, type Trace, writeTrace, writeWhole } from "../trace/trace-file.ts";
 import { canonicalText } from "../values/value.ts";
 import type { RunningTest } from "./running-test.ts";
 
+const OUT = "reports";
 /** The trace folder, relative to the tests' working folder. */
-export const TRACE_FOLDER = "reports/traces";
+export const TRACE_FOLDER = `${OUT}/traces`;
 
 const isSource = import.meta.url.endsWith(".ts");
 
@@ -48,6 +50,7 @@ export function savedTrace(model: Checkable, trace: Trace, text: string, test: R
   writeTrace(resolve(path), { ...trace, with: typeof files === "string" ? undefined : files.with });
   if (typeof files === "string")
     return { path, note: `The trace: ${path}. To use \`synod replay\`, ${ADVICE[files]}.` };
+  if (!trace.wasFine) recordLatestFailure(process.cwd(), OUT, path, files);
   const lineOf = (command: string) =>
     replayLine(isSource ? `npm run ${command} --` : `${execCommand()} synod ${command}`, path, files);
   return {

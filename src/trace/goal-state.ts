@@ -16,18 +16,21 @@ type Fields = Set<string | undefined>;
 export function goalState<State>(system: System<State>, property: Aimed<State>, values: Values, when: string): Section {
   const reads = fieldsRead(system, property, values);
   const all = [...localComponents(system)];
-  const read = all.filter(([, component]) => reads.has(component));
+  const read = all.filter(([name]) => reads.has(roleOf(name)));
   const states = (read.length > 0 ? read : all).map(
-    ([name, component]) => [name, shownPart(system, component, values[component], reads.get(component))] as const,
+    ([name, component]) => [name, shownPart(system, component, values[component], reads.get(roleOf(name)))] as const,
   );
   if (hasNodes(system)) return { ...finalNodes(new Map(states)), title: `the nodes ${when}:` };
   return { ...finalNodes(new Map([["variables", Object.fromEntries(states)]])), title: `the state ${when}:` };
 }
 
-function fieldsRead<State>(system: System<State>, property: Aimed<State>, values: Values): Map<number, Fields> {
-  const reads = new Map<number, Fields>();
+const roleOf = (name = ""): string => name.replace(/ \d+$/, "");
+
+/** By role, since a goal stops reading at the first node that fails it. */
+function fieldsRead<State>(system: System<State>, property: Aimed<State>, values: Values): Map<string, Fields> {
+  const reads = new Map<string, Fields>();
   const state = system.state((component, projection) => {
-    memoised(reads, component, (): Fields => new Set()).add(projection?.field);
+    memoised(reads, roleOf(system.components[component]?.name), (): Fields => new Set()).add(projection?.field);
     return projection === undefined ? values[component] : projection.of(values[component]);
   });
   isGoal(property, state);

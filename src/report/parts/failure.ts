@@ -7,6 +7,7 @@ import type { SetTo } from "../../define/parameters.ts";
 import type { Chance, ExceptionRun, Shrinking } from "../../trace/exception.ts";
 import type { Replay } from "../../trace/replay.ts";
 import type { Retried, Surroundings } from "../../trace/saved.ts";
+import { NOTHING_THROWS } from "../../trace/throwing.ts";
 import type { Trace } from "../../trace/trace-file.ts";
 import { type Failure, guidedText, reducedText, shortestText, stagesText, statesText, zonesText } from "../account.ts";
 import { foundText } from "../external.ts";
@@ -153,7 +154,10 @@ export function replayText(replayed: Replayed, options: Layout, confirmation?: C
     ...commandLines("to confirm the fix, check again", confirmation?.again, options.width),
     ...commandLines("if that is not exhaustive", confirmation?.near, options.width),
   ];
-  return [traceText({ ...view, mark: "✓", ending, loop: undefined }, options), ...next].join("\n");
+  const notes = present(
+    wasFine && replayed.property === NOTHING_THROWS && "only a test can evaluate its own predicate",
+  );
+  return [traceText({ ...view, mark: "✓", ending, notes, loop: undefined }, options), ...next].join("\n");
 }
 
 /** Renders an exception in model code as the trace that led to it, ending with the step that threw. */

@@ -18,15 +18,14 @@ export function impossibleRunText(
   { again, near }: Confirmation,
 ): string {
   const { subject } = wordsOf(trace.verdict, trace.property);
-  const [mark, paint] = missing === undefined ? ["✓", style.green] : ["?", style.yellow];
-  const heading = `${mark} ${printable(subject)}  ${printable(trace.model)}  this run is no longer possible`;
+  const heading = `? ${printable(subject)}  ${printable(trace.model)}  this run is no longer possible`;
   const meaning =
     missing === undefined
-      ? "That is expected after a fix, but another run may still fail."
+      ? "That is expected after a fix, but the bug may survive in a similar run."
       : `The model lacks ${missing}. If it was only renamed, the bug is still there.`;
   const sentences = present(thrown.message, verbose && thrown.hint, meaning).map((text) => printable(text, 800));
   return [
-    ...wrapped(heading, width).map(paint),
+    ...wrapped(heading, width).map(style.yellow),
     ...indented(sentences, width),
     ...commandLines("to confirm the fix, check again", again, width),
     ...commandLines("if that is not exhaustive", near, width),

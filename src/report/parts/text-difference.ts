@@ -1,5 +1,5 @@
 /** Shortens a string without hiding where it differs from similar ones. */
-import { columnsOf, wrapped } from "./layout.ts";
+import { columnsOf, fitted, wrapped } from "./layout.ts";
 
 /** How many characters are kept before the first difference. */
 const CONTEXT = 12;
@@ -13,7 +13,8 @@ export function fromDifference(text: string, others: readonly string[], columns:
   const enough = text.indexOf(" ", excess + 1);
   const start = enough < 0 ? latest : Math.min(latest, enough);
   const rest = start > 0 ? `…${text.slice(start)}` : text;
-  return columnsOf(rest) <= columns ? rest : `${wrapped(rest, columns - 2)[0]} …`;
+  const [words = ""] = wrapped(rest, columns - 2);
+  return columnsOf(rest) <= columns || columnsOf(words) < columns / 2 ? fitted(rest, columns) : `${words} …`;
 }
 
 function sharedLength(one: string, other: string): number {

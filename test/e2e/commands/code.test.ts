@@ -167,6 +167,7 @@ test("failures in Vitest and fast-check name the code and have a page, and a pre
     expect(readFileSync(join(folder, page), "utf8")).toContain('id="data"');
   }
   expect(predicate).toContain("✗ your predicate  vote  failed after 2 steps");
+  expect(await synod(["replay"])).toMatchObject({ code: 1, stdout: expect.stringContaining("twice") });
   const [, replay = ""] = /synod (replay .*)/.exec(predicate) ?? [];
   expect(await synod(replay.split(" "))).toMatchObject({ code: 0, stdout: expect.stringContaining("2 steps") });
 });

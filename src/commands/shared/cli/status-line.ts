@@ -13,6 +13,8 @@ import type { Terminal } from "./terminal.ts";
 const REDRAW_SECONDS = 0.1;
 const HEARTBEAT_SECONDS = 10;
 const ERASE = "\r\u001b[2K";
+/** If a whole screen were erased at once, tmux would keep a copy in its history. */
+const ERASE_ABOVE = "\u001b[A\u001b[2K";
 
 /** The height of a terminal that does not tell. */
 const ROWS = 24;
@@ -79,7 +81,7 @@ export class StatusLine {
   clear(): void {
     if (this.isDrawn) this.terminal.stderr.write(ERASE);
     this.isDrawn = false;
-    if (this.drawn.length > 0) this.terminal.stderr.write(`\r\u001b[${this.heightOf(this.drawn)}A\u001b[J`);
+    if (this.drawn.length > 0) this.terminal.stderr.write(ERASE + ERASE_ABOVE.repeat(this.heightOf(this.drawn)));
     this.drawn = [];
   }
 

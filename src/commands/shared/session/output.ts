@@ -27,11 +27,11 @@ import {
 import { coverageLines } from "../../../report/runs-covered.ts";
 import { resultText, warningLines } from "../../../report/text.ts";
 import { nearLine } from "../../../report/trace/trace-of.ts";
+import { recordLatestFailure } from "../../../trace/latest-failure.ts";
 import { isFile } from "../cli/model-argument.ts";
 import { type Options, OUT } from "../cli/options.ts";
 import { StatusLine } from "../cli/status-line.ts";
 import { layoutOf, printError, type Terminal } from "../cli/terminal.ts";
-import { recordLatestFailure } from "../loading/latest-failure.ts";
 import { groupsOf } from "../loading/selection.ts";
 import { Previews } from "./previews.ts";
 import { Progress } from "./progress.ts";
