@@ -3,7 +3,6 @@ import { type Address, bag, extendNode, type Faults } from "synod";
 import type { Bounds } from "./bounds.ts";
 import { catchingUp } from "./catching-up.ts";
 import { client } from "./client.ts";
-import { shownFact } from "./facts.ts";
 import { shown, workloadOf } from "./program.ts";
 import { recovery, recoveryRules } from "./recovery.ts";
 import { server, soundRules } from "./server.ts";
@@ -19,7 +18,7 @@ export const clusterOf = (bounds: Bounds) => ({
   nodes: { server: copies(bounds.servers, serverOf(bounds)), client: copies(bounds.clients, clientOf(bounds)) },
   network: bag({ noop: "leave" }),
   faults: faultsOf(bounds),
-  show: (value: unknown) => shown(value) ?? shownFact(value),
+  show: shown,
 });
 
 function clientOf({ requests, outstanding, blanks }: Bounds) {

@@ -27,12 +27,8 @@ export const paxos = defineModel({
     const observers = lemmas ? withVotes : (machine.observers as typeof withVotes);
     const hasTwoSlots = clients * requests > 1 && slots !== 1;
     const outOfReach = [!hasTwoSlots && "two-slots-are-executed", slots > 0 && "termination"];
-    const auxiliary = [
-      ...localLemmas,
-      clientLemma(outstanding),
-      ...(lemmas ? [...clusterLemmas(servers - quorumsOf(bounds).promises + 1), catchUpLemma(bounds)] : []),
-      ...efficiency(bounds),
-    ];
+    const costly = lemmas ? [...clusterLemmas(servers - quorumsOf(bounds).promises + 1), catchUpLemma(bounds)] : [];
+    const auxiliary = [...localLemmas, clientLemma(outstanding), ...costly, ...efficiency(bounds)];
     return {
       system: actorSystem({ ...clusterOf(bounds), observers }),
       properties: [

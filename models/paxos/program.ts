@@ -28,8 +28,10 @@ export function workloadOf(blanks: boolean): { program: Program; commandOf: type
   };
 }
 
-/** Traces show a request as its command. */
-export function shown(value: unknown): string | undefined {
-  const isRequest = typeof value === "object" && value !== null && "client" in value && "command" in value;
-  return isRequest ? String(value.command) || '""' : undefined;
+/** Traces show a request as its command, and omit the `first` slot of an execution if that is its only one. */
+export function shown(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return undefined;
+  if ("client" in value && "command" in value) return String(value.command) || '""';
+  const { first, ...fact } = value as Record<string, unknown>;
+  return fact.type === "executed" && first === fact.slot ? fact : undefined;
 }

@@ -134,6 +134,7 @@ function answerIn(outcomes: readonly ShardOutcome[]): Answer {
     return new Map(details);
   }
   return {
+    about: first.about,
     result: all,
     retried: [...retried.values()],
     explanations: fromFinders(({ explanations }) => explanations),

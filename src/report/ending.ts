@@ -26,6 +26,7 @@ import {
   replayIn,
   resultsIn,
   statusOf,
+  verdictOn,
 } from "./run.ts";
 import { runsMade } from "./shortcuts.ts";
 
@@ -77,9 +78,9 @@ function tallyOf(outcomes: readonly AnyOutcome[]) {
   return { held, partial, sampled, caught, replayed, troubled: troubled.filter(({ names }) => names.length > 0) };
 }
 
-/** Says what applies to all results, and what was skipped. After a failure, only a skip with advice matters. */
+/** Says what applies to all results, and what was skipped. After a failure, the skips do not matter. */
 export function remarksText({ settings, skips = [], isOverview, exitCode }: Ending, { style, width }: Layout): string {
-  const shown = skips.filter(({ hint }) => exitCode !== 1 || hint);
+  const shown = verdictOn(exitCode) === "violated" ? [] : skips;
   const lines = [
     ...(isOverview && exitCode === 0
       ? wrapped("synod check <model> shows the result of each configuration", width)

@@ -104,7 +104,7 @@ function extentTexts(passes: readonly Result[], verbose: boolean): string[] {
   const sentences = present(
     uncovered.length > 0 && `Nothing covers ${uncovered.join(", ")}.`,
     sampled.length > 0 && `Only random runs cover ${sampled.join(", ")}.`,
-    differ && !verbose && "Some searches omit more (--verbose).",
+    differ && !verbose && "--verbose has the details.",
   );
   return present(sentences.join(" "), verbose && furthestText(runs));
 }

@@ -104,8 +104,8 @@ export interface Simulated extends Found<ShownResult> {
 
 /** A result, together with the saved failures that were replayed. */
 export type Answer =
-  | Pick<Checked, "result" | "gone" | "explanations" | "pictures">
-  | Pick<Simulated, "result" | "retried" | "explanations" | "pictures">;
+  | Pick<Checked, "result" | "gone" | "about" | "explanations" | "pictures">
+  | Pick<Simulated, "result" | "retried" | "about" | "explanations" | "pictures">;
 
 /** A configuration whose check was aborted by an error. */
 export interface Broken extends Described {

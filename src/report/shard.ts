@@ -94,9 +94,9 @@ export function shardText(
 ): string {
   const found = outcomes.map((outcome): ShardOutcome => {
     if (isFound(outcome)) {
-      const { result, explanations, pictures } = outcome;
+      const { result, about, explanations, pictures } = outcome;
       const retried = "gone" in outcome ? { gone: outcome.gone } : { retried: outcome.retried, pictures };
-      return { result, explanations, ...retried } as Answer;
+      return { result, about, explanations, ...retried } as Answer;
     }
     const { error, exception } = outcome;
     if (exception === undefined) return { error };

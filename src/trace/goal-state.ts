@@ -1,6 +1,8 @@
 /** Describes the state in which a run lacks its goal. The steps show only changes, and so miss a stuck field. */
+
 import { memoised } from "../base/memo.ts";
 import { isGoal } from "../define/evaluate.ts";
+import { roleOf } from "../define/event.ts";
 import type { Section } from "../define/evidence.ts";
 import type { Aimed } from "../define/liveness.ts";
 import { shownIfPossible } from "../define/shown.ts";
@@ -24,13 +26,11 @@ export function goalState<State>(system: System<State>, property: Aimed<State>, 
   return { ...finalNodes(new Map([["variables", Object.fromEntries(states)]])), title: `the state ${when}:` };
 }
 
-const roleOf = (name = ""): string => name.replace(/ \d+$/, "");
-
 /** By role, since a goal stops reading at the first node that fails it. */
 function fieldsRead<State>(system: System<State>, property: Aimed<State>, values: Values): Map<string, Fields> {
   const reads = new Map<string, Fields>();
   const state = system.state((component, projection) => {
-    memoised(reads, roleOf(system.components[component]?.name), (): Fields => new Set()).add(projection?.field);
+    memoised(reads, roleOf(system.components[component]?.name ?? ""), (): Fields => new Set()).add(projection?.field);
     return projection === undefined ? values[component] : projection.of(values[component]);
   });
   isGoal(property, state);

@@ -4,7 +4,7 @@
  * what the violated property reads.
  */
 import { printable } from "../base/printable.ts";
-import type { Address, Event } from "../define/event.ts";
+import { type Address, type Event, roleOf } from "../define/event.ts";
 import { isRecovery, type Property } from "../define/property.ts";
 import { shownIfPossible } from "../define/shown.ts";
 import { nodesByComponent, type System } from "../define/system.ts";
@@ -70,11 +70,10 @@ export class History<State> {
 
   /** Returns whether the property reads a changed field, in this node or in another of its role. */
   isRead({ component, path }: Change): boolean {
-    const roleOf = (name = "") => name.replace(/ \d+$/, "");
     const [field] = path.split(/[.[]/);
     return this.places.some(
       (place) =>
-        roleOf(this.system.components[place.component]?.name) === roleOf(component) &&
+        roleOf(this.system.components[place.component]?.name ?? "") === roleOf(component) &&
         (field === "" || (place.projection?.field ?? field) === field),
     );
   }

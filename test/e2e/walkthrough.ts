@@ -95,8 +95,14 @@ function ranOf(
 ): { readonly status: number | null; readonly text: string } {
   const [program, ...args] = programOf(command.replace("npx --no-install ", "npx ")) ?? [];
   if (program === undefined) return { status: 0, text: "" };
-  const { PATH, HOME } = process.env;
-  const env = { PATH, HOME, COLUMNS: "100", ...(command.startsWith("npx ") && { npm_command: "exec" }) };
+  const { PATH, HOME, GIT_CEILING_DIRECTORIES } = process.env;
+  const env = {
+    PATH,
+    HOME,
+    GIT_CEILING_DIRECTORIES,
+    COLUMNS: "100",
+    ...(command.startsWith("npx ") && { npm_command: "exec" }),
+  };
   const { status, stdout, stderr } = spawnSync(program, args, { cwd: folder, encoding: "utf8", env });
   return { status, text: stdout + withoutProgress(stderr) };
 }

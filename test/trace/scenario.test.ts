@@ -209,7 +209,7 @@ test.each(["skip-prepare", "lose-log", "exec-skips-gap"])(
     for (const columns of [60, 80, 120]) {
       const pasted = scenario(model.system, stepsText(steps, columns));
       // A scenario has no property, and so no history.
-      expect(pasted.steps).toEqual(steps.map(({ recorded: _, history: __, ...step }) => step));
+      expect(pasted.steps).toEqual(steps.map(({ recorded: _, history: __, changesRead: ___, ...step }) => step));
     }
   },
 );

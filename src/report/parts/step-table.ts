@@ -1,9 +1,10 @@
+/** Puts the steps of a run into a table, and folds those of a long one. */
+
 import type { ReplayedStep } from "../../trace/replay.ts";
 import { briefSteps } from "./brief-steps.ts";
 import { fullSteps } from "./full-steps.ts";
 import { gapText, keySteps, type Mentions } from "./key-steps.ts";
-import type { Layout } from "./layout.ts";
-import { PAGE } from "./layout.ts";
+import { type Layout, PAGE } from "./layout.ts";
 import { foldAt } from "./repetitions.ts";
 import { type Listed, withSources } from "./source-lines.ts";
 import { GAP, type Labelled, labelled, legendLines, NUMBER } from "./step-labels.ts";

@@ -62,7 +62,7 @@ function openingLines(view: TraceView, { style, width }: Layout): string[] {
   const remarks = present(...context).map((text) => printable(text, 1000));
   return [
     ...title.map((line, index) => `${index === 0 ? "" : "  "}${inColour(mark, line, style)}`),
-    ...flowed(remarks, " ·", width - 4).map((line) => `    ${style.dim(line.replace(/ ·$/, ""))}`),
+    ...flowed(remarks, " ·", width - 4).map((line) => `    ${style.dim(line.replace(/^· | ·$/g, ""))}`),
     ...indented([start === undefined ? "" : printable(startText(start))], width),
     ...hanging(printable(initialTimersText(steps), 240), width),
   ];

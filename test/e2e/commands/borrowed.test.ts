@@ -27,9 +27,9 @@ test.each(["check", "check --quiet --shard 1/2", "simulate"])(
 
 test("omits the notice for machine-readable output, explicitly named models and projects with models", async () => {
   expect(JSON.parse(await beginningOf("check", "--reporter", "json"))).toMatchObject({ command: "check" });
-  expect(await beginningOf("check", lock)).toMatch(/^3 not checked /);
+  expect(await beginningOf("check", lock)).toMatch(/^INTERRUPTED {2}3 not checked /);
   writeFileSync(join(folder, "package.json"), JSON.stringify({ synod: { models: lock } }));
-  expect(await beginningOf("check")).toMatch(/^3 not checked /);
+  expect(await beginningOf("check")).toMatch(/^INTERRUPTED {2}3 not checked /);
 });
 
 test("shows the file of a built-in model in a project that has its own models", async () => {

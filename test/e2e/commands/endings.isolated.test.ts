@@ -14,7 +14,7 @@ test.each(["check", "simulate"])(
     expect(stderr).toMatch(
       /^error SYN018 in b-rejects: thrown after the call had returned: Error: nobody awaits this\n/,
     );
-    expect(stdout).toMatch(/a-fine .*c-fine .*1 ended by an error: b-rejects\n/s);
+    expect(stdout).toMatch(/a-fine .*c-fine .*1 ended by an error: b-rejects; 2 /s);
     const { models } = JSON.parse(read(`${command}.json`));
     expect(models.map(({ verdict }: { verdict: string }) => verdict === "error")).toEqual([false, true, false]);
   },
@@ -52,7 +52,7 @@ test("SIGTERM stops a check with partial results and exit code 143, even if sent
   child.stderr?.on("data", (text) => String(text).includes("search has started") && end());
   const { code, stdout } = await ended(child);
   expect(code).toBe(143);
-  expect(stdout).toContain("1 inconclusive: endless\n");
+  expect(stdout).toMatch(/\? endless +1 inconclusive .*\n\nINTERRUPTED .*1 inconclusive/);
   expect(JSON.parse(read("check.json"))).toMatchObject({ verdict: "inconclusive", exitCode: 143 });
 });
 

@@ -286,8 +286,8 @@ test("reports that liveness properties are not evaluated", async () => {
   expect(text.replaceAll("\n", " ")).toContain("Not checked here (these require whole runs): the-first-gets-in.");
 });
 
-test("prints the usage when no model is given", async () => {
-  const { code, stderr } = await run(folder, ["explore"]);
+test("prints the usage if there is neither a model nor a failure", async () => {
+  const { code, stderr } = await run(folder, ["explore", "--out", "empty"]);
   expect(code).toBe(2);
   expect(stderr).toContain("explore takes one model name, model file or trace");
 });

@@ -35,9 +35,9 @@ test("a need that some draws meet is met", async () => {
   expect(text).not.toContain("no effect");
 });
 
-test("a search does not cover a value that has no effect in it, and many unsearched properties are counted", async () => {
+test("a search does not cover a value that has no effect in it, and unsearched properties are named", async () => {
   expect(await synod("check link.ts")).toContain(
-    "only random runs cover: lossy=true losses=2; 4 more properties (--verbose)\n",
+    "· a  · b  · c  · d  (· random runs only)\n    Limits  Only random runs cover lossy=true losses=2.\n",
   );
 });
 

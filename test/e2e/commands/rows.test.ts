@@ -1,11 +1,9 @@
-// The report on several configurations of a model: a row for each, and one trace for each property.
+// The report on several configurations of a model: a row for each, and one trace for all.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { performance } from "node:perf_hooks";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { temporaryFolder } from "../../folder.ts";
 import { run } from "../../run-cli.ts";
-import { settled } from "../../settled.ts";
 
 const folder = temporaryFolder("rows");
 const FIXTURE = JSON.stringify(join(import.meta.dirname, "rows.fixture.ts"));
@@ -20,25 +18,24 @@ function check(limit: number, args: readonly string[] = [], surroundings: Parame
 const tracesIn = (text: string) => [...text.matchAll(/^✗ small {2}(\S+)/gm)].map(([, name]) => name);
 
 test("a pass names each property once, and says what covers it", async () => {
-  const { code, stdout, text } = await check(SOUND);
+  const { code, stdout } = await check(SOUND);
   expect([code, stdout.match(/small/g)?.length]).toEqual([0, 1]);
-  expect(text).toMatch(/^checking 3 configurations, 1 of them with random runs\n/);
-  expect(stdout).toContain("✓ small  ✓ finite-6 (1 of 2 searches)\n");
-  expect(stdout).toContain("every search omits: resets; some omit more (--verbose)\n");
-  expect(stdout).toContain("only random runs cover: stride=2,3; finite-2\n");
+  expect(stdout).toContain("✓ small  ✓ finite-6 (in 1 search)  · finite-2  (· random runs only)\n");
+  expect(stdout).toContain("Nothing covers resets.");
+  expect(stdout).toContain("Only random runs cover stride=2,3. --verbose has the details.\n");
   expect(stdout).toContain("16 states and 64 runs with seed 1 in ");
 });
 
 test("the skipped line says how to include the runs", async () => {
-  expect((await check(SOUND)).stdout).toContain("declare `runs` in the configuration\n");
-  expect((await check(SOUND, ["--engine", "explicit"])).stdout).toContain("and leave out --engine\n");
+  expect((await check(SOUND, ["--verbose"])).stdout).toContain("declare `runs` in the configuration\n");
+  expect((await check(SOUND, ["--engine", "explicit"])).stdout).toContain("runs, leave out --engine\n");
 });
 
 test("only the shortest trace is shown, also in a merge", async () => {
   const checked = await check(BROKEN, ["--shard", "1/1"]);
   for (const { stdout } of [checked, await run(folder, ["merge", "reports/shard-1-of-1.json"])]) {
     expect(tracesIn(stdout)).toEqual(["strides/long"]);
-    expect(stdout).toMatch(/small also fails in .*strides \(12 steps\)/);
+    expect(stdout).toMatch(/also violated: small in strides\/drawn, strides\n/);
     expect(stdout).not.toContain("✓ small");
   }
 });
@@ -46,29 +43,20 @@ test("only the shortest trace is shown, also in a merge", async () => {
 test("the trace is still shown after --bail and Ctrl-C", async () => {
   expect(tracesIn((await check(BROKEN, ["--bail"])).stdout)).toEqual(["strides/drawn"]);
   const stop = new AbortController();
-  const onText = (text: string) => text.includes("small violated") && stop.abort();
+  const onText = (text: string) => text.includes("small is violated") && stop.abort();
   const { code, stdout } = await check(BROKEN, [], { signal: stop.signal, onText });
   expect([code, tracesIn(stdout)]).toEqual([130, ["strides/drawn"]]);
 });
 
 test("a terminal gets the first trace of drawn runs early", async () => {
   const { stderr } = await check(BROKEN, [], { isTTY: true });
-  expect(tracesIn(stderr)).toEqual(["strides/drawn"]);
+  expect(tracesIn(stderr)[0]).toBe("strides/drawn");
 });
 
-test("a log gets the first trace once it has waited, and the report stays the same", async () => {
-  const prompt = await check(BROKEN);
-  const now = performance.now.bind(performance);
-  let delay = 0;
-  const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + delay);
-  onTestFinished(() => clock.mockRestore());
-  const onText = (text: string) => {
-    if (/^✗ strides +small/m.test(text)) delay = 1000;
-  };
-  const { stdout, stderr } = await check(BROKEN, [], { onText });
-  expect(tracesIn(stderr)).toEqual(["strides/drawn"]);
-  expect(stderr).toContain("--bail");
-  expect(settled(stdout, folder)).toBe(settled(prompt.stdout, folder));
+test("a log learns of the first failure at once, and gets its trace only in the end", async () => {
+  const { text, stderr } = await check(BROKEN);
+  expect(text).toMatch(/^strides\/drawn {2}small is violated: too large\n.*--bail/);
+  expect(tracesIn(stderr)).toEqual([]);
 });
 
 test("only the shrunk run is drawn", async () => {

@@ -108,7 +108,7 @@ test("the merged result is interrupted if any shard was", async () => {
   const stop = new AbortController();
   // Interrupt as soon as the first result is printed.
   const interrupted = { signal: stop.signal, onText: () => stop.abort() };
-  const asked = ["simulate", "primary-backup", "--seed", "1", "--out", "stopped"];
+  const asked = ["simulate", "primary-backup", "--seed", "1", "--out", "stopped", "--verbose"];
   expect((await run(temp, [...asked, "--shard", "1/2"], interrupted)).code).toBe(130);
   await run(temp, [...asked, "--shard", "2/2"]);
   const files = [1, 2].map((part) => `stopped/simulate-shard-${part}-of-2.json`);

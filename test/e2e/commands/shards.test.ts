@@ -78,7 +78,7 @@ test("the merged result is interrupted if any shard was", async () => {
   const stop = new AbortController();
   // Interrupt as soon as the first result is printed.
   const interrupted = { signal: stop.signal, onText: () => stop.abort() };
-  const args = ["check", "primary-backup", "--shard", "1/1", "--out", "interrupted"];
+  const args = ["check", "primary-backup", "--shard", "1/1", "--out", "interrupted", "--verbose"];
   expect((await run(temp, args, interrupted)).code).toBe(130);
   const path = "interrupted/shard-1-of-1.json";
   const { code, stdout } = await run(temp, ["merge", path, "--reporter", "json"]);

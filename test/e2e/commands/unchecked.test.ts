@@ -15,11 +15,11 @@ function synod(line: string) {
 
 test.each([
   ["check count.ts/fixed --strict", "not checked: ends ("],
-  ["check count.ts", "count/drawn: not checked: ends, overflows ("],
-  ["check count.ts --property small --property ends", "count/fixed, count/drawn: not checked: ends ("],
+  ["check count.ts", " drawn: not checked: ends, overflows ("],
+  ["check count.ts --property small --property ends", "fixed, drawn: not checked: ends ("],
   ["simulate count.ts/drawn --runs 8 --seed 1", "not checked: ends, overflows ("],
   ["check count.ts/drawn", "leaves out: resets\n"],
-  ["check count.ts", "every random run omits: resets\n"],
+  ["check count.ts", "Nothing covers resets."],
 ])("%s passes, and says %j", async (line, sentence) => {
   expect(await synod(line)).toMatchObject({ code: 0, stdout: expect.stringContaining(sentence) });
 });
@@ -39,7 +39,8 @@ test("runs with nothing to check are an error", async () => {
 
 test("a value counts only in a draw that meets all of its needs", async () => {
   const { stdout } = await synod("check count.ts");
-  expect(stdout).toContain("only random runs cover: saves=true interval=12; saved\n");
+  expect(stdout).toContain("Only random runs cover saving, saves=true interval=12.\n");
+  expect(stdout).toContain("· saved  (· random runs only)");
   expect(stdout).toContain("drawn, but without an effect: interval=3\n");
 });
 

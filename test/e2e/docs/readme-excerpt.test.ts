@@ -18,6 +18,7 @@ test("the README's excerpt is from the output of its first command", { timeout: 
   const shown = linesOf(excerpt).filter((line) => line !== "…");
   const { code, stdout } = await synod("check", ...args.split(" "), "--out", folder);
   expect(code, stdout).toBe(0);
+  expect(linesOf(stdout).length, stdout).toBeLessThanOrEqual(24);
   expect(shown.length).toBeGreaterThan(1);
   expect(
     linesOf(stdout).filter((line) => shown.includes(line)),

@@ -15,27 +15,27 @@ function storyWith(details: Readonly<Record<string, unknown>>, width = 60): stri
   };
   return traceText(story, { ...PAGE, width })
     .split("\n")
-    .slice(3)
+    .slice(2, -2)
     .join("\n");
 }
 
 test("wraps a long step, and cuts a very long one", () => {
   const afterwards = ["server 1 timeout", `server 1 → server 0 prepare ${"and so on ".repeat(20)}`, "one\u001b[2J"];
   expect(storyWith({ afterwards })).toMatchInlineSnapshot(`
-    "      server 1 timeout
+    "
+        continuation without further faults:
+          server 1 timeout
           server 1 → server 0 prepare and so on and so on and
             so on and so on and so on and so on and so on and so
             on and so on and so on and so on and so on and so on
             and so on and so on and so on and so on and so on a…
-          one\\u{1b}[2J
-
-        why"
+          one\\u{1b}[2J"
   `);
 });
 
 test("prints only as many steps as fit on a screen, including the last", () => {
   const lines = storyWith({ afterwards: Array.from({ length: 40 }, (_, step) => `step ${step}`) }).split("\n");
-  expect(lines).toHaveLength(2 + 12 + 1);
+  expect(lines).toHaveLength(1 + 12 + 1);
   expect(lines).toContain("      … 28 more");
   expect(lines.at(-1)).toBe("      step 39");
 });

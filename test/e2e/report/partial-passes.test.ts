@@ -24,10 +24,10 @@ beforeAll(async () => {
 
 test("the text says where each pass begins, and the summary counts those passes separately", () => {
   expect(ran.code).toBe(0);
-  expect(ran.stdout).toMatch(/✓ fork\/fixed +held +\d+ states/);
-  expect(ran.stdout).toMatch(/✓ fork\/staged +held from went-left +\d+ states/);
-  expect(ran.stdout).toMatch(/✓ fork\/prepared +held from the left branch +\d+ states/);
-  expect(ran.stdout).toContain("\n1 held, 2 held in a restricted search   ");
+  expect(ran.stdout).toMatch(/✓ fork\/fixed +held +all states +\d+ states/);
+  expect(ran.stdout).toMatch(/A part of the schedules\n✓ fork\/staged +held from went-left {2}.* \d+ states/);
+  expect(ran.stdout).toMatch(/✓ fork\/prepared +held from the left branch {2}.* \d+ states/);
+  expect(ran.stdout).toContain("\nPASS  1 held, 2 held in a restricted search   ");
   expect(ran.stdout).toContain("\n1 skipped (only for synod simulate): fork/large\n");
 });
 

@@ -297,7 +297,7 @@ describe("the commands", () => {
       return (await run(root, ["explain", edited, file])).text;
     };
     const outdated = await explained({ ...saved, parameters: { clients: 1 } });
-    expect(outdated).toMatch(/api 0··b → db 0 +read returns 0\n.*shown as saved/s);
+    expect(outdated).toMatch(/shown as saved.*api 0··b → db 0 +read returns 0\n/s);
     const steps = [{ ...saved.steps[0], lanes: { node: { index: -1, request: "add" } } }];
     expect(await explained({ ...saved, steps })).toContain("is not a trace");
   });

@@ -81,7 +81,7 @@ test("includes the seed, runs and steps in the properties and the message", asyn
     '<failure type="violated" message="client 0 and client 1 hold the lock ' +
       `(violated after 6 steps in run ${runs}, strategy ${strategy}; seed ${seed}, ${runs} runs, ${steps} steps)">`,
   );
-  expect(xml).toContain(`run ${runs} with seed ${seed}, strategy ${strategy}`);
+  expect(xml).toContain(`run ${runs} with seed ${seed}`);
 });
 
 test("test case names do not depend on the seed, the verdict or the command", async () => {

@@ -107,7 +107,7 @@ test("saves only the last run, even if fast-check prints all of them", () => {
   const isFine = ({ holds, events }: Run<unknown>) => holds || events.length < 5;
   const report = shrunk(uniform(tally()), isFine, { verbose: 2 }).report();
   expect(new Set(report.match(/violated after \d+/g)).size).toBeGreaterThan(2);
-  expect(new Set(report.match(/reports\/traces\/\S+/g)).size).toBe(1);
+  expect(new Set(report.match(/reports\/traces\/\S+\.json/g)).size).toBe(1);
 });
 
 test("warns if `holds` is read although no property can be violated", () => {

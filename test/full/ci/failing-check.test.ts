@@ -167,7 +167,7 @@ test.runIf(process.platform !== "darwin")("GitHub: includes a shard that timed o
   expect(runJob(server, check, contexts).hasFailed).toBe(true);
   const { hasFailed, stdout } = runJob(server, report, contexts);
   expect(hasFailed).toBe(true);
-  expect(stdout).toMatch(/2 not checked .*\n1 inconclusive: endless/);
+  expect(stdout).toMatch(/1 inconclusive: endless; .*2 not checked /);
 });
 
 test("GitLab: runs shards and merges them into one report", () => {

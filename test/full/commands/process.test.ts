@@ -32,7 +32,7 @@ test("an interrupt prints the coverage so far, lists what was not checked, and e
   expect(stderr).toBe("");
   expect(stdout).toMatch(/\n\n\? two-phase-commit\/nine {2}inconclusive {2}with rms=9\n {4}[\d,]+ states? · /);
   expect(stdout).toContain("    interrupted: the remaining states were not checked\n");
-  expect(stdout).toMatch(/\n1 held, 2 bugs caught, 1 not checked .*\n1 inconclusive: two-phase-commit\/nine\n$/);
+  expect(stdout).toMatch(/\nINTERRUPTED {2}1 inconclusive, 1 held, 2 bugs caught, 1 not checked .*\n$/);
   const report = JSON.parse(readFileSync(join(out, "check.json"), "utf8"));
   expect(report).toMatchObject({ verdict: "inconclusive", exitCode: 130, notChecked: ["register-paxos/one-client"] });
   expect(report.models.at(-1)).toMatchObject({ inconclusive: { kind: "limit", limit: "interrupted" } });

@@ -1,6 +1,6 @@
 /**
- * Shows progress on stderr. On a terminal a single line is redrawn in place; otherwise a new line is printed now and then.
- * A terminal can also have some text pinned above that line.
+ * Shows progress on stderr. On a terminal a single line is redrawn in place, and some text can be pinned above it.
+ * Otherwise a new line is printed now and then.
  */
 
 import { stripVTControlCharacters } from "node:util";

@@ -39,7 +39,7 @@ import { Progress } from "./progress.ts";
 /** The maximum width of a column of names. */
 const MOST_COLUMNS = 30;
 /** The seconds between two lines of progress in the log of several configurations. */
-const HEARTBEAT = 120;
+const HEARTBEAT = 300;
 
 const isBroken = (outcome: AnyOutcome): outcome is Broken => !isFound(outcome);
 

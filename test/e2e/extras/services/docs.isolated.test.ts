@@ -27,7 +27,8 @@ async function checked(name: string, text: string, ...settings: string[]): Promi
 }
 
 test("the service has the bug shown in the guide", async () => {
-  expect(await checked("broken", shop)).toContain(blockWith("", "violated after 12 steps"));
+  const report = await checked("broken", shop);
+  for (const part of blockWith("", "violated after 12 steps").split(/^ *…\n/m)) expect(report).toContain(part);
 });
 
 const start = shop.indexOf("  const left =");
