@@ -99,7 +99,7 @@ const OUTCOMES = [
   ["ERROR", "red"],
 ] as const;
 
-/** Formats the last line. If it is too long, it loses its figures, and then the names of the configurations. */
+/** Formats the last line. If it is too long, it loses its figures, and then the names move above it. */
 export function outcomeText(ending: Ending, { style, width }: Layout): string {
   const { exitCode, outcomes } = ending;
   const [word, colour] = OUTCOMES[exitCode] ?? [isInterrupted(exitCode) ? "INTERRUPTED" : "INCONCLUSIVE", "yellow"];
@@ -119,7 +119,10 @@ export function outcomeText(ending: Ending, { style, width }: Layout): string {
   const lines = form
     ? [`${form.text}   ${style.dim(form.figures)}`]
     : flowed([...troubles, ...counts, time], ",", room);
-  return `${style.bold(style[colour](word))}  ${lines.join(`\n${" ".repeat(width - room)}`)}`;
+  // The traces have just named the configurations that failed.
+  const above = form?.text === named ? [] : withNames.filter((_, at) => troubled[at]?.label !== "failed");
+  const last = `${style.bold(style[colour](word))}  ${lines.join(`\n${" ".repeat(width - room)}`)}`;
+  return [...indented(above, width, style[colour], 0), last].join("\n");
 }
 
 function countsOf(ending: Pick<Ending, "command" | "outcomes" | "left">): string[] {

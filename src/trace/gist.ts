@@ -32,4 +32,5 @@ export function gistOf(step: ReplayedStep): Gist {
   return { relevant, others: others.filter((text) => !relevant.includes(text)) };
 }
 
-const asFact = (text: string): string => text.replace(/^records /, "");
+/** A fact that begins with a word needs no verb. */
+const asFact = (text: string): string => text.replace(/^records (?=\p{L})/u, "");

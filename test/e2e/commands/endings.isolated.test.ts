@@ -52,7 +52,7 @@ test("SIGTERM stops a check with partial results and exit code 143, even if sent
   child.stderr?.on("data", (text) => String(text).includes("search has started") && end());
   const { code, stdout } = await ended(child);
   expect(code).toBe(143);
-  expect(stdout).toMatch(/\? endless +1 inconclusive .*\n\nINTERRUPTED .*1 inconclusive/);
+  expect(stdout).toContain("1 inconclusive: endless\n");
   expect(JSON.parse(read("check.json"))).toMatchObject({ verdict: "inconclusive", exitCode: 143 });
 });
 

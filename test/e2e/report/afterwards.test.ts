@@ -22,8 +22,7 @@ function storyWith(details: Readonly<Record<string, unknown>>, width = 60): stri
 test("wraps a long step, and cuts a very long one", () => {
   const afterwards = ["server 1 timeout", `server 1 → server 0 prepare ${"and so on ".repeat(20)}`, "one\u001b[2J"];
   expect(storyWith({ afterwards })).toMatchInlineSnapshot(`
-    "
-        continuation without further faults:
+    "    continuation without further faults:
           server 1 timeout
           server 1 → server 0 prepare and so on and so on and
             so on and so on and so on and so on and so on and so

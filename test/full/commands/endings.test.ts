@@ -17,7 +17,7 @@ test.each(["check", "simulate"])("%s: an interrupt stops a function that never r
   const { code, stdout, stderr } = await ended(child);
   expect(code).toBe(130);
   expect(stderr).toMatch(/^error SYN019 in b-spins: action count has not returned after \d s\n/);
-  expect(stdout).toMatch(/1 ended by an error: b-spins;/);
+  expect(stdout).toMatch(/1 ended by an error: b-spins[;\n]/);
 });
 
 test.each(["check", "simulate"])("%s: stops a function that allocates more than --max-memory", async (command) => {

@@ -32,7 +32,9 @@ test("an interrupt prints the coverage so far, lists what was not checked, and e
   expect(stderr).toBe("");
   expect(stdout).toMatch(/\n\n\? two-phase-commit\/nine {2}inconclusive {2}with rms=9\n {4}[\d,]+ states? · /);
   expect(stdout).toContain("    interrupted: the remaining states were not checked\n");
-  expect(stdout).toMatch(/\nINTERRUPTED {2}1 inconclusive, 1 held, 2 bugs caught, 1 not checked .*\n$/);
+  expect(stdout).toMatch(
+    /: two-phase-commit\/nine\nINTERRUPTED {2}1 inconclusive, 1 held, 2 bugs caught, 1 not checked .*\n$/,
+  );
   const report = JSON.parse(readFileSync(join(out, "check.json"), "utf8"));
   expect(report).toMatchObject({ verdict: "inconclusive", exitCode: 130, notChecked: ["register-paxos/one-client"] });
   expect(report.models.at(-1)).toMatchObject({ inconclusive: { kind: "limit", limit: "interrupted" } });
@@ -40,8 +42,8 @@ test("an interrupt prints the coverage so far, lists what was not checked, and e
 
 test("an interrupt stops a simulation and prints its coverage", async () => {
   const names = ["basic-paxos/proposes-anything", "basic-paxos/two-leaders"];
-  const child = start(["simulate", ...names, "--seed", "1", "--runs", "1G", "--out", folder]);
-  // The bug is found quickly, and then the endless runs start.
+  const child = start(["simulate", ...names, "--seed", "1", "--runs", "1G", "--verbose", "--out", folder]);
+  // The bug is found and printed quickly, and then the endless runs start.
   child.stdout?.once("data", () => setTimeout(() => child.kill("SIGINT"), 500));
   const { code, stdout, stderr } = await ended(child);
   expect({ code, stderr }).toEqual({ code: 130, stderr: "" });

@@ -157,14 +157,13 @@ describe("--mutant", { timeout }, () => {
           synod check tally.ts --set clients=2
 
       ✗ keeps-the-highest  tally  violated after 4 steps
-          the highest number is lost
 
-         1  client 0             submit            hasSent: false → true
-         2  client 1             submit            hasSent: false → true
-         3  client 1 → server 0  submit value 20   highest: 0 → 20; received: 0 → 1;
-                                                   observed seen: 0 → 20
-         4  client 0 → server 0  submit value 10   highest: 20 → 10; received: 1 → 2;
-                                                   records 10
+         1  client 0             submit           hasSent → true
+         2  client 1             submit           hasSent → true
+         3  client 1 → server 0  submit value 20  observed seen: 0 → 20; highest → 20
+         4  client 0 → server 0  submit value 10  records 10; highest → 10
+
+          the highest number is lost
       "
     `);
   });
@@ -180,11 +179,12 @@ describe("--mutant", { timeout }, () => {
           instead of 1
 
       ? survived  tally.ts:34#2  a step differs after 2 steps
-          next: on restart, server 0 now takes a step that sets received to 0 instead
-          of 1
 
          1  client 0             submit            hasSent: false → true
          2  client 0 → server 0  submit value 10   highest: 0 → 10; received: 0 → 1
+
+          next: on restart, server 0 now takes a step that sets received to 0 instead
+          of 1
       "
     `);
   });
