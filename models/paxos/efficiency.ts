@@ -3,10 +3,10 @@ import { alwaysEach, stepEach, transition, violation } from "synod";
 import type { Bounds } from "./bounds.ts";
 import { serverOf } from "./cluster.ts";
 import { contentOf } from "./facts.ts";
-import { serversIn } from "./invariants.ts";
 import type { Value } from "./messages.ts";
 import type { Snapshotting } from "./snapshots.ts";
 import type { Server } from "./state.ts";
+import { serversIn } from "./view.ts";
 
 const idsIn = (value: Value) => [contentOf(value) ?? []].flat();
 
@@ -61,9 +61,14 @@ function snapshotsAreTaken(bounds: Bounds) {
   });
 }
 
-export const efficiency = (bounds: Bounds) => [
+export const leaderEfficiency = (bounds: Bounds) => [
   { ...requestsAreProposedOnce, mayBeEmpty: ["nodes.server[].leadership.open"] }, // if one vote is a quorum
   pipelinesAreBounded(bounds.window),
+];
+
+export const learnerEfficiency = (bounds: Bounds) => [
   replyCachesAreBounded(bounds.outstanding),
-  ...(bounds.snapshots ? [snapshotsAreTaken(bounds), snapshotsReplaceTheLog] : []),
+  ...(bounds.snapshots
+    ? [snapshotsAreTaken(bounds), { ...snapshotsReplaceTheLog, mayBeEmpty: ["nodes.server[].votes"] }]
+    : []),
 ];

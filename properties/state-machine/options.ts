@@ -38,6 +38,8 @@ export interface SafetyOptions<State = unknown, Command = never> {
    * mistake of the protocol, so what it held still counts.
    */
   readonly quorum?: number;
+  /** How many slots these bounds can fill. With only one, no run is required to execute two. */
+  readonly slots?: number;
   /** The guarantees that do not apply, such as `gc-safety` in a protocol without snapshots. */
   readonly without?: readonly Guarantee[];
 }
@@ -46,6 +48,8 @@ export interface SafetyOptions<State = unknown, Command = never> {
 export interface Settings extends Required<SafetyOptions> {
   /** Set if Synod's own client records `submitted` and `answered`, so that advice on those facts is of no use. */
   readonly isClientSupplied?: boolean;
+  /** How many slots a correct protocol may fill before it discards one. */
+  readonly slotsToDiscard?: number;
 }
 
 const DEFAULTS: Settings = {
@@ -57,6 +61,7 @@ const DEFAULTS: Settings = {
   reads: false,
   refusals: false,
   quorum: 0,
+  slots: Number.POSITIVE_INFINITY,
   without: [],
 };
 
@@ -86,6 +91,8 @@ export function settingsFrom(options: SafetyOptions, others: readonly unknown[])
     if (typeof settings[name] !== "boolean") throw refuse(`needs true or false as \`${name}\``);
   if (options.quorum !== undefined && !(Number.isInteger(quorum) && quorum > 0))
     throw refuse("needs a number of nodes as `quorum`", "Write it as in: { quorum: 2 }");
+  if (options.slots !== undefined && !(Number.isInteger(options.slots) && options.slots > 0))
+    throw refuse("needs a positive integer as `slots`", "Write it as in: { slots: clients * requests }");
   if (!Array.isArray(without) || !without.every((name) => GUARANTEES.includes(name)))
     throw refuse("needs an array of guarantees as `without`", `Choose from ${GUARANTEES.join(", ")}.`);
   if (GUARANTEES.every((name) => without.includes(name))) throw refuse("leaves out every guarantee");

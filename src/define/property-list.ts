@@ -1,13 +1,15 @@
 /** Brings a model's list of properties into the form in which it is checked. */
+
 import { paced } from "../base/long-work.ts";
 import { warning } from "../base/warning.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import type { Value } from "../values/value.ts";
+import { type Circumstances, withApplicable } from "./applicability.ts";
 import type { Finding } from "./evidence.ts";
 import { checkingAll, isRecovery, type Property } from "./property.ts";
 import type { System } from "./system.ts";
 
-interface Listing<State> {
+interface Listing<State> extends Circumstances {
   readonly system: System<State>;
   readonly properties: readonly Property<State>[];
   readonly startsFrom?: string | undefined;
@@ -15,10 +17,14 @@ interface Listing<State> {
 }
 
 /**
- * Makes the names unique, and gives each refinement its companions. Those of an earlier call are replaced, since the
- * properties may have been moved to another system.
+ * Keeps the properties that apply, makes their names unique, and gives each refinement its companions. Those of an
+ * earlier call are replaced, since the properties may have been moved to another system.
  */
-export function withFinalProperties<State, Model extends Listing<State>>(model: Model & Listing<State>): Model {
+export function withFinalProperties<State, Model extends Listing<State>>(
+  given: Model & Listing<State>,
+  circumstances: Circumstances = given,
+): Model {
+  const model = withApplicable<State, Model>(given, circumstances);
   const refinements = model.properties.filter(isRefinement).map(({ name }) => name);
   if (refinements.length === 0) return withOwnNames(model);
   const properties = model.properties.filter(({ companionOf = "" }) => !refinements.includes(companionOf));
@@ -39,9 +45,14 @@ function withCompanions<State, Model extends Listing<State>>(model: Model & List
     isPrepared: startsFrom !== undefined || !!system.isContinued,
   };
   const properties = model.properties.flatMap((property) => {
-    const { name, isAdded } = property;
+    const { name, isAdded, simulateOnly, home } = property;
+    const inherited = {
+      companionOf: name,
+      ...(isAdded && { isAdded }),
+      ...(simulateOnly && home && { simulateOnly, home }),
+    };
     const companions = property.kind === "step" ? (property.companionsFor?.({ ...start, name }) ?? []) : [];
-    return [property, ...companions.map((each) => ({ ...each, companionOf: name, ...(isAdded && { isAdded }) }))];
+    return [property, ...companions.map((each) => ({ ...each, ...inherited }))];
   });
   return { ...model, properties };
 }
@@ -86,6 +97,7 @@ function joined<State>(alike: readonly Property<State>[]): readonly Property<Sta
 
 /** A state invariant or a step property. */
 interface Invariant<Views extends readonly unknown[]> {
+  readonly simulateOnly?: boolean;
   check(...views: Views): Finding;
   readonly each?: { count(view: Views[0]): number; check(member: number, ...views: Views): Finding } | undefined;
 }
@@ -106,5 +118,6 @@ function inTurn<Views extends readonly [unknown, ...unknown[]], I extends Invari
       return place === 0 ? one.check(...views) : undefined;
     },
   };
-  return [{ ...first, check: checkingAll(each), each, parts: all }];
+  const simulateOnly = all.every((one) => one.simulateOnly);
+  return [{ ...first, simulateOnly, check: checkingAll(each), each, parts: all }];
 }

@@ -1,8 +1,11 @@
 /** Narrows configurations to the properties that were asked for by name. */
 
+import { searching, withoutSimulateOnly } from "../define/applicability.ts";
+import type { Named } from "../define/evidence.ts";
 import type { Checkable } from "../define/model.ts";
 import { suggestion } from "../define/names.ts";
 import type { Settings } from "../define/parameters.ts";
+import { reasonText } from "../define/unchecked.ts";
 import { SynodError } from "../errors.ts";
 import { sampledInstancesOf } from "../simulate/draws/sequence.ts";
 import { type Chosen, hasRuns, settingsText } from "./chosen.ts";
@@ -10,10 +13,14 @@ import { type Chosen, hasRuns, settingsText } from "./chosen.ts";
 /** Keeps the named properties and all witnesses, which guard against vacuity. Throws SYN002 for an unknown name. */
 export function withOnly(chosen: readonly Chosen[], names: readonly string[]): Chosen[] {
   const properties = chosen.map((each) =>
-    propertiesOf(each.build()).map(({ name, kind }) => ({ name, isChecked: kind !== "possible" || !hasRuns(each) })),
+    propertiesOf(each.build()).map(({ name, kind, simulateOnly }) => ({
+      name,
+      isChecked: hasRuns(each) ? kind !== "possible" : !simulateOnly,
+    })),
   );
   const checked = properties.flat().flatMap(({ name, isChecked }) => (isChecked ? [name] : []));
   // Random runs cannot check a `possible` property. They leave it to a search that has it, or else report that.
+  // Likewise, a search takes on a `simulateOnly` property only if no runs are selected.
   const all = properties.map((own) =>
     own.flatMap(({ name, isChecked }) => (isChecked || !checked.includes(name) ? [name] : [])),
   );
@@ -21,7 +28,8 @@ export function withOnly(chosen: readonly Chosen[], names: readonly string[]): C
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined)
     throw new SynodError("unknownProperty", `the selected models have no property ${unknown}`, {
-      hint: settingHint(chosen, unknown) ?? suggestion(unknown, known),
+      hint:
+        settingHint(chosen, unknown) ?? skipHint(chosen, ({ name }) => name === unknown) ?? suggestion(unknown, known),
     });
   return chosen
     .filter((_, at) => all[at]?.some((name) => names.includes(name)))
@@ -32,6 +40,15 @@ export function withOnly(chosen: readonly Chosen[], names: readonly string[]): C
 export function propertiesOf(model: Checkable): Checkable["properties"] {
   if (model.draws === undefined) return model.properties;
   return sampledInstancesOf(model).flatMap(({ properties }) => properties);
+}
+
+/** Says why the first configuration skips a property, if it does. */
+export function skipHint([first]: readonly Chosen[], isWanted: (property: Named) => boolean): string | undefined {
+  const skip = first && withoutSimulateOnly(first.build()).skipped?.find(({ property }) => isWanted(property));
+  if (first === undefined || skip === undefined) return undefined;
+  const home = skip.property.home?.();
+  const elsewhere = home === undefined ? "No configuration checks it." : `It is checked by ${home.name}.`;
+  return `${first.name} skips ${skip.property.name} (${reasonText(skip)}). ${elsewhere}`;
 }
 
 /** Tries only the first configuration, because a model is built once for each value of each parameter. */
@@ -52,5 +69,7 @@ export function narrowed({ expect, ...model }: Checkable, names: readonly string
       build: (values: Settings) => narrowed(draws.build(values), names),
     },
   };
-  return { ...model, ...ofDraws, properties, ...(expect && names.includes(expect.violates) && { expect }) };
+  const skipped = model.skipped?.filter(({ property }) => names.includes(property.name)) ?? [];
+  const narrow = { ...model, properties, skipped, ...(expect && names.includes(expect.violates) && { expect }) };
+  return ofDraws ? { ...narrow, ...ofDraws } : searching(names, narrow);
 }

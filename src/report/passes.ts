@@ -32,7 +32,7 @@ export function passesText(results: readonly Result[], { style, width, verbose =
   const guarantees = properties.filter(({ role }) => role === "guarantee");
   const auxiliary = properties.filter(({ role }) => role === "auxiliary");
   const own = properties.filter((each) => !guarantees.includes(each) && !auxiliary.includes(each));
-  const limits = [...extentTexts(passes, verbose), ...conditionTexts(passes)];
+  const limits = [...extentTexts(passes, verbose), ...conditionTexts(passes, verbose)];
   return [
     ...listed("Guarantees", textsOf(guarantees)),
     ...listed(guarantees.length > 0 ? "Yours" : "Properties", textsOf(own)),
@@ -57,20 +57,22 @@ function textsOf(properties: readonly Checked[]): string[] {
   return sampled.length === 0 ? texts : [...texts, "(· random runs only)"];
 }
 
-/** A property gets a check mark only from a search, and a count unless it has one from all of them. */
+const isIdealised = ({ unchecked = [] }: Result) => unchecked.some(({ reason }) => reason === "idealised");
+
+/** A property gets a check mark only from a search, and a count unless all searches of the whole protocol give one. */
 function propertiesIn(results: readonly Result[]) {
-  const searches = results.filter((each) => !isOfRuns(each));
+  const searches = results.filter((each) => !isOfRuns(each) && !isIdealised(each));
   const pointsOf = (result: Result) => {
     const { points } = accountOf(result);
-    return result.properties.map(({ name, role }, at) => ({ name, role, mark: points[at]?.mark }));
+    return result.properties.map(({ name, role }, at) => ({ result, name, role, mark: points[at]?.mark }));
   };
   const points = results.filter(({ asExpected }) => asExpected).flatMap(pointsOf);
   return distinct(points.map(({ name }) => name)).map((name) => {
     const own = points.filter((each) => each.name === name);
     const held = own.filter(({ mark }) => mark === "✓").length;
     const mark: Mark = held > 0 ? "✓" : own.some((each) => each.mark === "·") ? "·" : "?";
-    const remark =
-      held > 0 && held < searches.length ? ` (in ${count(held)} ${held === 1 ? "search" : "searches"})` : "";
+    const isInAll = searches.every((search) => own.some(({ result, mark }) => result === search && mark === "✓"));
+    const remark = held > 0 && !isInAll ? ` (${count(held)} ${held === 1 ? "search" : "searches"})` : "";
     return { mark, role: own[0]?.role, text: printable(name, 60) + remark };
   });
 }
@@ -115,17 +117,17 @@ function omittedByAll(results: readonly Result[]): string[] {
 }
 
 /** States each condition once, after the names of its configurations unless it applies to all. */
-function conditionTexts(passes: readonly Result[]): string[] {
+function conditionTexts(passes: readonly Result[], verbose: boolean): string[] {
   const hasSearch = !passes.every(isOfRuns);
-  const checked = passes.flatMap(({ properties }) => properties.map(({ name }) => name));
+  const checked = passes.flatMap(({ properties, witnesses }) => [...properties, ...witnesses].map(({ name }) => name));
   const byText = new Map<string, string[]>();
   for (const result of passes) {
     const ofMethod = isOfRuns(result)
       ? present(!hasSearch && drawnText(effectiveIn(result).draws), ...untriedTexts(effectiveIn(result).draws))
       : present(result.notReduced !== undefined && reducedText(result), assumptionsText(result));
-    // If only some configurations turn a property off, the list of properties says what covers it.
+    // If only some configurations leave a property out, the list of properties says what covers it.
     const unchecked = (result.unchecked ?? []).filter(
-      ({ name, reason }) => reason !== "turned-off" || !checked.includes(name),
+      ({ name, reason }) => verbose || reason === "needs-search" || !checked.includes(name),
     );
     for (const text of [...ofMethod, ...downTexts(result), ...uncheckedTexts(unchecked)])
       memoised(byText, text, () => []).push(result.name.replace(/^.*?\//, ""));

@@ -1,19 +1,14 @@
 /** Says what a pass has not checked. */
-import type { UncheckedProperty } from "../define/unchecked.ts";
+import { reasonText, type UncheckedProperty } from "../define/unchecked.ts";
 import { untriedTexts } from "./draws.ts";
 import { effectiveIn } from "./parts/effective.ts";
 import { present, printable } from "./parts/layout.ts";
 import { isOfRuns, type Result } from "./run.ts";
 
-const REASONS: Readonly<Record<UncheckedProperty["reason"], string>> = {
-  "turned-off": "turned off by `without`",
-  "needs-search": "`possible` needs a search",
-};
-
 export function uncheckedTexts(unchecked: readonly UncheckedProperty[]): string[] {
-  return Object.entries(REASONS).flatMap(([reason, why]) => {
-    const names = unchecked.filter((each) => each.reason === reason).map(({ name }) => name);
-    return names.length === 0 ? [] : `not checked: ${printable(names.join(", "), 600)} (${why})`;
+  return [...new Set(unchecked.map(reasonText))].map((why) => {
+    const names = unchecked.filter((each) => reasonText(each) === why).map(({ name }) => name);
+    return `not checked: ${printable(names.join(", "), 600)} (${printable(why, 400)})`;
   });
 }
 

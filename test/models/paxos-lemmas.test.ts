@@ -2,7 +2,7 @@
 import { check, scenario, transitionSystem } from "synod";
 import { expect, test } from "vitest";
 import { paxos } from "../../models/paxos/index.ts";
-import { localLemmas } from "../../models/paxos/lemmas.ts";
+import { learnerLemma } from "../../models/paxos/lemmas.ts";
 import { modelOf } from "../model-of.ts";
 
 test.each([
@@ -16,8 +16,7 @@ test.each([
     initial: stateWith(number),
     actions: [{ name: "forget", reads: ["nodes"], next: () => stateWith(number - 1) }],
   });
-  const lemma = localLemmas.find(({ name }) => name === "executed-requests-stay-known");
-  expect((await check(modelOf(system, lemma as never))).verdict).toBe(verdict);
+  expect((await check(modelOf(system, learnerLemma as never))).verdict).toBe(verdict);
 });
 
 const exchange = (there: string, back: string) => (from: number, to: number) =>

@@ -2,9 +2,10 @@
 
 import { isIdle } from "../../analysis/idle.ts";
 import type { Sites } from "../../base/site.ts";
+import { atHomeIn } from "../../define/homes.ts";
 import type { Checkable } from "../../define/model.ts";
 import { isEvaluable, type Property, recoveryFieldsOf } from "../../define/property.ts";
-import { turnedOffIn, type UncheckedProperty } from "../../define/unchecked.ts";
+import { type UncheckedProperty, uncheckedIn } from "../../define/unchecked.ts";
 import { isRunProperty } from "../checking/liveness.ts";
 import type { SimulatedProperty } from "./result.ts";
 
@@ -37,7 +38,7 @@ export function inventoryOf<State>(model: Checkable<State>): Inventory {
       .filter((name) => !isIdle(name, exempted))
       .map((name) => ({ name, isIdle: isIdle(name, idle) })),
     unchecked: [
-      ...turnedOffIn(properties),
+      ...uncheckedIn(model),
       ...properties.filter(needsSearch).map(({ name }) => ({ name, reason: "needs-search" as const })),
     ],
     leavesOut: model.leavesOut?.map(String) ?? [],
@@ -48,9 +49,8 @@ export function inventoryOf<State>(model: Checkable<State>): Inventory {
 export function initialInventoryOf<State>(model: Checkable<State>): Inventory {
   if (model.draws === undefined) return inventoryOf(model);
   const actions = (model.exercises ?? []).map((name) => ({ name, isIdle: false }));
-  return unionOf([
-    { ...inventoryOf({ ...model, properties: model.draws.required ?? [] }), actions, leavesOut: undefined },
-  ]);
+  const properties = (model.draws.required ?? atHomeIn(model)) as readonly Property<State>[];
+  return unionOf([{ ...inventoryOf({ ...model, properties }), actions, leavesOut: undefined }]);
 }
 
 /** Adds the source locations of those properties that a model has. */
@@ -75,12 +75,13 @@ export function unionOf(all: readonly Inventory[]): Inventory {
     return texts.every((text) => text === "no nodes") ? {} : { down: [...new Set(texts)].join(" or ") };
   };
   const unchecked = distinct(all.flatMap((each) => each.unchecked));
+  const witnesses = distinct(all.flatMap((each) => each.witnesses));
   const omissions = all.map(({ leavesOut }) => leavesOut).filter((list) => list !== undefined);
   return {
     properties: distinct(properties).map((each) => ({ ...each, ...downIn(each.name) })),
-    witnesses: distinct(all.flatMap((each) => each.witnesses)),
+    witnesses,
     actions: distinct(actions).map(({ name }) => ({ name, isIdle: !required.has(name) })),
-    unchecked: unchecked.filter(({ name }) => !properties.some((each) => each.name === name)),
+    unchecked: unchecked.filter(({ name }) => ![...properties, ...witnesses].some((each) => each.name === name)),
     leavesOut: omissions[0]?.filter((each) => omissions.every((list) => list.includes(each))),
   };
 }

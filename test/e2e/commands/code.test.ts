@@ -1,11 +1,15 @@
 // A failure names its property, the functions that ran, and the changed lines.
 import { spawn } from "node:child_process";
-import { readFileSync, rmSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
+import { temporaryFolder } from "../../folder.ts";
 import { ended, root } from "../../started.ts";
 import { CONFIG } from "../testing/scratch.ts";
 import { gitProject } from "./git-project.ts";
+
+const elsewhere = temporaryFolder("elsewhere");
 
 const VOTER = `import { defineNode } from "synod";
 const onAsk = (self, _, { from, send }) => {
@@ -87,6 +91,20 @@ test.for(["module", "commonjs"])(
     expect(page()).not.toContain(folder);
   },
 );
+
+test("a page names code from outside the project, but does not embed it", async () => {
+  const { write, check, page } = projectWith();
+  const outside = join(elsewhere, "ask.mjs");
+  writeFileSync(
+    outside,
+    'export function grantAll(_, __, { from, send }) {\n  send(from, { type: "grant" }); // secret\n}',
+  );
+  write({
+    "voter.js": `import { grantAll } from "${pathToFileURL(outside)}";\n${edited(["ask: onAsk", "ask: grantAll"])}`,
+  });
+  expect(await check("vote")).toContain("ran grantAll");
+  expect(page()).not.toContain("// secret");
+});
 
 test("the changed line of the cause is shown and annotated, even after a merge, unlike a harmless one", async () => {
   const { check, synod } = projectWith(UNGUARDED);

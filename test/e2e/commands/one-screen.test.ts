@@ -73,7 +73,7 @@ test("a pass separates searches from samples, and guarantees from the user's pro
   expect(stdout).toMatch(/^Every schedule.*\n✓ rally\/lemmas +held +With the lemma +9 states\n/);
   expect(stdout).toMatch(/no proof \(seed 1\)\n✓ rally\/drawn +no failure +Many rounds/);
   expect(stdout).toContain("Guarantees  ✓ ends-in-time\n     Yours  · mine  (· random runs only)\n");
-  expect(stdout).toContain("✓ ends-early (in 1 search)");
+  expect(stdout).toContain("✓ ends-early (1 search)");
   expect(stdout).toContain("Nothing covers crashes. Only random runs cover long logs");
   expect(stdout).toMatch(/1 skipped .*rally\/large\nPASS /);
 });

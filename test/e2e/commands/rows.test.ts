@@ -20,7 +20,7 @@ const tracesIn = (text: string) => [...text.matchAll(/^✗ small {2}(\S+)/gm)].m
 test("a pass names each property once, and says what covers it", async () => {
   const { code, stdout } = await check(SOUND);
   expect([code, stdout.match(/small/g)?.length]).toEqual([0, 1]);
-  expect(stdout).toContain("✓ small  ✓ finite-6 (in 1 search)  · finite-2  (· random runs only)\n");
+  expect(stdout).toContain("✓ small  ✓ finite-6 (1 search)  · finite-2  (· random runs only)\n");
   expect(stdout).toContain("Nothing covers resets.");
   expect(stdout).toContain("Only random runs cover stride=2,3. --verbose has the details.\n");
   expect(stdout).toContain("16 states and 64 runs with seed 1 in ");

@@ -79,8 +79,8 @@ function returnedByFunctions(model: Model, additions: Additions["additions"], se
     .flatMap((addition) => returnedFor((each) => addition(resolveParameters(modelName, parameters, each)), settings));
 }
 
-export const nothingAdded = (): SynodError =>
-  new SynodError("noModels", "--with adds no property to the selected configurations");
+export const nothingAdded = (hint?: string): SynodError =>
+  new SynodError("noModels", "--with adds no property to the selected configurations", hint ? { hint } : {});
 
 const RULE = "only the default export may be a function that returns properties";
 

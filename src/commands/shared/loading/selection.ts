@@ -19,7 +19,7 @@ import {
 } from "../../../job/chosen.ts";
 import { drawFor, drawingOf, drawingOfTrace, drawnOriginOf } from "../../../job/drawn-traces.ts";
 import { asksForSearch, hasSettings, jobOf, type Purpose } from "../../../job/job.ts";
-import { withOnly } from "../../../job/only-properties.ts";
+import { propertiesOf, skipHint, withOnly } from "../../../job/only-properties.ts";
 import { baseOf } from "../../../trace/saved.ts";
 import { readTrace, type Trace } from "../../../trace/trace-file.ts";
 import { partsOf } from "../cli/model-argument.ts";
@@ -99,7 +99,8 @@ export async function selectionOf(folder: string, options: Options, purpose: Pur
   if (words.length === 0 && hasSettings(options) && named.length > 1) throw modelNeededFor(options, named);
   const entries = purpose === "simulate" ? named.flatMap((entry) => withUnnamedBug(entry, options)) : named;
   const { chosen, models, skipped } = jobOf(entries, options, purpose, folder);
-  if (options.with.length > 0 && chosen.length > 0 && chosen.every(addsNothing)) throw nothingAdded();
+  if (options.with.length > 0 && chosen.length > 0 && chosen.every((each) => addsNothing(each, options, purpose)))
+    throw nothingAdded(skipHint(chosen, ({ isAdded }) => isAdded === true));
   if (chosen.length > 0)
     return { chosen: properties.length === 0 ? chosen : withOnly(chosen, properties), models, skipped };
   const problem =
@@ -183,7 +184,12 @@ function modelNeededFor({ set, draw }: Options, entries: readonly Entry[]): Syno
 }
 
 /** A configuration whose definition throws has no outline, and reports that error later. */
-const addsNothing = ({ outline, build }: Chosen): boolean => outline !== undefined && addedTo(build()).length === 0;
+function addsNothing({ outline, build, runs }: Chosen, { properties: named }: Options, purpose: Purpose): boolean {
+  if (outline === undefined) return false;
+  const isSearch = purpose === "check" && runs === undefined;
+  const added = addedTo({ properties: propertiesOf(build()) });
+  return added.every(({ name, simulateOnly }) => isSearch && simulateOnly && !named.includes(name));
+}
 
 /** Finds the configuration that another thread selected. */
 export function sameAmong(chosen: readonly Chosen[], wanted: Pick<Chosen, "name" | "file"> | undefined): Chosen {

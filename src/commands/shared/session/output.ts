@@ -140,6 +140,8 @@ export class Printer {
     const remarks = remarksText({ ...ending, isOverview, settings }, this.layout);
     const traces = isBrief ? this.failureTexts() : [];
     this.previews.withdraw();
+    // What a pass has skipped belongs with its limits.
+    if (isBrief && !isOverview && ending.exitCode === 0 && remarks !== "") this.last = undefined;
     this.printBlocks([remarks, ...traces]);
     // The last line directly follows the remarks, and is set apart from anything else.
     if (this.last !== undefined) this.last = remarks !== "" && traces.length === 0 ? "line" : "block";

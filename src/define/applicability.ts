@@ -1,0 +1,102 @@
+/** Sets aside the properties that do not apply with a model's parameters, or to a search. */
+import { reasonOf, SynodError } from "../errors.ts";
+import { whatIs } from "../values/value.ts";
+import type { Home } from "./evidence.ts";
+import { suggestion } from "./names.ts";
+import type { Settings } from "./parameters.ts";
+import { isEvaluable, isRecovery, type Property } from "./property.ts";
+import type { SkippedProperty } from "./unchecked.ts";
+
+/** What a model's bounds rule out. A pass names the properties that are skipped for these reasons. */
+export interface Restrictions {
+  /** Says why no run within these bounds can finish its work. Every progress property is then skipped. */
+  readonly cannotProgress?: string | undefined;
+  /**
+   * Names a part of the protocol that these bounds replace with an ideal one, such as "consensus". Only the properties
+   * that are `independentOf` it are then checked.
+   */
+  readonly idealises?: string | undefined;
+}
+
+export interface Circumstances extends Restrictions {
+  readonly parameters?: Settings | undefined;
+  readonly homeOf?: (property: string) => Home | undefined;
+}
+
+interface Listing<State> {
+  readonly properties: readonly Property<State>[];
+  readonly skipped?: readonly SkippedProperty[];
+}
+
+/** Each `where` is evaluated only once, since a model that wraps this one may have other parameters. */
+export function withApplicable<State, Model extends Listing<State>>(
+  model: Model & Listing<State>,
+  circumstances: Circumstances,
+): Model {
+  const properties: Property<State>[] = [];
+  const skipped = [...(model.skipped ?? [])];
+  for (const given of new Set(model.properties)) {
+    const why = whySkipped(given, circumstances);
+    const { where, home = () => circumstances.homeOf?.(given.name), ...fields } = given;
+    const property = why || where || (given.simulateOnly && !given.home) ? { ...fields, home } : given;
+    if (why === undefined) properties.push(property);
+    else skipped.push({ property, ...why });
+  }
+  const isSame = model.properties.every((each, at) => each === properties[at]);
+  return isSame ? model : { ...model, properties, skipped };
+}
+
+function whySkipped(
+  property: Property<never>,
+  { parameters = {}, cannotProgress, idealises }: Circumstances,
+): Omit<SkippedProperty, "property"> | undefined {
+  if (!appliesWith(parameters, property)) return { reason: "does-not-apply" };
+  if (cannotProgress && isOfProgress(property)) return { reason: "no-progress", detail: cannotProgress };
+  if (idealises && property.independentOf !== idealises) return { reason: "idealised", detail: idealises };
+  return undefined;
+}
+
+const isOfProgress = (property: Property<never>): boolean => !isEvaluable(property) || isRecovery(property);
+
+/** Throws SYN006 if `where` misbehaves. A misspelt parameter would be undefined, and silently skip the property. */
+function appliesWith(parameters: Settings, { name, where }: Property<never>): boolean {
+  if (where === undefined) return true;
+  const refusal = (problem: string, more: { hint?: string; cause?: unknown }) =>
+    new SynodError("badDefinition", `\`where\` of property ${name} ${problem}`, more);
+  function get(_: Settings, key: string | symbol): unknown {
+    if (typeof key === "symbol" || key in parameters || key === "toJSON") return Reflect.get(parameters, key);
+    throw refusal(`reads ${key}, which is not a parameter`, { hint: suggestion(key, Object.keys(parameters)) });
+  }
+  let answer: unknown;
+  try {
+    answer = where(new Proxy({ ...parameters }, { get }));
+  } catch (thrown) {
+    throw thrown instanceof SynodError ? thrown : refusal(`threw: ${reasonOf(thrown)}`, { cause: thrown });
+  }
+  if (typeof answer === "boolean") return answer;
+  throw refusal(`returns ${whatIs(answer)}, not true or false`, {
+    hint: "Write it as in: ({ restarts }) => restarts > 0",
+  });
+}
+
+/** Sets aside the properties that are left to random runs. */
+export function withoutSimulateOnly<State, Model extends Listing<State>>(model: Model & Listing<State>): Model {
+  const left = model.properties.filter(({ simulateOnly }) => simulateOnly);
+  if (left.length === 0) return model;
+  return {
+    ...model,
+    properties: model.properties.filter((each) => !left.includes(each)),
+    skipped: [...(model.skipped ?? []), ...left.map((property) => ({ property, reason: "simulate-only" }))],
+  };
+}
+
+/** Makes a search check the named properties, even if they are `simulateOnly`. */
+export function searching<State, Model extends Listing<State>>(
+  names: readonly string[],
+  model: Model & Listing<State>,
+): Model {
+  const isWanted = ({ name, simulateOnly }: Property<State>) => simulateOnly && names.includes(name);
+  if (!model.properties.some(isWanted)) return model;
+  const properties = model.properties.map((each) => (isWanted(each) ? { ...each, simulateOnly: false } : each));
+  return { ...model, properties };
+}

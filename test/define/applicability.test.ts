@@ -1,0 +1,121 @@
+// A property can say where it applies, and a configuration what it rules out.
+import {
+  actorSystem,
+  always,
+  bag,
+  check,
+  defineModel,
+  defineNode,
+  endsOnlyWhen,
+  eventually,
+  integer,
+  possible,
+  recovers,
+  simulate,
+  sometimes,
+  violation,
+} from "synod";
+import { schedules } from "synod/fast-check";
+import { expect, test } from "vitest";
+
+type State = { nodes: { counter: readonly { count: number }[] } };
+const countIn = ({ nodes }: State) => nodes.counter[0]?.count ?? 0;
+const below = (limit: number, options = {}) =>
+  always<State>("below", (state) => (countIn(state) < limit ? undefined : violation("too high")), options);
+
+const RUNS = { name: "drawn", about: "runs", runs: 20, draw: { most: [4, 5] } };
+
+function counting(...more: object[]) {
+  return defineModel({
+    name: "counting",
+    about: "counts",
+    parameters: { most: integer({ default: 1, about: "the limit" }) },
+    configurations: [{ name: "one", about: "" }, { name: "three", about: "", set: { most: 3 } }, ...(more as [])],
+    build({ most }) {
+      const counter = defineNode<{ count: number }, never>({
+        name: "counter",
+        initial: () => ({ count: 0 }),
+        actions: { add: { fair: true, enabled: ({ count }) => count < most, run: (self) => void self.count++ } },
+        on: {},
+      });
+      return {
+        system: actorSystem({ nodes: { counter: [counter] }, network: bag({ noop: "consume" }) }),
+        properties: [sometimes<State>("counts", (state) => countIn(state) > 0)],
+        cannotProgress: most === 1 ? "it stops at 1" : undefined,
+        idealises: most === 2 ? "adding" : undefined,
+      };
+    },
+  });
+}
+
+const only = (value: number) => ({ where: ({ most }: { most: number }) => most === value });
+
+test("`where` confines a property, and the other passes name it", async () => {
+  const model = counting().withProperties(below(1, only(3)));
+  expect(await check(model.configured("three"))).toMatchObject({ verdict: "violated" });
+  const unchecked = [{ name: "below", reason: "does-not-apply" }];
+  expect(await check(model.configured("one"))).toMatchObject({ verdict: "held", unchecked, warnings: [] });
+  expect(await simulate(model.configured("one"), { runs: 2, seed: 1 })).toMatchObject({ asExpected: true, unchecked });
+});
+
+test("a property that applies nowhere is refused by every method, also in a copy", async () => {
+  const model = counting(RUNS).withProperties(below(9, only(7)));
+  const problem = "no configuration checks the property below";
+  await expect(check(model())).rejects.toThrow(problem);
+  await expect(simulate(model.configured("drawn"), { seed: 1 })).rejects.toThrow(problem);
+  expect(() => schedules(model())).toThrow(problem);
+  await expect(check({ ...counting()(), properties: [below(9, only(7))] })).rejects.toThrow(problem);
+  expect(await check(model({ most: 7 }))).toMatchObject({ verdict: "held" });
+});
+
+test("a property that a plain check leaves out gets a warning", async () => {
+  const model = counting({ name: "big", about: "", set: { most: 7 }, full: true }).withProperties(below(9, only(7)));
+  expect((await check(model())).warnings).toEqual([expect.stringContaining("below needs counting/big")]);
+});
+
+test("runs do not pass if they miss the only draws in which a property applies", async () => {
+  const verdictWith = async (most: number) => {
+    const model = counting(RUNS).withProperties(below(9, only(most)));
+    return (await simulate(model.configured("drawn"), { runs: 1, seed: 1 })).verdict;
+  };
+  expect([await verdictWith(4), await verdictWith(5)].sort()).toEqual(["inconclusive", "no-failure"]);
+});
+
+test.for([
+  [{ where: ({ mots }: { mots: number }) => mots === 3 }, "reads mots, which is not a parameter"],
+  [{ where: ({ most }: { most: number }) => most }, "not true or false"],
+  [{ where: false }, "where"],
+  [{ simulateOnly: "yes" }, "simulateOnly"],
+] as const)("%o is refused", ([options, problem]) => {
+  expect(() => counting().withProperties(below(9, options))()).toThrow(problem);
+});
+
+test.for([eventually, possible, endsOnlyWhen, recovers])("bounds without progress skip %o", async (kind) => {
+  const model = counting().withProperties(kind("done", (state: State) => countIn(state) === 9));
+  const unchecked = [{ name: "done", reason: "no-progress", detail: "it stops at 1" }];
+  expect(await check(model.configured("one"))).toMatchObject({ verdict: "held", unchecked });
+  expect(await check(model.configured("three"))).toMatchObject({ verdict: "violated" });
+});
+
+test("`simulateOnly` leaves a property to the runs, which must exist, unless it is asked for", async () => {
+  const property = below(1, { simulateOnly: true });
+  const model = counting(RUNS).withProperties(property);
+  expect(await check(model())).toMatchObject({ verdict: "held", unchecked: [{ reason: "simulate-only" }] });
+  expect(await check(model(), { until: ["below"] })).toMatchObject({ verdict: "violated" });
+  expect(await simulate(model.configured("drawn"), { seed: 1 })).toMatchObject({ verdict: "violated" });
+  await expect(check(counting().withProperties(property)())).rejects.toThrow("no configuration checks");
+  expect(await check(counting(RUNS).withProperties(property, below(1))())).toMatchObject({ verdict: "violated" });
+});
+
+test("an idealised part leaves only the properties that are independent of it", async () => {
+  const verdictWith = async (options: object) =>
+    (await check(counting().withProperties(below(1, options))({ most: 2 }))).verdict;
+  expect(await verdictWith({})).toBe("held");
+  expect(await verdictWith({ independentOf: "adding" })).toBe("violated");
+});
+
+test("a model that wraps another keeps what that one has skipped", async () => {
+  const inner = counting().withProperties(below(1, only(3)));
+  const outer = defineModel({ name: "outer", about: "wraps", build: () => inner() });
+  expect(await check(outer())).toMatchObject({ verdict: "held", unchecked: [{ name: "below" }], warnings: [] });
+});
