@@ -97,7 +97,7 @@ test("a page names code from outside the project, but does not embed it", async 
   const outside = join(elsewhere, "ask.mjs");
   writeFileSync(
     outside,
-    'export function grantAll(_, __, { from, send }) {\n  send(from, { type: "grant" }); // secret\n}',
+    'export function grantAll(_, __, { from, send }) {\n  send(from, { type: "grant" }); // secret\n}\n',
   );
   write({
     "voter.js": `import { grantAll } from "${pathToFileURL(outside)}";\n${edited(["ask: onAsk", "ask: grantAll"])}`,
