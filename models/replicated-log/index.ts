@@ -1,6 +1,6 @@
 /**
  * A replicated log, which extends the Multi-Paxos of ../paxos/. Read that first, and then guarantees.ts and the seeded
- * bugs in bugs.ts. Synod's repository has a scenario for every slide of the lecture "Optimizing and Implementing Paxos"
+ * bugs in bugs.ts. Synod's repository has a scenario for every topic of the lecture "Optimizing and Implementing Paxos"
  * in test/models/replicated-log/lecture.test.ts.
  * This file defines the model, and the rest is in three directories:
  *

@@ -4,7 +4,7 @@
 // - `diff file=x.ts`: a change to a file. Lines that start with a space or a minus must occur in this order, but other
 //   lines may come between them.
 // - `console`: a command and its output. A line with only `…` stands for omitted lines.
-// - `sh`: commands that must succeed.
+// - `sh`: commands that must succeed. A comment may follow each.
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -39,7 +39,8 @@ function carriedOut(part: string, project: Project): string {
   const [, language, file = "", body = ""] = /^```(\w*)(?: file=(\S+))?\n([\s\S]*)```\n$/.exec(part) ?? [];
   if (language === "ts" && file !== "") write(folder, file, body);
   if (language === "diff") write(folder, file, patched(readFileSync(join(folder, file), "utf8"), body));
-  if (language === "sh") for (const command of body.trimEnd().split("\n")) requireSuccess(command, project);
+  if (language === "sh")
+    for (const command of body.trimEnd().split("\n")) requireSuccess(command.replace(/ +# .*/, ""), project);
   if (language !== "console") return part;
   const [command = "", ...lines] = body.split("\n");
   if (project.programOf(command.slice("$ ".length).replace("npx --no-install ", "npx ")) === undefined) return part;

@@ -10,7 +10,17 @@ interface LinkedFile {
   readonly names: readonly string[];
 }
 
-const SLIDES = 20;
+/** The headings of the lecture, without their prefixes "Optimization 1" and "Optimization 2". */
+const HEADINGS = [
+  "Review: Basic Paxos",
+  "Acceptor and learner",
+  "Elect a leader",
+  "Multi Paxos",
+  "Pipeline execution",
+  "Failure recovery",
+  "Garbage collection",
+  "Implementation details",
+];
 
 const root = new URL("../../../", import.meta.url);
 
@@ -61,22 +71,22 @@ describe("the page on Paxos", () => {
   const page = new URL("docs/protocols/paxos.md", root);
   const rows = readTable(page).map((row) => ({
     topic: row.Topic,
-    slide: row.Slide,
+    heading: row.Heading,
     faults: faultsByTopic[row.Topic ?? ""] ?? [],
     files: filesIn(row.Code, page),
     properties: namesIn(row.Properties),
     configuration: namesIn(row.Configuration).join(),
   }));
-  const slides = rows.flatMap(({ slide }) => (slide ? [Number(slide)] : []));
+  const ofLecture = rows.filter(({ heading }) => heading !== "");
 
-  test("has a topic for every slide, in order", () => {
-    expect([...new Set(slides)]).toEqual(Array.from({ length: SLIDES }, (_, index) => index + 1));
+  test("has a topic for every heading, in order", () => {
+    expect([...new Set(ofLecture.map(({ heading }) => heading))]).toEqual(HEADINGS);
   });
 
-  test("has a scenario for every slide", () => {
+  test("has a scenario for every topic of the lecture", () => {
     const scenarios = readFileSync(new URL("test/models/replicated-log/lecture.test.ts", root), "utf8");
-    const missing = slides.filter((slide) => !scenarios.includes(`"slide ${slide}: `));
-    expect(missing).toEqual([]);
+    const covered = scenarios.match(/(?<=^describe\(")[^":]+/gm)?.flatMap((title) => title.split("; "));
+    expect(covered).toEqual(ofLecture.map(({ topic }) => topic));
   });
 
   test.each(rows)("$topic: the files define the names", ({ files }) => expectDefinitions(files));

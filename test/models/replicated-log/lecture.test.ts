@@ -16,22 +16,22 @@ import { Run } from "./run.ts";
 
 const twoInFlight = { requests: 2, outstanding: 2 };
 
-describe("basic Paxos", () => {
-  const proposeA = `
-    proposer 0 start
-    proposer 0 -> acceptor 0  prepare
-    proposer 0 -> acceptor 1  prepare
-    acceptor 0 -> proposer 0  promise
-    acceptor 1 -> proposer 0  promise
-    proposer 0 -> acceptor 0  accept value a
-    proposer 0 -> acceptor 1  accept value a`;
+const proposeA = `
+  proposer 0 start
+  proposer 0 -> acceptor 0  prepare
+  proposer 0 -> acceptor 1  prepare
+  acceptor 0 -> proposer 0  promise
+  acceptor 1 -> proposer 0  promise
+  proposer 0 -> acceptor 0  accept value a
+  proposer 0 -> acceptor 1  accept value a`;
 
-  const announceA = `
-    acceptor 0 -> proposer 0  accepted
-    acceptor 1 -> proposer 0  accepted
-    proposer 0 -> learner 0   learn`;
+const announceA = `
+  acceptor 0 -> proposer 0  accepted
+  acceptor 1 -> proposer 0  accepted
+  proposer 0 -> learner 0   learn`;
 
-  test("slide 1: every learner decides the same proposed value, even if another proposer wants its own", () => {
+describe("Properties of basic Paxos; Termination", () => {
+  test("every learner decides the same proposed value, even if another proposer wants its own", () => {
     const run = new Run(basicPaxos({ learners: 2 }));
     run.play(proposeA, announceA);
     const { learner } = run.play(`
@@ -49,8 +49,10 @@ describe("basic Paxos", () => {
     expect(learner).toMatchObject([{ decided: "a" }, { decided: "a" }]);
     run.expectIgnored("proposer 1 -> learner 0 learn"); // a learner decides only once
   });
+});
 
-  test("slide 2: the proposer collects a majority of promises, then of votes, and announces the value", () => {
+describe("Basic Paxos", () => {
+  test("the proposer collects a majority of promises, then of votes, and announces the value", () => {
     const run = new Run(basicPaxos({ learners: 2 }));
     run.play(`
       proposer 0 start
@@ -66,8 +68,10 @@ describe("basic Paxos", () => {
     run.play("proposer 0 -> acceptor 1  accept", "acceptor 1 -> proposer 0  accepted");
     expect(run.play("proposer 0 -> learner 0  learn").learner[0]?.decided).toBe("a");
   });
+});
 
-  test("slide 3: acceptors that broadcast their votes save a message delay, but send more messages", () => {
+describe("Acceptors broadcast", () => {
+  test("acceptors that broadcast their votes save a message delay, but send more messages", () => {
     const allVote = `${proposeA}
       proposer 0 -> acceptor 2  accept`;
     // Three votes and two announcements, against three votes to each of two learners.
@@ -83,15 +87,17 @@ describe("basic Paxos", () => {
   });
 });
 
-describe("roles and leaders", () => {
-  test("slide 4: a replica is an acceptor, which votes, and a learner, which executes", () => {
+describe("Acceptor, learner, replica", () => {
+  test("a replica is an acceptor, which votes, and a learner, which executes", () => {
     const { server } = logWithFirstSlot().play("server 0 -> server 2  learn");
     // Server 1 has voted but does not know the outcome. Server 2 knows the outcome without having voted.
     expect([server[1]?.votes.size, server[1]?.state]).toEqual([1, ""]);
     expect([server[2]?.votes.size, server[2]?.state]).toEqual([0, "a1"]);
   });
+});
 
-  test("slide 5: in primary-backup, two primaries violate agreement", () => {
+describe("One leader, or two", () => {
+  test("in primary-backup, two primaries violate agreement", () => {
     const steps = `
       primary 0 start
       primary 1 start
@@ -102,7 +108,7 @@ describe("roles and leaders", () => {
     expect(scenario(primaryBackup({ backups: 1 }), steps).violated).toEqual(["agreement"]);
   });
 
-  test("slide 5: in Paxos, two leaders propose for the same slot, but only one value is chosen", () => {
+  test("in Paxos, two leaders propose for the same slot, but only one value is chosen", () => {
     const run = logWithLeader({ clients: 2, timeouts: 1 });
     const { server } = run.play(`
       ${takeOver(1, 2)}
@@ -114,22 +120,26 @@ describe("roles and leaders", () => {
     run.expectIgnored("server 0 -> server 2 accept");
     expect(run.play(choose(0, 1, 2), "server 1 -> server 0  learn").server[0]?.state).toBe("b1");
   });
+});
 
-  test("slide 6: epochs are assigned round robin, so each server has its own", () => {
+describe("Round-robin leader", () => {
+  test("epochs are assigned round robin, so each server has its own", () => {
     const run = logWithLeader({ timeouts: 3 });
     expect(run.play(takeOver(1, 2)).server[1]?.promised).toBe(1);
     expect(run.play("server 2 timeout", "server 2 -> server 0  prepare").server[2]?.promised).toBe(2);
     expect(run.play("server 0 timeout").server[0]?.promised).toBe(3);
   });
 
-  test("slide 6: when the leader is silent, the next server takes over, and the others wait for it", () => {
+  test("when the leader is silent, the next server takes over, and the others wait for it", () => {
     const run = new Run(leaderElection({ gone: "0", timeout: 1 }));
     const { server } = run.play("a tick passes", "server 1 times out", "server 2 times out");
     expect(server[1]).toMatchObject({ epoch: 1, leads: expect.anything() });
     expect(server[2]).toMatchObject({ epoch: 1, leads: null });
   });
+});
 
-  test("slide 7: a timeout may be wrong, so it doubles with each epoch until a value is chosen", () => {
+describe("Growing timeouts", () => {
+  test("a timeout may be wrong, so it doubles with each epoch until a value is chosen", () => {
     // Server 0 has crashed. The timeout is one tick, but a message may take four.
     const run = new Run(leaderElection({ gone: "0", timeout: 1, delay: 4, values: 2 }));
     expect(run.play("a tick passes", "server 1 times out", "server 2 times out").server[2]?.ticks).toBe(2);
@@ -150,18 +160,20 @@ describe("roles and leaders", () => {
 });
 
 describe("Multi-Paxos", () => {
-  test("slide 8: a leader prepares once, and then needs only one round of voting for each slot", () => {
+  test("a leader prepares once, and then needs only one round of voting for each slot", () => {
     const { server } = logWithFirstSlot({ clients: 2 }).play("client 1 -> server 0  request", choose(1, 0, 1));
     expect(server[0]).toMatchObject({ promised: 0, state: "a1 b1" });
   });
+});
 
-  test("slide 9: a promise reports the earlier votes, and the new leader proposes their values again", () => {
+describe("Epochs and promises", () => {
+  test("a promise reports the earlier votes, and the new leader proposes their values again", () => {
     // Server 0 has executed a1. The other servers do not know that it is chosen, but server 1 has voted for it.
     const run = logWithFirstSlot({ timeouts: 1 });
     expect(run.play(takeOver(2, 1), choose(0, 2, 1)).server[2]).toMatchObject({ promised: 2, state: "a1" });
   });
 
-  test("slide 9: of two reported votes in a slot, the one from the later epoch wins", () => {
+  test("of two reported votes in a slot, the one from the later epoch wins", () => {
     const twoVotes = `
       # Only server 0 votes for a1, in epoch 0. Then b1 is chosen in epoch 1.
       client 0 -> server 0  request
@@ -179,8 +191,10 @@ describe("Multi-Paxos", () => {
     const reversed = logWithLeader({ clients: 2, timeouts: 2 }).play(twoVotes, takeOver(2, 0));
     expect(reversed.server[2]?.votes.get(0)).toMatchObject({ epoch: 2, value: { command: "b1" } });
   });
+});
 
-  test("slide 10: the window limits the slots in flight", () => {
+describe("Pipelining", () => {
+  test("the window limits the slots in flight", () => {
     const run = logWithLeader({ ...twoInFlight, window: 1 });
     run.play("client 0 -> server 0  request number 1");
     run.expectIgnored("client 0 -> server 0 request");
@@ -188,15 +202,17 @@ describe("Multi-Paxos", () => {
     expect(run.inFlight("accept")).toContainEqual(expect.objectContaining({ slot: 1 }));
   });
 
-  test("slide 10: pipelined slots may be chosen in any order, but are executed in slot order", () => {
+  test("pipelined slots may be chosen in any order, but are executed in slot order", () => {
     const run = logWithLeader(twoInFlight);
     run.play("client 0 -> server 0  request number 1", "client 0 -> server 0  request number 2");
     const { server } = run.play(choose(1, 0, 1));
     expect([server[0]?.chosen.has(1), server[0]?.state]).toEqual([true, ""]);
     expect(run.play(choose(0, 0, 1)).server[0]?.state).toBe("a1 a2");
   });
+});
 
-  test("slide 11: a new leader fills a gap with a no-op, so that the later slots can be executed", () => {
+describe("No-ops for gaps", () => {
+  test("a new leader fills a gap with a no-op, so that the later slots can be executed", () => {
     const run = logWithLeader({ clients: 2, timeouts: 1 });
     run.play(`
       # Server 0 proposes a1 in slot 0 and b1 in slot 1, but only b1 reaches another server.
@@ -210,15 +226,15 @@ describe("Multi-Paxos", () => {
   });
 });
 
-describe("recovery and garbage collection", () => {
-  test("slide 12: a server that only crashes keeps its promise and its votes, and relearns the log", () => {
+describe("Failure recovery", () => {
+  test("a server that only crashes keeps its promise and its votes, and relearns the log", () => {
     const run = logWithFirstSlot({ restarts: 1, timeouts: 1 });
     expect(run.play("server 0 crashes and restarts").server[0]).toMatchObject({ promised: 0, state: "" });
     // Server 2 has not voted, so the value can only come from the disk of server 0.
     expect(run.play(takeOver(2, 0), choose(0, 2, 0), "server 2 -> server 0  learn").server[0]?.state).toBe("a1");
   });
 
-  test("slide 12: the replacement for a destroyed server recovers its votes before it participates", () => {
+  test("the replacement for a destroyed server recovers its votes before it participates", () => {
     const run = logWithFirstSlot({ extension: "recovery", timeouts: 1 });
     run.play(`
       server 1 is destroyed
@@ -236,8 +252,10 @@ describe("recovery and garbage collection", () => {
     // Its learner has nothing to recover, and simply learns the log again.
     expect(run.play("server 2 -> server 1  learn").server[1]?.state).toBe("a1");
   });
+});
 
-  test("slide 13: a snapshot replaces the executed slots, but not the votes in later ones", () => {
+describe("Garbage collection; Taking snapshots", () => {
+  test("a snapshot replaces the executed slots, but not the votes in later ones", () => {
     const { server } = logWithFirstSlot({ clients: 2, extension: "snapshots" }).play(`
       client 1 -> server 0  request
       server 0 take a snapshot`);
@@ -245,7 +263,7 @@ describe("recovery and garbage collection", () => {
     expect([...(server[0]?.votes.keys() ?? [])]).toEqual([1]);
   });
 
-  test("slide 13: a server that asks about a discarded slot gets the snapshot instead", () => {
+  test("a server that asks about a discarded slot gets the snapshot instead", () => {
     const { server } = logWithFirstSlot({ extension: "snapshots", timeouts: 1 }).play(`
       server 0 take a snapshot
       # A promise without the vote for a1 would let server 2 fill slot 0 with another value.
@@ -256,8 +274,8 @@ describe("recovery and garbage collection", () => {
   });
 });
 
-describe("request IDs", () => {
-  test("slide 14: a request is identified by its client and its number, so several can be outstanding", () => {
+describe("Request IDs", () => {
+  test("a request is identified by its client and its number, so several can be outstanding", () => {
     const run = logWithFirstSlot({ ...twoInFlight, clients: 2 });
     const { server, client } = run.play(`
       # Client 1 also has a request number 1, which is not a duplicate.
@@ -270,14 +288,16 @@ describe("request IDs", () => {
     expect(server[0]?.state).toBe("a1 b1 a2");
     expect(client[0]?.waiting).toEqual(new Map([[1, "a1"]]));
   });
+});
 
-  test("slide 15: a leader does not propose a request again while it is in flight", () => {
+describe("Never proposing twice", () => {
+  test("a leader does not propose a request again while it is in flight", () => {
     const run = logWithLeader({ duplications: 1 });
     run.play("client 0 => server 0  request", "client 0 -> server 0  request");
     run.expectIgnored("client 0 -> server 0 request");
   });
 
-  test("slide 15: a copy that arrives after its reply was evicted is not proposed again", () => {
+  test("a copy that arrives after its reply was evicted is not proposed again", () => {
     const run = logWithLeader({ requests: 2, duplications: 1 });
     const { server } = run.play(`
       client 0 => server 0  request
@@ -290,7 +310,7 @@ describe("request IDs", () => {
     run.expectIgnored("client 0 -> server 0 request");
   });
 
-  test("slide 15: a request that a later one has overtaken is not mistaken for a duplicate", () => {
+  test("a request that a later one has overtaken is not mistaken for a duplicate", () => {
     const { server } = logWithLeader(twoInFlight).play(`
       client 0 -> server 0  request number 2
       ${choose(0, 0, 1)}
@@ -300,7 +320,7 @@ describe("request IDs", () => {
   });
 });
 
-describe("slide 16: a client that gets no reply resends its request, which is executed once, if", () => {
+describe("Missing replies: a client that gets no reply resends its request, which is executed once, if", () => {
   const faults = { losses: 2, restarts: 1, timeouts: 2 };
   const answeredOnce = new Map([["client 0", [{ seq: 1, reply: "a1" }]]]);
 
@@ -366,8 +386,8 @@ describe("slide 16: a client that gets no reply resends its request, which is ex
   });
 });
 
-describe("the reply cache", () => {
-  test("slide 17: a leader proposes a new request, waits if it is in flight, and replies if it is executed", () => {
+describe("The leader's three cases", () => {
+  test("a leader proposes a new request, waits if it is in flight, and replies if it is executed", () => {
     const run = logWithLeader({ timeouts: 1 });
     // New: the leader asks the two other servers to vote.
     run.play("client 0 -> server 0  request");
@@ -380,8 +400,10 @@ describe("the reply cache", () => {
     expect(run.inFlight("reply")).toMatchObject([{ reply: "a1" }, { reply: "a1" }]);
     expect(server[0]?.leadership).toMatchObject({ next: 1 });
   });
+});
 
-  test("slide 18: a learner executes a request once, even if it is chosen in two slots", () => {
+describe("The learner's reply cache", () => {
+  test("a learner executes a request once, even if it is chosen in two slots", () => {
     const { server } = logWithLeader({ clients: 2, timeouts: 2 }).play(`
       # Server 0 proposes b1 in slot 0 and a1 in slot 1. Nobody else votes.
       client 1 -> server 0  request
@@ -398,7 +420,7 @@ describe("the reply cache", () => {
     expect(server[2]).toMatchObject({ executed: 2, state: "a1" });
   });
 
-  test("slide 18: every learner caches the reply, so the next leader can resend it", () => {
+  test("every learner caches the reply, so the next leader can resend it", () => {
     const { client } = logWithFirstSlot({ losses: 1, timeouts: 1 }).play(`
       server 0 -/> client 0  reply
       server 0 -> server 1   learn
@@ -407,8 +429,10 @@ describe("the reply cache", () => {
       server 1 -> client 0   reply`);
     expect(client[0]?.waiting.size).toBe(0);
   });
+});
 
-  test("slide 19: with two outstanding requests, request 3 implies that reply 1 can be evicted", () => {
+describe("Limiting the reply cache", () => {
+  test("with two outstanding requests, request 3 implies that reply 1 can be evicted", () => {
     const run = logWithFirstSlot({ requests: 3, outstanding: 2 });
     const { client } = run.play(`
       client 0 -> server 0  request number 2
@@ -423,7 +447,7 @@ describe("the reply cache", () => {
     expect([...(server[0]?.sessions.get("client 0")?.replies.keys() ?? [])]).toEqual([2, 3]);
   });
 
-  test("slide 19: an acknowledgement that is piggybacked on a request evicts replies sooner", () => {
+  test("an acknowledgement that is piggybacked on a request evicts replies sooner", () => {
     // This server has every extension, so it votes in separate steps, and request 0 opens a session.
     const run = new Run(replicatedLog({ extension: "served", servers: 1, requests: 3, outstanding: 2 }));
     const { server } = run.play(`
@@ -441,8 +465,10 @@ describe("the reply cache", () => {
       ${choose(3, 0, 0)}`);
     expect([...(server[0]?.sessions.get("client 0")?.replies.keys() ?? [])]).toEqual([3]);
   });
+});
 
-  test("slide 20: a snapshot includes the reply cache, so its recipient recognises a resent request", () => {
+describe("The reply cache in snapshots", () => {
+  test("a snapshot includes the reply cache, so its recipient recognises a resent request", () => {
     const { server, client } = logWithFirstSlot({ extension: "snapshots", losses: 1, timeouts: 1 }).play(`
       server 0 -/> client 0  reply
       server 0 take a snapshot
