@@ -19,7 +19,7 @@ import { impossibleRunText } from "../report/parts/impossible-run.ts";
 import { present } from "../report/parts/layout.ts";
 import { briefSettings } from "../report/parts/trace-text.ts";
 import { nearLine } from "../report/trace/trace-of.ts";
-import { ModelError, type Reevaluated, reevaluate, subjectOf } from "../trace/exception.ts";
+import { ModelError, type Reevaluated, reevaluate, subjectOf, withCurrentVerdict } from "../trace/exception.ts";
 import { type Execution, executionsOf } from "../trace/executions.ts";
 import { divertConsole } from "../trace/printed.ts";
 import { missingFromSystem } from "../trace/renamed.ts";
@@ -217,7 +217,8 @@ export async function traceNamed(command: string, folder: string, options: Optio
   const model = withAdditions(modelNamed(models, folder, word), await additionsIn(folder, options.with));
   const whole: Checkable = { ...model({ ...trace.parameters, ...options.set }), name: trace.model };
   requireAdded(whole, trace, options);
-  return { path, file, with: options.with, trace, model, whole, subject: subjectOf(whole, trace) };
+  const current = withCurrentVerdict(whole, trace);
+  return { path, file, with: options.with, trace: current, model, whole, subject: subjectOf(whole, current) };
 }
 
 /** Throws SYN002 if the trace needs a property that was added with `--with`, and that is now missing. */

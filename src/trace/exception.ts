@@ -11,7 +11,7 @@ import type { Evidence } from "../define/evidence.ts";
 import { setToIn } from "../define/instances.ts";
 import { type Checkable, propertyNamed } from "../define/model.ts";
 import type { SetTo } from "../define/parameters.ts";
-import { always, isEvaluable, isLiveness, type Property, step } from "../define/property.ts";
+import { always, isEvaluable, isLiveness, isRecovery, type Property, step } from "../define/property.ts";
 import type { System } from "../define/system.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { hintOnFreezing } from "../values/frozen-drafts.ts";
@@ -189,6 +189,23 @@ export function subjectOf<State>(
 
 /** The part of a trace that is needed to replay it. */
 export type FailingRun = Pick<Trace, "property" | "verdict" | "initial" | "steps" | "loop" | "random" | "with">;
+
+/**
+ * Returns a trace as that of a violation, if its property threw when it was saved but is violated now. Otherwise its
+ * replay would pass, since nothing throws. Earlier releases saved a failed assertion as an exception.
+ */
+export function withCurrentVerdict<State, Run extends FailingRun>(model: Checkable<State>, trace: Run): Run {
+  if (trace.verdict !== "property threw") return trace;
+  const property = propertyNamed(model, trace.property);
+  if (isRecovery(property) || (property.kind !== "always" && property.kind !== "step")) return trace;
+  try {
+    const { evidence } = retrace(model.system.fresh(), property, trace);
+    return evidence === undefined ? trace : { ...trace, verdict: "violated" };
+  } catch {
+    // The replay of the exception reports this.
+    return trace;
+  }
+}
 
 export interface Reevaluated extends Retraced {
   /** The exception that ends the run in the current model, with its trace. */

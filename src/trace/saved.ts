@@ -19,7 +19,7 @@ import type { ParameterValue } from "../define/parameters.ts";
 import { isEvaluable, isLiveness } from "../define/property.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { canonicalText } from "../values/value.ts";
-import { type FailingRun, reevaluate, subjectOf } from "./exception.ts";
+import { type FailingRun, reevaluate, subjectOf, withCurrentVerdict } from "./exception.ts";
 import { missingFromSystem, renamedParameters } from "./renamed.ts";
 import type { Replay } from "./replay.ts";
 import { readTrace, type Trace } from "./trace-file.ts";
@@ -192,7 +192,8 @@ export const baseOf = (name: string): string => name.split("/")[0] ?? name;
 export function retry<State>(model: Checkable<State>, { path, trace }: { path: string; trace: FailingRun }): Retried {
   const known = { path, property: trace.property };
   try {
-    const { initial, run, evidence, exception } = reevaluate(model, subjectOf(model, trace), trace);
+    const current = withCurrentVerdict(model, trace);
+    const { initial, run, evidence, exception } = reevaluate(model, subjectOf(model, current), current);
     if (exception !== undefined) throw exception;
     if (evidence === undefined) return { ...known, outcome: "fixed" };
     const { start, steps, loop, retimed } = run;
