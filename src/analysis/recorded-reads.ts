@@ -3,6 +3,7 @@
  * evaluated again afterwards in a sample of states, using copies of their views that record reads.
  */
 import { memoised } from "../base/memo.ts";
+import { stackKeyOf } from "../base/site.ts";
 import type { Span } from "../define/evaluate.ts";
 import { nearest } from "../define/names.ts";
 import type { Viewed } from "../define/property.ts";
@@ -38,6 +39,14 @@ const LOOKUPS: readonly PropertyKey[] = ["at", "get", "has", "constructor"];
 
 /** The fields that JavaScript itself looks up. */
 const PROBED = ["then", "toJSON"];
+
+const ASSERTION_LIBRARY =
+  /node:(internal|assert)|node_modules[\\/](@?vitest|@?jest|expect|chai|deep-eql|loupe|pretty-format)\b/;
+
+type Trap = (...args: never) => unknown;
+
+/** An assertion probes the values that it compares, for example for a `size`. That is no mistake of the property. */
+const isCalledByAssertion = (trap: Trap): boolean => ASSERTION_LIBRARY.test(stackKeyOf(trap).split(",", 1).join());
 
 /** An evaluation to repeat. For a state, both ends are the same. They may change once it has been made. */
 export interface Evaluation {
@@ -116,7 +125,7 @@ export class RecordedReads {
     const get = (_: object, field: string | symbol) => {
       if (typeof field === "symbol") return Reflect.get(object, field);
       if (field in object) this.present.add(field);
-      else this.noteMissing(object, [...path, field]);
+      else this.noteMissing(object, [...path, field], get);
       return this.recording(Reflect.get(object, field), [...path, field]);
     };
     const ownKeys = (target: object) => {
@@ -127,9 +136,10 @@ export class RecordedReads {
     return new Proxy(Object.fromEntries(Object.keys(object).map((field) => [field, undefined])), { get, ownKeys });
   }
 
-  private noteMissing(holder: object, path: Path): void {
+  private noteMissing(holder: object, path: Path, trap: Trap): void {
     const field = path.at(-1) as string;
     if (PROBED.includes(field)) return;
+    if (!this.missing.has(pathText(path)) && isCalledByAssertion(trap)) return;
     this.absent.set(field, sizeOf(holder) === undefined ? Object.keys(holder) : []);
     this.missing.set(pathText(path), path);
   }
@@ -142,11 +152,11 @@ export class RecordedReads {
       const found = Reflect.get(target, key);
       // Reading beyond the end of an array is normal, but a name is that of another type, or of a member's field.
       const isName = typeof key === "string" && Number.isNaN(Number(key)) && key !== "undefined";
-      if (isName && found === undefined) this.noteMissing(target, [...path, key]);
+      if (isName && found === undefined) this.noteMissing(target, [...path, key], get);
       const isMethod = typeof found === "function";
       if (isMethod ? !LOOKUPS.includes(key) : key === "length" || key === "size") {
         const use = memoised(this.uses, pathText(path), (): Use => ({ path, isIterated: false, hasMembers: false }));
-        use.isIterated ||= isMethod;
+        use.isIterated ||= isMethod && !isCalledByAssertion(get);
         use.hasMembers ||= sizeOf(collection) !== 0;
       }
       // The methods of a Map or Set do not accept a proxy.
