@@ -154,6 +154,9 @@ export function knowsViolationWithoutTrace(found: Pick<Findings, "properties"> &
   return found.properties.some(({ name }) => warningsIn(found).includes(withoutTrace(name)));
 }
 
+export const hasFailure = (findings: Findings) =>
+  violatedIn(findings).length > 0 || knowsViolationWithoutTrace(findings);
+
 type PropertyStatus = Pick<
   PropertyResult,
   "status" | "counterexample" | "restsOn" | "cutOff" | "saysNothing" | "isEmpty" | "hasNoEnds"

@@ -5,7 +5,7 @@ import type { Checkable } from "../define/model.ts";
 import { faultsWithoutBudget, namesOnlyIn } from "../trace/renamed.ts";
 import { guardsNothing, type Retried, type SavedFailure } from "../trace/saved.ts";
 import { isPartial } from "./conclusion.ts";
-import type { CheckResult } from "./result.ts";
+import { type CheckResult, isUnfinished } from "./result.ts";
 
 type Result = Pick<CheckResult, "name" | "changed"> & Warned & { readonly verdict: string };
 
@@ -34,7 +34,7 @@ const heldIn = ({ properties }: CheckResult) =>
 /** Returns the saved failures that a search does not make up for, because it was not exhaustive. */
 export function uncoveredBy(result: CheckResult, retried: readonly Retried[]): readonly Retried[] {
   if (isPartial(result) || result.replayOf !== undefined) return retried;
-  if (result.inconclusive?.kind !== "limit") return [];
+  if (!isUnfinished(result)) return [];
   const held = heldIn(result);
   return retried.filter(({ property }) => !held.includes(property));
 }

@@ -14,6 +14,10 @@ export class Allowance {
     return this.left <= 0;
   }
 
+  withdraw(): void {
+    this.left = 0;
+  }
+
   spend(work: number): void {
     this.left -= work;
   }

@@ -14,7 +14,7 @@ import type { Part } from "../engine/reduce/reduction.ts";
 import { SynodError } from "../errors.ts";
 import type { Failure } from "../shrink/shrink.ts";
 import { ThrownAfter } from "../trace/exception.ts";
-import { type CheckContext, type Method, SLICE } from "./context.ts";
+import { type CheckContext, type Method, SLICE, TURN } from "./context.ts";
 
 /** No stack holds this many levels, and merely preparing them takes quadratic time. */
 const FAR_TOO_MANY_LEVELS = 10_000;
@@ -83,12 +83,19 @@ export class DiagramRun<State> implements Method {
     await this.advanceTo(Number.POSITIVE_INFINITY);
   }
 
-  /** Searches to the end, without taking turns. `onPause` is called between time slices. */
+  /** Searches to the end, without other methods. `onPause` is called between time slices. */
   async finish(onPause?: () => Promise<void>): Promise<void> {
     const { allowance } = this.context;
-    await this.advanceTo(allowance.left, onPause);
+    let spent = 0;
+    do {
+      await this.advanceTo(spent + Math.min(TURN, allowance.left), onPause);
+      const work = this.work - spent;
+      spent = this.work;
+      allowance.spend(work);
+      if (!this.isDone) await this.context.afterTurn?.({ work, hasFailure: this.search.knowsViolation });
+    } while (!this.isDone && !allowance.isSpent);
     await this.stop("time");
-    allowance.spend(this.work);
+    allowance.spend(this.work - spent);
   }
 
   private async advanceTo(target: number, onPause?: () => Promise<void>): Promise<void> {

@@ -2,14 +2,20 @@
 import { thrownIn } from "../analysis/counterexample.ts";
 import { type Findings, findingsOf } from "../analysis/findings.ts";
 import { ProgressCheck } from "../analysis/liveness/liveness.ts";
+import { forecast } from "../engine/forecast.ts";
 import type { LimitKind } from "../engine/limits.ts";
 import type { Part } from "../engine/reduce/reduction.ts";
 import { Search, type SearchOptions } from "../engine/search.ts";
-import { type CheckContext, type Method, SLICE } from "./context.ts";
+import { type CheckContext, type Estimate, type Method, SLICE, TURN } from "./context.ts";
+import { Pace } from "./shares.ts";
+
+/** The speed of a search is steady once a recent state costs at least this share of the average. */
+const STEADY = 3 / 4;
 
 export class ExplicitRun<State> implements Method {
   readonly search: Search<State>;
   private readonly context: CheckContext;
+  private readonly pace = new Pace();
   private analysis: ProgressCheck<State> | undefined;
 
   constructor({ system, properties }: Part<State>, options: Partial<SearchOptions<State>>, context: CheckContext) {
@@ -58,21 +64,45 @@ export class ExplicitRun<State> implements Method {
     return isOver || this.isDone;
   }
 
+  /** Call it after every turn, since it measures the pace. */
+  estimate(): Estimate {
+    const { work, workAtFullPrice, visited, widths, branching, evaluator } = this.search;
+    const states = visited.size;
+    // Calls at the full price become rare as the search learns their results.
+    const recurring = work - workAtFullPrice;
+    const workPerState = this.pace.workPerState({ work: recurring, states });
+    return {
+      work,
+      states,
+      statesLeft: forecast(widths, Number.POSITIVE_INFINITY, branching),
+      workPerState,
+      isSpeedingUp: workPerState * states < STEADY * recurring,
+      isMostlyRecovery: 2 * evaluator.workOfContinuations > work,
+    };
+  }
+
   stop(limit: LimitKind): void {
     if (!this.search.isDone) this.search.interrupt(limit);
     else if (!this.isDone) this.progress.interrupt(limit);
   }
 
-  /** Searches to the end, without taking turns. Returns undefined if the search is void. */
+  /** Searches to the end, without other methods. Returns undefined if the search is void. */
   async finish(): Promise<Findings | undefined> {
     const { context } = this;
     const { allowance } = context;
+    let spent = 0;
     while (!this.isDone) {
-      if (this.advance(allowance.left)) this.stop("time");
+      const isTurnOver = this.advance(spent + Math.min(TURN, allowance.left));
       await context.pause(this.search);
       if (context.signal?.aborted) this.stop("interrupted");
+      if (!isTurnOver || this.isDone) continue;
+      const work = this.work - spent;
+      spent = this.work;
+      allowance.spend(work);
+      await context.afterTurn?.({ work, hasFailure: this.search.knowsViolation, explicit: this.estimate() });
+      if (allowance.isSpent) this.stop("time");
     }
-    allowance.spend(this.work);
+    allowance.spend(this.work - spent);
     return this.isVoid ? undefined : this.findings();
   }
 

@@ -8,7 +8,7 @@
  * searches, which find vacuity and the stalls that a retry hides. Counted work decides this, never time.
  */
 
-import type { Progressing } from "../analysis/result.ts";
+import { type Progressing, sampledIn } from "../analysis/result.ts";
 import { plural, sum } from "../base/numbers.ts";
 import { Allowance } from "../check/allowance.ts";
 import { checkWithin } from "../check/check.ts";
@@ -144,7 +144,8 @@ async function baselineOf(
   const baseline = await original.probed(target, run).catch(throwsUnchanged(target));
   const { model, result, recording } = baseline;
   if (result.verdict === "violated" && !result.asExpected) throw failsUnchanged(target, "fails");
-  if (exceeds(size, result, recording)) return { name, isStaged: model.stages !== undefined };
+  const isTooLarge = exceeds(size, result, recording) || (sampledIn(result).length > 0 && !isOver(limits));
+  if (isTooLarge) return { name, isStaged: model.stages !== undefined };
   requirePass(target, result, limits);
   return baseline;
 }

@@ -7,7 +7,7 @@
  * A mutant that fails, but for which no command is found that the unchanged model passes, is undecided.
  */
 
-import type { CheckResult } from "../analysis/result.ts";
+import { type CheckResult, isUnfinished } from "../analysis/result.ts";
 import { check } from "../check/check.ts";
 import type { Checkable } from "../define/model.ts";
 import type { SimulationResult } from "../simulate/results/result.ts";
@@ -181,7 +181,7 @@ export class LargerConfigurations {
     if (probed === undefined || candidate.fails || budget.isSpent()) return [];
     const { model, result, recording } = probed;
     this.facts.addAll(model, recording.calls);
-    if ("distinct" in result && result.inconclusive?.kind !== "limit") {
+    if ("distinct" in result && !isUnfinished(result)) {
       candidate.canSearch = false;
       // Random runs ignore stages, so they go beyond a complete staged search.
       candidate.canSimulate &&= model.stages !== undefined;

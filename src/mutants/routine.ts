@@ -6,7 +6,7 @@
  * of steps is always searched, and values that are computed while the model is built are not mutated.
  */
 
-import type { CheckResult } from "../analysis/result.ts";
+import { type CheckResult, isUnfinished } from "../analysis/result.ts";
 import { count } from "../base/numbers.ts";
 import { check } from "../check/check.ts";
 import type { CheckOptions } from "../check/options.ts";
@@ -67,7 +67,7 @@ export async function routineCheck(mutant: Mutant, baselines: readonly Baseline[
     );
     if (ran.failure !== undefined) return ran.failure;
     const { result } = ran;
-    if (result === undefined || result.inconclusive?.kind === "limit") return "unfinished";
+    if (result === undefined || isUnfinished(result)) return "unfinished";
     // An observer may have changed.
     if (isSound && result.distinct !== baseline.result.distinct)
       difference ??= {

@@ -5,20 +5,13 @@
  */
 
 import { hasLostTrace } from "../../analysis/conclusion.ts";
-import { type Findings, withReached } from "../../analysis/findings.ts";
+import { type Findings, hasFailure, withReached } from "../../analysis/findings.ts";
 import type { ExternalResult } from "../../analysis/result.ts";
 import { Allowance } from "../allowance.ts";
 import { meets } from "../context.ts";
 import type { RandomRuns } from "../random-runs.ts";
 import { Violations } from "../violations.ts";
-import {
-  type ConfinedCheck,
-  type ConfinedFindings,
-  hasFailure,
-  hasStoppedTime,
-  Levels,
-  withoutPasses,
-} from "./levels.ts";
+import { type ConfinedCheck, type ConfinedFindings, hasStoppedTime, Levels, withoutPasses } from "./levels.ts";
 import { type SampledDraws, sampleOtherDraws } from "./other-draws.ts";
 import { findingsOfReplay } from "./replay.ts";
 import { BRIEF, sample, searchBriefly, withSignsOfLife } from "./whole-model.ts";

@@ -4,7 +4,7 @@
  * bugs. If a bug is caught only by a property that fails late, the model lacks a property about the earlier steps.
  */
 
-import type { CheckResult } from "../../analysis/result.ts";
+import { type CheckResult, sampledIn } from "../../analysis/result.ts";
 import { check } from "../../check/check.ts";
 import type { CheckOptions } from "../../check/options.ts";
 import { SEED } from "../../check/random-runs.ts";
@@ -164,7 +164,7 @@ async function searched(
 function withResult(row: MatrixRow, result: CheckResult): MadeRow {
   const limit = result.inconclusive?.kind === "limit" ? result.inconclusive.limit : undefined;
   const isOpen = row.verdict === "survives" || row.verdict === "harmless";
-  const isStopped = isOpen && (limit === "time" || limit === "memory");
+  const isStopped = isOpen && (limit === "time" || limit === "memory" || sampledIn(result).length > 0);
   return { row, properties: result.properties.map(({ name }) => name), ...(isStopped && { doubt: doubtOf(result) }) };
 }
 

@@ -1,0 +1,65 @@
+/** A search that advances only between the turns of another one, by the work that it is granted. */
+import type { Findings } from "../analysis/findings.ts";
+import { SECOND } from "../engine/costs.ts";
+import { Allowance } from "./allowance.ts";
+import type { CheckContext, Turn } from "./context.ts";
+
+/** Setting a search up takes time that is not counted, so it waits until it has been granted this much. */
+const ENTRY = SECOND / 4;
+
+/** It must use no workers, so that it can be abandoned at any turn. */
+export class SideSearch {
+  /** Set once the search has ended. */
+  findings: Findings | undefined;
+  work = 0;
+  private granted = -ENTRY;
+  private readonly allowance = Allowance.unlimited();
+  private resume: (() => void) | undefined;
+  private caller: { resolve(): void; reject(thrown: unknown): void } | undefined;
+
+  constructor(search: (context: CheckContext) => Promise<Findings>, context: CheckContext) {
+    this.resume = async () => {
+      try {
+        this.findings = await search({ ...context, allowance: this.allowance, afterTurn: (turn) => this.wait(turn) });
+        this.caller?.resolve();
+      } catch (thrown) {
+        this.caller?.reject(thrown);
+      }
+    };
+  }
+
+  get isRunning(): boolean {
+    return this.work > 0 && this.findings === undefined;
+  }
+
+  /** Searches until the work is used up or, if it finds a failure, to the end. Throws what the search throws. */
+  async grant(work: number): Promise<void> {
+    this.granted += work;
+    if (this.work < this.granted) await this.advance();
+  }
+
+  /** Ends the search as the time limit does. */
+  async stop(): Promise<void> {
+    this.allowance.withdraw();
+    if (this.isRunning) await this.advance();
+  }
+
+  private async advance(): Promise<void> {
+    const { resume } = this;
+    if (resume === undefined) return;
+    this.resume = undefined;
+    await new Promise<void>((resolve, reject) => {
+      this.caller = { resolve, reject };
+      resume();
+    });
+  }
+
+  private async wait({ work, hasFailure }: Turn): Promise<void> {
+    this.work += work;
+    if (this.work < this.granted || hasFailure || this.allowance.isSpent) return;
+    await new Promise<void>((resolve) => {
+      this.resume = resolve;
+      this.caller?.resolve();
+    });
+  }
+}
