@@ -20,7 +20,7 @@ export interface Restrictions {
 
 export interface Circumstances extends Restrictions {
   readonly parameters?: Settings | undefined;
-  readonly homeOf?: (property: string) => Home | undefined;
+  readonly homeOf?: (property: string, nth: number) => Home | undefined;
 }
 
 interface Listing<State> {
@@ -35,12 +35,15 @@ export function withApplicable<State, Model extends Listing<State>>(
 ): Model {
   const properties: Property<State>[] = [];
   const skipped = [...(model.skipped ?? [])];
+  const counts = new Map<string, number>();
   for (const given of new Set(model.properties)) {
+    const nth = counts.get(given.name) ?? 0;
+    counts.set(given.name, nth + 1);
     const why = whySkipped(given, circumstances);
-    const { where, home = () => circumstances.homeOf?.(given.name), ...fields } = given;
+    const { where, home = () => circumstances.homeOf?.(given.name, nth), ...fields } = given;
     const property = why || where || (given.simulateOnly && !given.home) ? { ...fields, home } : given;
     if (why === undefined) properties.push(property);
-    else skipped.push({ property, ...why });
+    else skipped.push({ property, nth, ...why });
   }
   const isSame = model.properties.every((each, at) => each === properties[at]);
   return isSame ? model : { ...model, properties, skipped };
@@ -81,7 +84,7 @@ function appliesWith(parameters: Settings, { name, where }: Property<never>): bo
 
 /** Sets aside the properties that are left to random runs. */
 export function withoutSimulateOnly<State, Model extends Listing<State>>(model: Model & Listing<State>): Model {
-  const left = model.properties.filter(({ simulateOnly }) => simulateOnly);
+  const left = model.properties.filter(({ simulateOnly }) => simulateOnly === true);
   if (left.length === 0) return model;
   return {
     ...model,

@@ -7,6 +7,7 @@
  * - A step property holds trivially if the step changes nothing that the property reads. Reading a derived value counts
  *   as reading its source.
  */
+
 import { types } from "node:util";
 import { memoised } from "../base/memo.ts";
 import { SynodError } from "../errors.ts";
@@ -22,6 +23,7 @@ import {
   tracingEvidence,
 } from "./evidence.ts";
 import type { Aimed, Eventual } from "./liveness.ts";
+import { withObserverHint } from "./missing-observer.ts";
 import type { Always, Evaluable, Sometimes, Step } from "./property.ts";
 
 /** A range of members that are evaluated together, from `from` (inclusive) to `to` (exclusive). */
@@ -102,13 +104,14 @@ function answerOf<State>(
   const { name } = property;
   const { before, after } = views;
   views.begin();
-  if (property.kind === "always")
-    return checkedBy(name, withheld, () =>
-      member === undefined ? property.check(after) : property.each?.check(member, after),
-    );
-  const used: ReadSource[] = [];
-  sources = used;
+  const outer = sources;
   try {
+    if (property.kind === "always")
+      return checkedBy(name, withheld, () =>
+        member === undefined ? property.check(after) : property.each?.check(member, after),
+      );
+    const used: ReadSource[] = [];
+    sources = used;
     const finding = checkedBy(name, withheld, () =>
       member === undefined ? property.check(before, after) : property.each?.check(member, before, after),
     );
@@ -116,8 +119,10 @@ function answerOf<State>(
     // Only now do the sources matter, so a property that accepts equal derived values does not depend on them.
     for (const readSource of used) readSource();
     return views.hasChanged() ? finding : undefined;
+  } catch (thrown) {
+    throw withObserverHint(thrown, property, after);
   } finally {
-    sources = undefined;
+    sources = outer;
   }
 }
 

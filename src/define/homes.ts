@@ -18,8 +18,12 @@ interface Instance {
 /** A property that applies to none of so many draws is too rare to count on. */
 const MOST_DRAWS = 200;
 
-function hasProperty(model: Instance, isWanted: (property: Property<never>) => boolean): boolean {
-  for (const { properties } of instancesOf(model, MOST_DRAWS)) if (properties.some(isWanted)) return true;
+/** Returns whether a model, or one of its draws, has the nth property of a name. */
+function hasProperty(model: Instance, name: string, nth?: number, isChecked = (_: Property<never>) => true): boolean {
+  for (const { properties, skipped = [] } of instancesOf(model, MOST_DRAWS)) {
+    const isSkipped = skipped.some((each) => each.property.name === name && each.nth === nth);
+    if (!isSkipped && properties.some((each) => each.name === name && isChecked(each))) return true;
+  }
   return false;
 }
 
@@ -28,33 +32,40 @@ export function homeAmong(
   configurations: readonly Configuration[],
   build: (configuration: string) => Instance,
   property: string,
+  nth: number,
 ): Home | undefined {
+  let failure: SynodError | undefined;
   const rankOf = (each: Configuration) => (isRoutine(each) ? Number(each.draw !== undefined) : 2);
   for (const configuration of configurations.toSorted((a, b) => rankOf(a) - rankOf(b))) {
-    const isChecked = ({ name, kind, simulateOnly }: Property<never>) =>
-      name === property && (configuration.simulateOnly ? kind !== "possible" : !simulateOnly);
+    const isChecked = ({ kind, simulateOnly }: Property<never>) =>
+      configuration.simulateOnly ? kind !== "possible" : !simulateOnly;
     try {
       const built = build(configuration.name);
-      if (hasProperty(built, isChecked)) return { name: built.name, isRoutine: isRoutine(configuration) };
+      if (hasProperty(built, property, nth, isChecked))
+        return { name: built.name, isRoutine: isRoutine(configuration) };
     } catch (thrown) {
-      // A configuration that cannot be built checks nothing. Its own check reports why.
       if (!(thrown instanceof SynodError)) throw thrown;
+      failure ??= thrown;
     }
   }
+  // A configuration that cannot be built matters here only if it may be the home.
+  if (failure !== undefined) throw failure;
   return undefined;
 }
 
 /** Throws SYN006 if a skipped property has no home. Returns a warning for each that a plain check leaves out. */
 export function validateSkipped(model: Instance): string[] {
-  return (model.skipped ?? []).flatMap(({ property, ...why }) => {
+  return (model.skipped ?? []).flatMap(({ property, nth, ...why }) => {
     const { name } = property;
     const home = property.home?.();
-    if (home?.isRoutine || hasProperty(model, (each) => each.name === name)) return [];
+    if (home?.isRoutine || hasProperty(model, name, nth)) return [];
     if (home !== undefined)
       return warning("unchecked-property", [name], `${name} needs ${home.name}, which a plain check does not complete`);
     const remedy = property.simulateOnly ? "a configuration with `runs`" : "a configuration";
     throw new SynodError("badDefinition", `no configuration checks the property ${name}`, {
-      hint: `It is skipped here (${reasonText(why)}). Add ${remedy} in which it applies, or change its options.`,
+      hint:
+        `It is skipped here (${reasonText(why)}). Add ${remedy} in which it applies, or change its options.` +
+        " A property in a copy such as { ...model(), properties } has no configurations, so use withProperties.",
     });
   });
 }
@@ -62,5 +73,6 @@ export function validateSkipped(model: Instance): string[] {
 /** Returns the properties for which no other configuration is responsible, so that some draw must have each of them. */
 export function atHomeIn({ name, properties, skipped = [] }: Instance): Property<never>[] {
   const all = [...properties, ...skipped.map(({ property }) => property)];
-  return all.filter(({ home }) => home !== undefined && name.endsWith(home()?.name ?? name));
+  // A command may put the model's file before its name.
+  return all.filter(({ home }) => home !== undefined && `/${name}`.endsWith(`/${home()?.name ?? name}`));
 }

@@ -9,7 +9,7 @@ import type { Finding } from "./evidence.ts";
 import { checkingAll, isRecovery, type Property } from "./property.ts";
 import type { System } from "./system.ts";
 
-interface Listing<State> extends Circumstances {
+interface Listing<State> extends Pick<Circumstances, "parameters"> {
   readonly system: System<State>;
   readonly properties: readonly Property<State>[];
   readonly startsFrom?: string | undefined;
@@ -22,7 +22,7 @@ interface Listing<State> extends Circumstances {
  */
 export function withFinalProperties<State, Model extends Listing<State>>(
   given: Model & Listing<State>,
-  circumstances: Circumstances = given,
+  circumstances: Circumstances = { parameters: given.parameters },
 ): Model {
   const model = withApplicable<State, Model>(given, circumstances);
   const refinements = model.properties.filter(isRefinement).map(({ name }) => name);
@@ -45,10 +45,11 @@ function withCompanions<State, Model extends Listing<State>>(model: Model & List
     isPrepared: startsFrom !== undefined || !!system.isContinued,
   };
   const properties = model.properties.flatMap((property) => {
-    const { name, isAdded, simulateOnly, home } = property;
+    const { name, isAdded, simulateOnly, home, independentOf } = property;
     const inherited = {
       companionOf: name,
       ...(isAdded && { isAdded }),
+      ...(independentOf && { independentOf }),
       ...(simulateOnly && home && { simulateOnly, home }),
     };
     const companions = property.kind === "step" ? (property.companionsFor?.({ ...start, name }) ?? []) : [];

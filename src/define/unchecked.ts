@@ -11,6 +11,8 @@ export interface UncheckedProperty {
 /** A property that a model has, but not with its present parameters. */
 export interface SkippedProperty extends Omit<UncheckedProperty, "name"> {
   readonly property: Property<never>;
+  /** Its position among the properties of that name. */
+  readonly nth?: number;
 }
 
 interface Listing {
@@ -23,7 +25,7 @@ export function uncheckedIn({ properties, skipped = [] }: Listing): UncheckedPro
   const all = new Map<string, UncheckedProperty>();
   for (const name of properties.flatMap(({ turnedOff = [] }) => turnedOff))
     all.set(name, { name, reason: "turned-off" });
-  for (const { property, ...why } of skipped) all.set(property.name, { name: property.name, ...why });
+  for (const { property, nth: _, ...why } of skipped) all.set(property.name, { name: property.name, ...why });
   for (const { name } of properties) all.delete(name);
   return [...all.values()];
 }

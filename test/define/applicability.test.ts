@@ -119,3 +119,30 @@ test("a model that wraps another keeps what that one has skipped", async () => {
   const outer = defineModel({ name: "outer", about: "wraps", build: () => inner() });
   expect(await check(outer())).toMatchObject({ verdict: "held", unchecked: [{ name: "below" }], warnings: [] });
 });
+
+test("a model that wraps another keeps its restrictions", async () => {
+  const inner = counting();
+  const { parameters, configurations } = inner;
+  const outer = defineModel({ name: "outer", about: "wraps", parameters, configurations, build: inner });
+  expect(await check(outer.withProperties(below(1))({ most: 2 }))).toMatchObject({ verdict: "held" });
+});
+
+test("each of the properties that share a name needs a configuration", async () => {
+  const sharing = (most: number) => counting().withProperties(below(9, only(1)), below(9, only(most)));
+  expect(await check(sharing(3)())).toMatchObject({ verdict: "held" });
+  await expect(check(sharing(7)())).rejects.toThrow("no configuration checks");
+  await expect(check(sharing(7)(), { external: 1 })).rejects.toThrow("no configuration checks");
+});
+
+test("a search that leaves every property to the runs gets a warning", async () => {
+  const model = counting(RUNS).withProperties(below(1, { simulateOnly: true }))();
+  const { warnings } = await check({ ...model, properties: model.properties.slice(1) });
+  expect(warnings).toEqual([expect.stringContaining("no properties")]);
+});
+
+test("a property that reads a missing observer is told of `where`", async () => {
+  const property = always<{ observed: { votes: Set<number> } }>("reads", ({ observed }) => void observed.votes.size);
+  await expect(check(counting().withProperties(property as never)())).rejects.toMatchObject({
+    hint: expect.stringContaining("no observer votes"),
+  });
+});

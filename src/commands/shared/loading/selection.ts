@@ -184,9 +184,13 @@ function modelNeededFor({ set, draw }: Options, entries: readonly Entry[]): Syno
 }
 
 /** A configuration whose definition throws has no outline, and reports that error later. */
-function addsNothing({ outline, build, runs }: Chosen, { properties: named }: Options, purpose: Purpose): boolean {
+function addsNothing(
+  { outline, build, runs }: Chosen,
+  { properties: named, external }: Options,
+  purpose: Purpose,
+): boolean {
   if (outline === undefined) return false;
-  const isSearch = purpose === "check" && runs === undefined;
+  const isSearch = purpose === "check" && runs === undefined && external === undefined;
   const added = addedTo({ properties: propertiesOf(build()) });
   return added.every(({ name, simulateOnly }) => isSearch && simulateOnly && !named.includes(name));
 }

@@ -1,5 +1,6 @@
 /** Replays a trace with coverage, to find the code that each step runs. */
 
+import { sameEvent } from "../../../define/event.ts";
 import type { Checkable } from "../../../define/model.ts";
 import { isRecovery, type Property } from "../../../define/property.ts";
 import type { System } from "../../../define/system.ts";
@@ -35,12 +36,15 @@ export async function coverRun(
 ): Promise<CoveredRun> {
   await coverage.reset();
   const model = build();
-  const system = model.system.fresh("uncached");
+  let system = model.system.fresh("uncached");
   const states = [startOf(system, initial)];
   const executed = [await coverage.take("setup")];
   const isCovered = (step: number) => step === 0 || step > steps.length - LAST_STEPS || wanted.includes(step);
   for (const [at, { event, choice }] of steps.entries()) {
-    if (isCovered(at + 1) && !isCovered(at)) await coverage.reset();
+    // Even an uncached system remembers the outcomes in a node's latest state, and would not run that handler again.
+    const isRepeated = isCovered(at + 1) && steps.slice(0, at).some((each) => sameEvent(each.event, event));
+    if (isRepeated) system = system.fresh("uncached");
+    if (isRepeated || (isCovered(at + 1) && !isCovered(at))) await coverage.reset();
     states.push((stepsWith(system, states[at] as Values, event)[choice] as Enabled).after);
     if (isCovered(at + 1)) executed.push(await coverage.take(at + 1, event));
   }
