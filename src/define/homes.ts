@@ -71,8 +71,10 @@ export function validateSkipped(model: Instance): string[] {
 }
 
 /** Returns the properties for which no other configuration is responsible, so that some draw must have each of them. */
-export function atHomeIn({ name, properties, skipped = [] }: Instance): Property<never>[] {
+export function atHomeIn(model: Instance): Property<never>[] {
+  const { properties, skipped = [] } = model;
+  // A command may have renamed the model, but not its example.
+  const { name } = model.draws?.example ?? model;
   const all = [...properties, ...skipped.map(({ property }) => property)];
-  // A command may put the model's file before its name.
-  return all.filter(({ home }) => home !== undefined && `/${name}`.endsWith(`/${home()?.name ?? name}`));
+  return all.filter(({ home }) => home !== undefined && (home()?.name ?? name) === name);
 }
