@@ -41,6 +41,7 @@ export function doubtsAbout<State>(sampled: readonly Sampled<State>[], checked: 
   return [
     ...new Set(ofReads),
     ...new Set(properties.flatMap(({ noticed = [] }) => [...noticed])),
+    ...properties.flatMap(silentAssertions),
     ...properties.filter(isEnding).flatMap(({ name }) => hiddenDeadlocks(name, checked.system)),
   ];
 }
@@ -87,6 +88,11 @@ function doubtsAboutReads<State>(
 function withGoalAsCheck(viewed: Viewed): Viewed {
   const { recovery } = viewed.property;
   return recovery ? { ...viewed, property: { check: (view) => recovery.goal(view, recovery.down(view)) } } : viewed;
+}
+
+function silentAssertions<State>({ name, written }: Property<State>): string[] {
+  if (!/\bconsole\.assert\(/.test(String(written))) return [];
+  return [warning("unchecked-property", [name], `console.assert cannot make ${name} fail; use node:assert instead`)];
 }
 
 /** As in TLA+, an action that changes nothing is still a step, so no state in which it is enabled is terminal. */

@@ -189,3 +189,8 @@ describe("it is an error", () => {
     await expect(check(modelWith(property))).rejects.toMatchObject({ code: "SYN017" });
   });
 });
+
+test("console.assert gets a warning, since it only prints", async () => {
+  const { warnings } = await check(modelWith(always<State>("p", (state) => console.assert(first(state).n < 9))));
+  expect(warnings).toEqual([expect.stringContaining("console.assert cannot make p fail")]);
+});

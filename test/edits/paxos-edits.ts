@@ -39,6 +39,20 @@ export const edits = [
     wrong: "return",
   },
   {
+    violates: "no-stray-reply",
+    at: "paxos/burst",
+    file: "replica.ts",
+    right: 'type: "reply", number,',
+    wrong: 'type: "reply", number: number + 1,',
+  },
+  {
+    violates: "all-learn",
+    at: "paxos/burst",
+    file: "leader.ts",
+    right: 'toAll({ type: "learn", slot, value }, context)',
+    wrong: 'context.send(context.self, { type: "learn", slot, value })',
+  },
+  {
     violates: "a-vote-implies-a-promise",
     at: "paxos/",
     file: "replica.ts",
