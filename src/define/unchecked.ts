@@ -37,7 +37,7 @@ export function reasonText({ reason, detail }: Omit<UncheckedProperty, "name">):
     "simulate-only": "left to random runs by `simulateOnly`",
     "does-not-apply": "excluded by `where`",
     "no-progress": `these bounds prevent progress: ${detail}`,
-    idealised: `${detail} is idealised here; to opt in, add independentOf: "${detail}"`,
+    idealised: `${detail} is idealised here; a property that does not rely on it can say independentOf: "${detail}"`,
   };
   return texts[reason];
 }

@@ -16,6 +16,7 @@ import {
   violation,
 } from "synod";
 import { schedules } from "synod/fast-check";
+import "synod/vitest";
 import { expect, test } from "vitest";
 
 type State = { nodes: { counter: readonly { count: number }[] } };
@@ -112,6 +113,7 @@ test("an idealised part leaves only the properties that are independent of it", 
     (await check(counting().withProperties(below(1, options))({ most: 2 }))).verdict;
   expect(await verdictWith({})).toBe("held");
   expect(await verdictWith({ independentOf: "adding" })).toBe("violated");
+  await expect(verdictWith({ independentOf: "Adding" })).rejects.toThrow("unknown");
 });
 
 test("a model that wraps another keeps what that one has skipped", async () => {
@@ -145,4 +147,12 @@ test("a property that reads a missing observer is told of `where`", async () => 
   await expect(check(counting().withProperties(property as never)())).rejects.toMatchObject({
     hint: expect.stringContaining("no observer votes"),
   });
+});
+
+test("a matcher searches a `simulateOnly` property that it names", async () => {
+  const model = counting(RUNS)
+    .withProperties(below(1, { simulateOnly: true }))
+    .configured("three");
+  await expect(model).toViolate("below");
+  await expect(model).not.toHold("below");
 });
