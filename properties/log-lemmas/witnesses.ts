@@ -58,4 +58,16 @@ export const WITNESSES: readonly Witness[] = [
     needs: ["logEpoch", "epoch", "entries"],
     holds: (server) => isInSync(server) && server.log.length > 0,
   },
+  {
+    name: "a-quorum-is-met",
+    about: "All servers together are a quorum, and the empty set is not.",
+    needs: ["isQuorum"],
+    holds: (server, all) => server.isElectedBy(all, all) && !server.isElectedBy([], all),
+  },
+  {
+    name: "recovering-spares-a-follower",
+    about: "A server that has entries neither leads nor recovers.",
+    needs: ["recovering", "leads", "entries"],
+    holds: ({ log, leads, isRecovering }) => log.length > 0 && !leads && !isRecovering,
+  },
 ];

@@ -28,7 +28,15 @@ export interface Chains {
   /** By link, and then by the text of the message. */
   readonly messages: ReadonlyMap<string, ReadonlyMap<string, Heard>>;
   /** The first answer without a round trip. */
-  readonly hasty?: { readonly id: string; readonly node: Address; readonly servers: readonly Address[] };
+  readonly hasty?: Answer;
+  /** If quorums have no fixed size, the latest answer, with all the servers of which those on its chains have heard. */
+  readonly latest?: Answer;
+}
+
+export interface Answer {
+  readonly id: string;
+  readonly node: Address;
+  readonly servers: readonly Address[];
 }
 
 const NO_CHAINS: Chains = {
@@ -40,7 +48,7 @@ const NO_CHAINS: Chains = {
 };
 
 /** It gets the same events as the observer of the history, which validates them. */
-export function chainObserver(role: string, quorum: number): Observer<Chains, AnyFact | undefined> {
+export function chainObserver(role: string, quorum: number | undefined): Observer<Chains, AnyFact | undefined> {
   const serversAmong = (...nodes: Address[]) => nodes.filter((node) => node.slice(0, node.lastIndexOf(" ")) === role);
 
   /** Returns `known` itself if nothing is new. */
@@ -48,7 +56,7 @@ export function chainObserver(role: string, quorum: number): Observer<Chains, An
     if (known === "a quorum" || more === "a quorum") return "a quorum";
     if (known !== undefined && more.every((server) => known.includes(server))) return known;
     const all = [...new Set([...(known ?? []), ...more])];
-    return all.length >= quorum ? "a quorum" : all.sort();
+    return quorum !== undefined && all.length >= quorum ? "a quorum" : all.sort();
   }
 
   /** Extends some chains to a node. */
@@ -78,7 +86,10 @@ export function chainObserver(role: string, quorum: number): Observer<Chains, An
     if (!chains.open.has(id)) return { ...chains, answered };
     const servers = union(chains.nodes.get(node)?.get(id), serversAmong(node));
     const rest = { ...forgetting(chains, id), answered };
-    return servers === "a quorum" ? rest : { hasty: { id, node, servers }, ...rest };
+    if (servers === "a quorum") return rest;
+    if (quorum !== undefined) return { hasty: { id, node, servers }, ...rest };
+    const heard = servers.flatMap((server) => chains.nodes.get(server)?.get(id) ?? []) as Address[];
+    return { ...rest, latest: { id, node, servers: [...new Set([...servers, ...heard])].sort() } };
   }
 
   function afterReceipt(chains: Chains, { from, to, message }: InFlight<Message>): Chains {

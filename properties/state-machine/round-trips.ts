@@ -2,8 +2,8 @@
  * The lemma on round trips. Without clocks, a server can know that its answer is up to date only by hearing from a
  * quorum after the request was submitted.
  */
-import { always, type Property, SynodError, sometimes, violation } from "synod";
-import { chainObserver } from "./chains.ts";
+import { type Address, always, type Property, SynodError, sameValue, sometimes, step, violation } from "synod";
+import { type Answer, chainObserver } from "./chains.ts";
 import { chainsIn, membersIn, type ObservedMachine } from "./observed.ts";
 import { idText } from "./text.ts";
 
@@ -14,33 +14,65 @@ export interface RoundTrips {
   readonly quorum: number;
 }
 
-/** Throws SYN006 for a wrong option. Only the invariant sees the nodes, so it checks that there are enough of them. */
-export function roundTripsFor(options: RoundTrips) {
-  const { of: role, quorum } = validated(options);
-  const observer = chainObserver(role, quorum);
-  const check = (state: ObservedMachine) => {
-    const { hasty } = chainsIn(state);
-    const { length } = membersIn(state, role, "roundTrips");
-    if (quorum > length) throw refusal(`needs a \`quorum\` of at most ${length}, the size of the role ${role}`);
-    if (hasty === undefined) return undefined;
-    const { id, node, servers } = hasty;
-    const heard = servers.length === 0 ? `no ${role}` : `only ${servers.join(" and ")}`;
-    return violation(
-      `${node} has an answer to ${idText(id)} after a round trip through ${heard}, but the quorum is ${quorum}`,
-      { recordedEarlier: [{ type: "submitted", id }] },
-    );
+/** The form for servers whose quorums depend on their state. */
+export interface ChangingRoundTrips {
+  readonly of: string;
+  /** Whether the votes of these servers would elect a server in this state. */
+  isQuorum(server: unknown, voters: readonly Address[]): boolean;
+}
+
+const NAME = "answers-follow-a-round-trip";
+
+function hastyAnswer({ id, node, servers }: Answer, role: string, problem: string) {
+  const heard = servers.length === 0 ? `no ${role}` : `only ${servers.join(" and ")}`;
+  return violation(`${node} has an answer to ${idText(id)} after a round trip through ${heard}, but ${problem}`, {
+    recordedEarlier: [{ type: "submitted", id }],
+  });
+}
+
+/** Only the invariant sees the nodes, so it checks that there are enough of them. */
+function ofFixedSize({ of: role, quorum }: RoundTrips, state: ObservedMachine) {
+  const { hasty } = chainsIn(state);
+  const { length } = membersIn(state, role, "roundTrips");
+  if (quorum > length) throw refusal(`needs a \`quorum\` of at most ${length}, the size of the role ${role}`);
+  return hasty && hastyAnswer(hasty, role, `the quorum is ${quorum}`);
+}
+
+/**
+ * The members may change before an answer arrives, so the servers behind it need not be a quorum any more. But they
+ * still intersect every quorum of some server: successive quorums intersect, and a server hears of a further change
+ * only through the quorum that has committed the one before it.
+ */
+function ofChangingSize({ of: role, isQuorum }: ChangingRoundTrips, before: ObservedMachine, after: ObservedMachine) {
+  const { latest } = chainsIn(after);
+  if (latest === undefined || sameValue(latest, chainsIn(before).latest)) return undefined;
+  const all = membersIn(after, role, "roundTrips");
+  const others = all.filter((server) => !latest.servers.includes(server));
+  const { nodes = {} } = after as { readonly nodes?: Readonly<Record<string, readonly unknown[]>> };
+  const preventsRival = nodes[role]?.some((server) => isQuorum(server, all) && !isQuorum(server, others));
+  return preventsRival ? undefined : hastyAnswer(latest, role, "by `isQuorum`, that does not rule out a rival leader");
+}
+
+/** Throws SYN006 for a wrong option. */
+export function roundTripsFor(options: RoundTrips | ChangingRoundTrips) {
+  const size = isChanging(options) ? undefined : validated(options).quorum;
+  const observer = chainObserver(options.of, size);
+  const about = {
+    about: "Chains of messages lead from the submission of each request, through a quorum, to its answer.",
+    mayBeEmpty: [...Object.keys(observer.initial), "latest"].map((field) => `observed.stateMachineChains.${field}`),
   };
-  const about = "Chains of messages lead from the submission of each request, through a quorum, to its answer.";
-  const mayBeEmpty = Object.keys(observer.initial).map((field) => `observed.stateMachineChains.${field}`);
-  const invariant: Property<ObservedMachine> = {
-    ...always("answers-follow-a-round-trip", check, { about, mayBeEmpty }),
-    shows: ["submitted", "answered"],
-  };
+  const property = isChanging(options)
+    ? step<ObservedMachine>(NAME, (before, after) => ofChangingSize(options, before, after), about)
+    : always<ObservedMachine>(NAME, (state) => ofFixedSize(options, state), about);
+  const invariant: Property<ObservedMachine> = { ...property, shows: ["submitted", "answered"] };
   const witness = sometimes<ObservedMachine>("a-request-is-answered", (state) => chainsIn(state).answered.size > 0, {
     about: "Otherwise no round trip is checked: record `submitted` and `answered`.",
   });
   return { observer, invariant, witness };
 }
+
+const isChanging = (options: RoundTrips | ChangingRoundTrips): options is ChangingRoundTrips =>
+  typeof Object(options).isQuorum === "function" && !("quorum" in options);
 
 const refusal = (problem: string) =>
   new SynodError("badDefinition", `\`roundTrips\` of replicatedStateMachine ${problem}`, {

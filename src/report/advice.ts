@@ -45,7 +45,8 @@ export function adviceLines(result: CheckResult, check: string | undefined, layo
 
 /** Returns the best step of each kind, followed by the others. */
 function nextSteps(result: CheckResult, check: string | undefined): NextStep[] {
-  const { growth } = result;
+  const { growth, inconclusive } = result;
+  if (inconclusive?.kind === "limit" && inconclusive.advice) return [{ text: printable(inconclusive.advice, 600) }];
   const options = optionsFor(result);
   const runs = randomRunsAfter(result, check);
   const edits = (growth?.advice ?? []).map((each) => ({ text: printable(each, 160) }));

@@ -48,8 +48,13 @@ export function explanationOf<State>(
     each === undefined ? [] : [{ step: each.step, property: each.name, message: each.findings[0]?.message ?? "" }],
   );
   const violation = { ...(run.loop === undefined && { step: end }), property, message };
+  const hint = model.hintFor?.(
+    property,
+    run.steps.map(({ event }) => event),
+  );
   return {
     breaks: [...before, violation],
+    ...(typeof hint === "string" && { hint }),
     cause: causeOf(model, run, property)?.cause,
     // Reading source maps is not worth it for a violation that a seeded bug is meant to cause.
     ...(model.expect === undefined && propertyPlaceOf(model, property, run.states)),

@@ -124,10 +124,24 @@ const PAXOS: Starter = {
   next: () => "Then run the check with --set quorum=1 to see a counterexample.",
 };
 
-export function starterFor({ services, replication, paxos }: Options): Starter {
-  if ([services, replication, paxos].filter(Boolean).length > 1)
+const RAFT: Starter = {
+  ...PAXOS,
+  directory: "raft",
+  source: "starter/raft",
+  files: {
+    "messages.ts": "the messages of Raft",
+    "state.ts": "the state of a server",
+    "server.ts": "elections, replication, snapshots and reads",
+    "model.ts": "the model, which adds clients, faults and properties",
+  },
+  next: () => 'Then remove "log" from `durable` in server.ts, and run the check again to see a counterexample.',
+};
+
+export function starterFor({ services, replication, paxos, raft }: Options): Starter {
+  if ([services, replication, paxos, raft].filter(Boolean).length > 1)
     throw new SynodError("unknownOption", "init creates one starter at a time", { hint: "Run it once for each." });
   if (paxos) return PAXOS;
+  if (raft) return RAFT;
   if (replication) return REPLICATION;
   return services ? SERVICE : PROTOCOL;
 }

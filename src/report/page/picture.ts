@@ -207,6 +207,8 @@ export interface Explanation {
   /** The first property to be violated, a later one that stays violated, and finally the reported violation. */
   readonly breaks: readonly Break[];
   readonly cause?: Cause | undefined;
+  /** The advice of the model on this violation. */
+  readonly hint?: string;
   /** Where the property is defined or, if it is a library's, where the user's model gets it. */
   readonly place?: Place;
   /** The member on which `alwaysEach` or `stepEach` has failed: the address of a node, or else an index. */

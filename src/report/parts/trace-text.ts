@@ -102,6 +102,11 @@ function closingLines(view: TraceView, layout: Layout): string[] {
     ...earlier.flatMap((text) => hanging(verbose ? text : fitted(text, 2 * (width - 12)), width)),
     ...(cause === undefined ? [] : causeTexts(cause, layout).flatMap((text) => hanging(text, width))),
     ...codeLines(explanation, layout),
+    ...indented(
+      present(explanation?.hint && `hint: ${printable(explanation.hint, 400)}`),
+      layout.width,
+      layout.style.yellow,
+    ),
     ...indented([retimed === undefined ? "" : printable(retimedText(retimed), 600)], width, style.yellow),
     ...indented(
       notes.map((note) => printable(note, 1000)),

@@ -1,0 +1,30 @@
+/** The lemma that a healthy leader stays in office. Needless elections slow a cluster down, but break no guarantee. */
+import { type AboutRecovery, type Property, recovers, violation } from "synod";
+import type { LogLemmaOptions } from "./options.ts";
+import { replicasOf } from "./replica.ts";
+
+/** Every election timer that is not reset fires within so many times the longest timeout. */
+const LASTING = 2;
+
+const ASSUMPTION =
+  "This is a lemma, which assumes that a leader's messages reset the election timers, and that all timers have " +
+  "durations. It reads the accessors epoch, leads.";
+
+export function stableLeader<State, Server>(
+  serversIn: (state: State) => readonly Server[],
+  accessors: LogLemmaOptions<Server>,
+  options: Pick<AboutRecovery<State>, "within" | "down">,
+): Property<State> {
+  function hasUnrivalledLeader(state: State): boolean {
+    const all = replicasOf(serversIn(state), accessors);
+    return all.some((server) => server.leads && all.every(({ epoch }) => epoch <= server.epoch));
+  }
+  const property = recovers("leaders-stay-in-office", hasUnrivalledLeader, {
+    ...options,
+    lasting: LASTING,
+    noop: "consume",
+    about: `Once the faults stop, some leader stays in office. ${ASSUMPTION}`,
+    missing: () => violation(`no leader stays in office. ${ASSUMPTION.slice(0, -1)}`),
+  });
+  return { ...property, role: "auxiliary" };
+}

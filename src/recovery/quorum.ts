@@ -1,0 +1,36 @@
+/** The field `isQuorum` of the option `down`, for nodes whose quorums depend on their state. */
+import type { Address } from "../define/event.ts";
+import type { Recovery } from "../define/property.ts";
+import { SynodError } from "../errors.ts";
+import { whatIs } from "../values/value.ts";
+import type { BeyondQuorum } from "./down.ts";
+
+type Nodes = readonly Address[];
+
+/**
+ * Returns whether the nodes that are not `absent` are a quorum for each node that is not `unread`. A node for which
+ * even all nodes are none, such as one that has yet to join, has no say.
+ */
+export function leavesQuorum(
+  name: string,
+  { of, isQuorum }: BeyondQuorum,
+  state: unknown,
+  absent: Nodes,
+  unread: Nodes = [],
+): boolean {
+  const locals = (state as { readonly nodes: Readonly<Record<string, readonly unknown[]>> }).nodes[of]!;
+  const all = Array.from({ length: locals.length }, (_, index): Address => `${of} ${index}`);
+  const present = all.filter((node) => !absent.includes(node));
+  function isQuorumFor(index: number, nodes: Nodes): boolean {
+    const answer: unknown = isQuorum(locals[index], nodes);
+    if (typeof answer === "boolean") return answer;
+    throw new SynodError("badReturn", `\`isQuorum\` of ${name} returns ${whatIs(answer)}, not true or false`);
+  }
+  return all.every((node, index) => unread.includes(node) || isQuorumFor(index, present) || !isQuorumFor(index, all));
+}
+
+/** Excuses a run in which the quorums come to need a node that is down, for example by making it a member. */
+export function whileQuorate<State>(name: string, nodes: BeyondQuorum, recovery: Recovery<State>): Recovery<State> {
+  const isExcused = (state: State, down: Nodes) => down.length > 0 && !leavesQuorum(name, nodes, state, down, down);
+  return { ...recovery, goal: (state, down) => recovery.goal(state, down) || isExcused(state, down) };
+}

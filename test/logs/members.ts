@@ -1,0 +1,20 @@
+/** The model of a Raft whose members change. */
+import { logModel } from "synod/properties";
+import { isQuorum, server } from "./members-server.ts";
+
+export default logModel({
+  name: "members",
+  about: "Raft with changes of members and unsynced disks",
+  server,
+  without: ["gc-safety"],
+  isQuorum: (self, voters) => isQuorum(self, (member) => voters.includes(member)),
+  roundTrips: "majority",
+  lemmas: {
+    epoch: ({ term }) => term,
+    leads: ({ role }) => role === "leader",
+    entries: ({ log }) => log,
+    committed: ({ applied }) => applied,
+    matched: ({ progress }, peer) => progress.get(`server ${peer}`)?.match,
+    logEpoch: ({ log }) => log.at(-1)?.term ?? 0,
+  },
+});
