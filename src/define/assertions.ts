@@ -77,7 +77,7 @@ function requireComparable({ actual, expected }: Compared): void {
   });
 }
 
-/** Reports cut a message at 400 characters, so this leaves room for its location. */
+/** Most reports cut a message at 400 characters, so this leaves room for its location. */
 const LONGEST = 340;
 
 function messageOf(failure: FailedAssertion): string {

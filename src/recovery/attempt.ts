@@ -28,13 +28,16 @@ export class RecoveryAttempt<State> {
   private readonly continuation: Continuation<State, Outcome>;
   private readonly goal: Goal;
   private readonly within: number;
+  /** For how many periods the goal must stay true. */
+  private readonly lasting: number;
   /** Many states lead to the same one once their messages have arrived, so the timers start only there. */
   private readonly settling: SynchronousRun<State>;
 
-  constructor(continuation: Continuation<State, Outcome>, goal: Goal, within: number) {
+  constructor(continuation: Continuation<State, Outcome>, goal: Goal, within: number, lasting: number) {
     this.continuation = continuation;
     this.goal = goal;
     this.within = within;
+    this.lasting = lasting;
     this.settling = new SynchronousRun(continuation, continuation.start);
     this.settling.settle(10 * BURST);
   }
@@ -47,8 +50,8 @@ export class RecoveryAttempt<State> {
         ? continuation.outcomeFrom(settled, () => this.outcomeFrom(settled))
         : { result: "undecided", cutOff, steps: 0 };
     const steps = settled.depth + afresh.steps;
-    if (afresh.result === "reached" || passes(settling, goal.isMet)) return { result: "reached", steps };
-    if (passes(settling, goal.seemsMet)) return { result: "through a down node", steps };
+    if (afresh.result === "reached" || this.passes(settling, goal.isMet)) return { result: "reached", steps };
+    if (this.passes(settling, goal.seemsMet)) return { result: "through a down node", steps };
     // Hardly any two states have the same clocks, so these are consulted only now.
     const zone = continuation.readZone();
     return zone === undefined ? { ...afresh, steps } : { ...this.outcomeFrom(continuation.start, { zone }), steps };
@@ -82,14 +85,21 @@ export class RecoveryAttempt<State> {
   private singleRunFrom(first: RunState, options: RunOptions) {
     const { isMet } = this.goal;
     const run = new SynchronousRun(this.continuation, first, options);
+    const { within, lasting } = this;
+    if (lasting > 0) return { run, isReached: run.reaches(lastingIn(run, this.goal, lasting), within + lasting) };
     // Most goals stay true, so a run looks for them only between bursts until it has failed.
-    return { run, isReached: run.reaches(isMet, this.within) || passes(run, isMet) };
+    return { run, isReached: run.reaches(isMet, within) || this.passes(run, isMet) };
+  }
+
+  /** Returns whether a run has met a goal in passing, if that is enough. */
+  private passes({ first, runState }: SynchronousRun<State>, isGoal: (runState: RunState) => boolean): boolean {
+    return this.lasting === 0 && (isGoal(first) || runStatesBetween(first, runState).some(isGoal));
   }
 
   private resultOfMiss(run: SynchronousRun<State>, options: RunOptions): Outcome["result"] {
     const { goal } = this;
     if (this.wasUnlucky(run, options)) return "reached";
-    if (passes(run, goal.seemsMet)) return "through a down node";
+    if (this.passes(run, goal.seemsMet)) return "through a down node";
     // What the default deadline reports must not become undecided with a longer one.
     if (run.cutOff === undefined || run.completePeriods >= WITHIN) return "missed";
     // A proof needs no deadline.
@@ -120,6 +130,15 @@ export class RecoveryAttempt<State> {
   }
 }
 
-function passes<State>({ first, runState }: SynchronousRun<State>, isGoal: (runState: RunState) => boolean): boolean {
-  return isGoal(first) || runStatesBetween(first, runState).some(isGoal);
+/** Returns a test of whether the goal has been true throughout the last so many periods of a run. */
+function lastingIn<State>(run: SynchronousRun<State>, { isMet }: Goal, periods: number) {
+  let checked = run.first;
+  let since: number | undefined;
+  return (runState: RunState): boolean => {
+    const now = run.clocks!.periods;
+    if (!runStatesBetween(checked, runState).every(isMet)) since = undefined;
+    checked = runState;
+    if (since === undefined && isMet(runState)) since = now;
+    return since !== undefined && now - since >= periods;
+  };
 }

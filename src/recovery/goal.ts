@@ -1,7 +1,4 @@
 /** Evaluates the goal of `recovers` along a fault-free run. */
-
-import { memoised } from "../base/memo.ts";
-import { currentTally } from "../define/continuations.ts";
 import type { Address } from "../define/event.ts";
 import type { Recovery } from "../define/property.ts";
 import { SynodError } from "../errors.ts";
@@ -9,8 +6,7 @@ import { requireFinished } from "../values/purity/call.ts";
 import { whatIs } from "../values/value.ts";
 import type { Continuation } from "./continuation.ts";
 import { reliesOnDownNode } from "./reliance.ts";
-import { type RunState, runStatesBetween } from "./run-state.ts";
-import { SynchronousRun } from "./synchronous-run.ts";
+import type { RunState } from "./run-state.ts";
 
 export interface Goal {
   /** Whether the goal is true, and does not owe that to the initial state of a node that is down. */
@@ -24,19 +20,8 @@ export function goalIn<State>(
   name: string,
   { goal }: Recovery<State>,
   down: readonly Address[],
-  lasting: number,
 ): Goal {
-  const isTrue = (runState: RunState) => asBoolean(name, goal(continuation.stateAt(runState), down));
-  const known = new WeakMap<RunState, boolean>();
-  function lastsFrom(first: RunState): boolean {
-    const run = new SynchronousRun(continuation, first);
-    const isLost = run.reaches((runState) => !isTrue(runState), lasting);
-    currentTally().steps += run.runState.depth - first.depth;
-    return !isLost && run.cutOff === undefined && runStatesBetween(first, run.runState).every(isTrue);
-  }
-  // The goal is evaluated last in the run state itself, because `isMet` asks what it has read there.
-  const seemsMet = (runState: RunState) =>
-    (lasting === 0 || (isTrue(runState) && memoised(known, runState, lastsFrom))) && isTrue(runState);
+  const seemsMet = (runState: RunState) => asBoolean(name, goal(continuation.stateAt(runState), down));
   function isMet(runState: RunState): boolean {
     if (!seemsMet(runState)) return false;
     if (down.length === 0) return true;

@@ -30,11 +30,9 @@ export const membersMistakes: readonly Mistake[] = [
       { file, right: "log: [],", wrong: "log: [],\n      cached: null," },
       {
         file,
-        right: 'const membersOf = ({ log }: Pick<Server, "log">) =>',
-        wrong: 'const membersOf = ({ log, cached }: Pick<Server, "log"> & Partial<Server>) => cached ??',
+        right: "const membersOf = ({ log }: Server) =>",
+        wrong: "const membersOf = ({ log, cached }: Server) => cached ??",
       },
-      { file, right: "mayCampaign({ log, applied }:", wrong: "mayCampaign({ log, applied, cached }:" },
-      { file, right: "membersOf({ log })", wrong: "membersOf({ log, cached })" },
       {
         file,
         right: "self.log.push({ term: self.term, command, members });",

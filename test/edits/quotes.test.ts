@@ -5,6 +5,7 @@ import { basename, join } from "node:path";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../folder.ts";
 import { root } from "../started.ts";
+import { membersMistakes } from "./members-mistakes.ts";
 import { blindBugs, knownBugs } from "./paxos-bugs.ts";
 import { applyEdits, edits, named } from "./paxos-edits.ts";
 import { aimedBugs, lectureBugs } from "./paxos-gap-bugs.ts";
@@ -35,6 +36,12 @@ test("every edit of the Raft example applies", () => {
     cpSync(join(root, "starter/raft"), join(project, "raft"), { recursive: true });
     expect(() => applyEdits(project, changes, "raft")).not.toThrow();
   }
+});
+
+test.each(membersMistakes)("$name applies to the Raft with changing members", ({ changes }) => {
+  const project = mkdtempSync(join(parent, "project-"));
+  cpSync(join(root, "test/logs"), join(project, "logs"), { recursive: true });
+  expect(() => applyEdits(project, changes, "logs")).not.toThrow();
 });
 
 test.each(EDITS)("the edit of $quote applies", (edit) => {

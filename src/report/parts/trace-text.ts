@@ -95,7 +95,7 @@ function closingLines(view: TraceView, layout: Layout): string[] {
     .slice(0, -1)
     .map((text) => printable(text));
   return [
-    ...indented([printable(evidence?.message ?? "")], width, style.bold),
+    ...indented([printable(evidence?.message ?? "", 600)], width, style.bold),
     // Keep the location on one line so that terminals can turn it into a link.
     ...(thrownAt === undefined ? [] : [`    thrown at ${printable(thrownAt)}`]),
     ...(place === "" ? [] : [style.dim(`    property: ${place}`)]),
