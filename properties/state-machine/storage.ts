@@ -141,8 +141,6 @@ function withDisk(
   return { disks, droppedBy };
 }
 
-const ASSUMPTION = "The option `quorum` assumes that every decided entry, even a no-op, needs so many `stored` facts";
-
 /** Describes who keeps each decided entry that lacks a quorum, in the order of the slots. */
 function shortagesIn({ disks, droppedBy }: Storage, decided: Decisions, quorum: number) {
   return [...decided]
@@ -151,7 +149,12 @@ function shortagesIn({ disks, droppedBy }: Storage, decided: Decisions, quorum: 
     .filter(({ keepers }) => keepers.length < quorum)
     .map(({ slot, entry, keepers }) => {
       const kept = keepers.length === 0 ? "no node keeps it" : `it is kept only by ${keepers.join(", ")}`;
-      return { slot, entry, node: droppedBy.get(slot), left: `${kept}, and the quorum is ${quorum}. ${ASSUMPTION}` };
+      return {
+        slot,
+        entry,
+        node: droppedBy.get(slot),
+        left: `${kept}, and \`quorum\` assumes ${quorum} \`stored\` copies`,
+      };
     });
 }
 

@@ -12,9 +12,10 @@ export function ownAllowanceOf({ searchLimit, properties }: Checkable, { time, e
   return new Allowance(searchLimit.seconds * SECOND);
 }
 
-/** Adds the model's advice to the result of a search that has spent that allowance. */
-export function withAdvice(result: CheckResult, { searchLimit }: Checkable): CheckResult {
+/** Adds the model's advice to the result of a search that has used up that allowance, or a longer time. */
+export function withAdvice(result: CheckResult, { searchLimit }: Checkable, { time }: CheckOptions): CheckResult {
   const { inconclusive } = result;
   if (!searchLimit || inconclusive?.kind !== "limit" || inconclusive.limit !== "time") return result;
+  if (time !== undefined && time < searchLimit.seconds) return result;
   return { ...result, inconclusive: { ...inconclusive, advice: searchLimit.advice } };
 }

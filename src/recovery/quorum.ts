@@ -9,7 +9,7 @@ type Nodes = readonly Address[];
 
 /**
  * Returns whether the nodes that are not `absent` are a quorum for each node that is not `unread`. A node for which
- * even all nodes are none, such as one that has yet to join, has no say.
+ * even all nodes are none, such as one that has yet to join, has no say. If none has, nobody may be absent.
  */
 export function leavesQuorum(
   name: string,
@@ -26,7 +26,8 @@ export function leavesQuorum(
     if (typeof answer === "boolean") return answer;
     throw new SynodError("badReturn", `\`isQuorum\` of ${name} returns ${whatIs(answer)}, not true or false`);
   }
-  return all.every((node, index) => unread.includes(node) || isQuorumFor(index, present) || !isQuorumFor(index, all));
+  const judges = [...all.keys()].filter((index) => !unread.includes(all[index]!) && isQuorumFor(index, all));
+  return judges.length === 0 ? absent.length === 0 : judges.every((index) => isQuorumFor(index, present));
 }
 
 /** Excuses a run in which the quorums come to need a node that is down, for example by making it a member. */

@@ -1,4 +1,4 @@
-/** Mencius: the servers own the slots in turn. An owner proposes or skips without phase 1, and the others may revoke. */
+/** Mencius: the servers own the slots in turn. An owner proposes or skips without phase 1, and others may revoke. */
 import { type Address, defineNode, type HandlerContext } from "synod";
 import type { ClientMessage, Fact } from "synod/properties";
 import { type Command, executeNext, isExecuted, type Machine, newMachine, reply } from "./machine.ts";

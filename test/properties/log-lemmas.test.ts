@@ -60,13 +60,16 @@ describe("a lemma", () => {
     ["committed-entries-are-kept", "server 2 drops or changes entry 1", [2, { base: 1 }], [2, { base: 0 }]],
     ["commits-stay-within-the-log", "server 2 has committed entry 1", [2, { commit: 1 }]],
     ["matches-are-true", "server 2 matches up to entry 2", [0, { match: [0, 1, 2] }]],
+    ["matches-are-true", "has not entered epoch 1", [2, { log: [1, 1] }], [0, { match: [0, 1, 2] }]],
     ["leaders-hold-all-commits", "server 2 leads epoch 2, but lacks entry 1", [2, { term: 2, isLeader: true }]],
     ["electable-nodes-hold-all-commits", "server 1 lacks entry 3", [0, { log: [1, 1, 1], commit: 3 }]],
     ["electable-nodes-hold-all-commits", "lacks entry 1 as server 2", [2, { log: [0], commit: 1 }]],
   ])("%s reports: %s", async ([lemma, message, ...changes]) => {
     const result = await checked(changes, { without: allBut(lemma) });
     expect(result.verdict).toBe("violated");
-    expect(JSON.stringify(result)).toMatch(new RegExp(`${message}[^"]*This is a lemma, which assumes`));
+    expect(JSON.stringify(result)).toMatch(
+      new RegExp(`${message}[^"]*This is a lemma, which assumes[^"]*It reads the accessors e`),
+    );
   });
 
   test.for<[string, ...Change[]]>([
@@ -74,6 +77,7 @@ describe("a lemma", () => {
     ["a snapshot that wipes a conflicting log", [2, { term: 1, log: [0, 0] }], [2, { base: 1, log: [] }]],
     ["an older snapshot with a longer log", [1, { base: 1, log: [1] }], [1, { term: 2, base: 0, log: [1, 1] }]],
     ["a match for a snapshot in flight", [0, { base: 1, log: [1], match: [0, 1, 1] }]],
+    ["a match for an old entry, in an earlier epoch", [2, { log: [1] }], [0, { commit: 0, match: [0, 1, 1] }]],
     ["any match of the leader itself", [0, { match: [-1, 1] }]],
     ["a volatile commit index", [0, { base: 1, log: [1] }], [0, { isLeader: false, commit: 0 }]],
     [
@@ -98,6 +102,26 @@ describe("a lemma", () => {
       if (isRead) expect(omitting).toThrow(`needs the accessor \`${name}\` for ${lemma}`);
       else expect((await omitting()).verdict).toBe("held");
     }
+  });
+});
+
+describe("with `isQuorum`", () => {
+  const isMajority = (_: Server, voters: readonly string[]) => voters.length > 1;
+  const violatedWith = async (isQuorum: typeof isMajority, ...changes: Change[]) =>
+    (await checked(changes, { isQuorum })).properties.flatMap(({ name, status }) =>
+      status === "violated" ? name : [],
+    );
+
+  test("a leader needs a quorum only when it is elected", async () => {
+    const isQuorum = ({ log }: Server, voters: readonly string[]) => voters.length > (log.length > 1 ? 2 : 1);
+    expect(await checked([], { isQuorum })).toMatchObject({ verdict: "held", warnings: [] });
+    expect(await violatedWith(isMajority, [1, { term: 2, isLeader: true }])).toEqual(["leaders-have-a-majority"]);
+    expect(await violatedWith(() => false)).toEqual(["leaders-have-a-majority"]);
+  });
+
+  test("two servers must not be electable by disjoint quorums", async () => {
+    const isQuorum = ({ log }: Server, voters: readonly string[]) => voters.length > (log.length > 2 ? 0 : 1);
+    expect(await violatedWith(isQuorum, [0, { log: [1, 1, 1] }])).toEqual(["electable-quorums-intersect"]);
   });
 });
 

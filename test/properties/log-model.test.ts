@@ -49,6 +49,44 @@ test("termination is checked with any minority down", async () => {
   expect(await violatedIn(logModel({ ...BASE, termination: { down: [] } })({ thorough: true }))).toEqual([]);
 });
 
+test("the servers that stay down and the round trips follow `isQuorum`", async () => {
+  const modelWith = (isQuorum: (voters: readonly string[]) => boolean, more = {}) =>
+    logModel({ ...BASE, isQuorum: (_, voters) => isQuorum(voters), ...more })({ thorough: true });
+  const withRoundTrips = { roundTrips: "majority" };
+  const alone = modelWith((voters) => voters.includes("server 0"), withRoundTrips);
+  expect(await check(alone)).toMatchObject({ verdict: "held", warnings: [] });
+  expect(await violatedIn(modelWith(({ length }) => length > 1))).toEqual(["termination"]);
+  const hasty = modelWith(({ length }) => length > 1, { ...withRoundTrips, termination: false });
+  expect(await violatedIn(hasty)).toEqual(["answers-follow-a-round-trip"]);
+  for (const isNeverSpared of [() => false, ({ length }: readonly string[]) => length === 3])
+    expect((await check(modelWith(isNeverSpared))).verdict).toBe("inconclusive");
+});
+
+test("options may depend on the parameters, and their results are validated", async () => {
+  const model = logModel({ ...BASE, without: () => ["gc-safety"], termination: ({ servers }) => servers > 3 && {} });
+  expect(await violatedIn(model({ thorough: true }))).toEqual([]);
+  expect(await violatedIn(model({ thorough: true, servers: 4 }))).toEqual(["termination"]);
+  for (const name of ["lemmas", "program", "without", "termination"])
+    expect(() => logModel({ ...BASE, [name]: () => undefined })).toThrow(`needs \`${name}\` to return`);
+});
+
+test("a server whose fields are all durable need not crash", async () => {
+  const model = logModel({
+    ...BASE,
+    termination: false,
+    idle: ["server: read"],
+    server: (values) => ({ ...server(values), durable: ["log", "isFresh"] as const }),
+  });
+  expect(await simulate(model.configured("drawn"), { seed: 1, runs: 4 })).toMatchObject({
+    verdict: "no-failure",
+    warnings: [],
+  });
+  expect(await check(model({ restarts: 1 }))).toMatchObject({
+    verdict: "held",
+    leavesOut: expect.arrayContaining([expect.stringContaining("durable")]),
+  });
+});
+
 test("a wrong reply gets no advice on what the supplied client records", async () => {
   const hasty = defineNode<object, ClientMessage, Fact>({
     name: "server",

@@ -294,7 +294,7 @@ describe("a violation names its guarantee", () => {
       REFUSALS,
     ],
     [
-      "gc-safety: node 0 has dropped request b, which is decided in slot 1, so it is kept only by node 1, and the quorum is 2 (see step 4)",
+      "gc-safety: node 0 has dropped request b, which is decided in slot 1, so it is kept only by node 1, and `quorum` assumes 2 `stored` copies (see step 4)",
       [...STORED, [0, truncated(1)]],
       QUORUM,
     ],
@@ -317,7 +317,7 @@ describe("a violation names its guarantee", () => {
     ["gc-safety: node 0 has dropped request a", [...STORED, [0, stored(0, "b")]], QUORUM],
     ["agreement: node 0 has dropped request b", [...STORED, [0, truncated(1)]], { ...QUORUM, without: ["gc-safety"] }],
     [
-      "agreement: a no-op is decided in slot 2, but it is kept only by node 0, and the quorum is 2",
+      "agreement: a no-op is decided in slot 2, but it is kept only by node 0, and `quorum` assumes 2 `stored` copies",
       [...STORED, [0, stored(2, null)], [2, stored(2, null), truncated(2)], [0, decided(2, null)]],
       QUORUM,
     ],

@@ -24,7 +24,29 @@ function checkWith(changes: readonly Edit[]) {
 }
 
 test("the unchanged server passes", () => {
-  expect(checkWith([])).toMatchObject({ status: 0, stdout: expect.stringContaining("1 held, 2 without a failure") });
+  expect(checkWith([])).toMatchObject({ status: 0, stdout: expect.stringContaining("1 held, 3 without a failure") });
+});
+
+test("a server that sends one entry in each message passes", () => {
+  const changes = [
+    {
+      file: "server.ts",
+      right: "entriesAfter(self, prevLogIndex),",
+      wrong: "entriesAfter(self, prevLogIndex).slice(0, 1),",
+    },
+    {
+      file: "server.ts",
+      right: "// A delayed reply must not undo a later one.",
+      wrong: "const hasMore = matchIndex > follower.matchIndex && matchIndex < lastIndex(self);",
+    },
+    {
+      file: "server.ts",
+      right: "follower.round = Math.max(follower.round, round);",
+      wrong:
+        "follower.round = Math.max(follower.round, round);\nif (hasMore) replicateTo(self, self.leadership, follower, context);",
+    },
+  ];
+  expect(checkWith(changes)).toMatchObject({ status: 0 });
 });
 
 test.each([...raftBugs, ...raftMistakes])("synod check fails on $name", ({ changes }) => {

@@ -12,6 +12,9 @@ import type { LiveNode, Own, Reducer } from "./live-node.ts";
 export const LATENCY = 20;
 export const TIMEOUT = 300;
 
+/** The shortest of the mean delays that an action may get. */
+const EAGER = 50;
+
 /** With fewer timeouts than this, heartbeats would use up the budget before anything of interest happens. */
 const FEW_TIMEOUTS = 50;
 /** With this many, the faults usually begin late, so that they meet long logs too. */
@@ -57,10 +60,13 @@ export function drawConditions(random: Random, nodes: readonly LiveNode[], timeo
   const length = random.pick([1, 1, 1, 3]);
   const own = nodes.flatMap((node) => node.own);
   const delayOf = ({ node, isTimer }: Own) => {
-    const usual = random.pick(isTimer ? [200, 400, 800] : [50, 200, 400]);
+    const usual = random.pick(isTimer ? [200, 400, 800] : [EAGER, 200, 400]);
+    const isOfServer = roles.some((role) => role.includes(node));
+    // Some actions are wrong only within a round trip of an election, such as a change of members.
+    if (isOfServer && usual === EAGER) return LATENCY;
     // A leader that will soon be replaced needs its requests quickly, and no rivals of its own.
     if (!hasTakeovers) return usual;
-    return usual * (roles.some((role) => role.includes(node)) ? 4 : isTimer ? 1 : 0.25);
+    return usual * (isOfServer ? 4 : isTimer ? 1 : 0.25);
   };
   return {
     roles,

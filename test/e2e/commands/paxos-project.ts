@@ -1,4 +1,4 @@
-/** A project from `synod init --paxos`, whose dependencies are links to this repository. */
+/** A project from `synod init --paxos` or another starter, whose dependencies are links to this repository. */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,10 +10,12 @@ import { writeKeptFiles } from "../released/files.ts";
 const ROOT = join(import.meta.dirname, "../../..");
 
 /** Creates the current project, or restores the one that a released commit created. */
-export async function paxosProject(release?: string) {
+export const paxosProject = (release?: string) => starterProject("--paxos", release);
+
+export async function starterProject(flag: string, release?: string) {
   const folder = mkdtempSync(join(tmpdir(), "synod-paxos-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  if (release === undefined) expect(await run(folder, ["init", "--paxos"])).toMatchObject({ code: 0 });
+  if (release === undefined) expect(await run(folder, ["init", flag])).toMatchObject({ code: 0 });
   else writeKeptFiles(release, folder);
   const modules = join(folder, "node_modules");
   mkdirSync(modules);
