@@ -1,7 +1,7 @@
 /** The lemma that a healthy leader stays in office. Needless elections slow a cluster down, but break no guarantee. */
 import { type AboutRecovery, type Property, recovers, violation } from "synod";
 import type { LogLemmaOptions } from "./options.ts";
-import { replicasOf } from "./replica.ts";
+import { type Replica, replicasOf } from "./replica.ts";
 
 /** Every election timer that is not reset fires within so many times the longest timeout. */
 const LASTING = 2;
@@ -13,13 +13,14 @@ const ASSUMPTION =
 export function stableLeader<State, Server>(
   serversIn: (state: State) => readonly Server[],
   accessors: LogLemmaOptions<Server>,
-  options: Pick<AboutRecovery<State>, "within" | "down">,
+  options: Pick<AboutRecovery<State>, "within" | "down" | "system">,
 ): Property<State> {
-  function hasUnrivalledLeader(state: State): boolean {
+  function hasLeaderWithQuorum(state: State): boolean {
     const all = replicasOf(serversIn(state), accessors);
-    return all.some((server) => server.leads && all.every(({ epoch }) => epoch <= server.epoch));
+    const inEpochOf = (leader: Replica) => all.filter(({ epoch }) => epoch === leader.epoch);
+    return all.some((server) => server.leads && server.isElectedBy(inEpochOf(server), all));
   }
-  const property = recovers("leaders-stay-in-office", hasUnrivalledLeader, {
+  const property = recovers("leaders-stay-in-office", hasLeaderWithQuorum, {
     ...options,
     lasting: LASTING,
     noop: "consume",

@@ -16,8 +16,8 @@ function hasNoDurableLog({ initial, durable = [] }: AnyNode): boolean {
 }
 
 const ON_TCP =
-  "fifo() keeps the order, but this job still loses and duplicates messages. If the protocol is meant for reliable " +
-  "connections, add to logModel: draw: { losses: [0], duplicates: [0] }";
+  "fifo() keeps the order, but this job still loses and duplicates messages, as a connection that breaks can. Only " +
+  "if the protocol may assume that none does, add to logModel: draw: { losses: [0], duplicates: [0] }";
 
 const ON_MEMORY =
   "`durable` lists no log. If servers recover theirs from their peers by design, tell logModel when one does, as in: " +

@@ -40,7 +40,7 @@ function ofFixedSize({ of: role, quorum }: RoundTrips, state: ObservedMachine) {
 
 /**
  * The members may change before an answer arrives, so the servers behind it need not be a quorum any more. But they
- * still intersect every quorum of some server: successive quorums intersect, and a server hears of a further change
+ * still intersect every quorum of one of them: successive quorums intersect, and a server hears of a further change
  * only through the quorum that has committed the one before it.
  */
 function ofChangingSize({ of: role, isQuorum }: ChangingRoundTrips, before: ObservedMachine, after: ObservedMachine) {
@@ -49,7 +49,8 @@ function ofChangingSize({ of: role, isQuorum }: ChangingRoundTrips, before: Obse
   const all = membersIn(after, role, "roundTrips");
   const others = all.filter((server) => !latest.servers.includes(server));
   const { nodes = {} } = after as { readonly nodes?: Readonly<Record<string, readonly unknown[]>> };
-  const preventsRival = nodes[role]?.some((server) => isQuorum(server, all) && !isQuorum(server, others));
+  const involved = nodes[role]?.filter((_, index) => latest.servers.includes(`${role} ${index}`));
+  const preventsRival = involved?.some((server) => isQuorum(server, all) && !isQuorum(server, others));
   return preventsRival ? undefined : hastyAnswer(latest, role, "by `isQuorum`, that does not rule out a rival leader");
 }
 

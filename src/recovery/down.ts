@@ -7,7 +7,7 @@ import { SynodError } from "../errors.ts";
 import { requireKind } from "../values/value.ts";
 import { addressesIn } from "../walk/interned-event.ts";
 
-/** Any nodes of a role without which the others are a quorum, in the opinion of each node. */
+/** Any nodes of a role without which the others are a quorum, in the opinion of each of those. */
 export type BeyondQuorum = {
   readonly of: string;
   // biome-ignore lint/suspicious/noExplicitAny: a string names the role, so the type of its state is unknown

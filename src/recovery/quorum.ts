@@ -8,16 +8,10 @@ import type { BeyondQuorum } from "./down.ts";
 type Nodes = readonly Address[];
 
 /**
- * Returns whether the nodes that are not `absent` are a quorum for each node that is not `unread`. A node for which
+ * Returns whether the nodes that are not `absent` are a quorum in the opinion of each of them. A node for which
  * even all nodes are none, such as one that has yet to join, has no say. If none has, nobody may be absent.
  */
-export function leavesQuorum(
-  name: string,
-  { of, isQuorum }: BeyondQuorum,
-  state: unknown,
-  absent: Nodes,
-  unread: Nodes = [],
-): boolean {
+export function leavesQuorum(name: string, { of, isQuorum }: BeyondQuorum, state: unknown, absent: Nodes): boolean {
   const locals = (state as { readonly nodes: Readonly<Record<string, readonly unknown[]>> }).nodes[of]!;
   const all = Array.from({ length: locals.length }, (_, index): Address => `${of} ${index}`);
   const present = all.filter((node) => !absent.includes(node));
@@ -26,12 +20,12 @@ export function leavesQuorum(
     if (typeof answer === "boolean") return answer;
     throw new SynodError("badReturn", `\`isQuorum\` of ${name} returns ${whatIs(answer)}, not true or false`);
   }
-  const judges = [...all.keys()].filter((index) => !unread.includes(all[index]!) && isQuorumFor(index, all));
+  const judges = [...all.keys()].filter((index) => !absent.includes(all[index]!) && isQuorumFor(index, all));
   return judges.length === 0 ? absent.length === 0 : judges.every((index) => isQuorumFor(index, present));
 }
 
 /** Excuses a run in which the quorums come to need a node that is down, for example by making it a member. */
 export function whileQuorate<State>(name: string, nodes: BeyondQuorum, recovery: Recovery<State>): Recovery<State> {
-  const isExcused = (state: State, down: Nodes) => down.length > 0 && !leavesQuorum(name, nodes, state, down, down);
+  const isExcused = (state: State, down: Nodes) => down.length > 0 && !leavesQuorum(name, nodes, state, down);
   return { ...recovery, goal: (state, down) => recovery.goal(state, down) || isExcused(state, down) };
 }

@@ -22,6 +22,9 @@ test("a server votes for only one candidate in a term", () => {
 
 // An example of generating schedules with fast-check. `synod check` makes far more runs, with larger bounds.
 test("random runs violate no property", { timeout: 60_000 }, () => {
-  const holds = fc.property(schedules(raft({ requests: 3, timeouts: 8, restarts: 1 })), (run) => run.holds);
+  const holds = fc.property(
+    schedules(raft({ requests: 3, timeouts: 8, restarts: 1, thorough: true })),
+    (run) => run.holds,
+  );
   return fc.assert(holds, { seed: 1, numRuns: 10 });
 });

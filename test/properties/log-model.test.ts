@@ -53,13 +53,23 @@ test("the servers that stay down and the round trips follow `isQuorum`", async (
   const modelWith = (isQuorum: (voters: readonly string[]) => boolean, more = {}) =>
     logModel({ ...BASE, isQuorum: (_, voters) => isQuorum(voters), ...more })({ thorough: true });
   const withRoundTrips = { roundTrips: "majority" };
-  const alone = modelWith((voters) => voters.includes("server 0"), withRoundTrips);
+  const alone = modelWith((voters) => voters.includes("server 0") && voters.length > 1, withRoundTrips);
   expect(await check(alone)).toMatchObject({ verdict: "held", warnings: [] });
   expect(await violatedIn(modelWith(({ length }) => length > 1))).toEqual(["termination"]);
   const hasty = modelWith(({ length }) => length > 1, { ...withRoundTrips, termination: false });
   expect(await violatedIn(hasty)).toEqual(["answers-follow-a-round-trip"]);
-  for (const isNeverSpared of [() => false, ({ length }: readonly string[]) => length === 3])
+  for (const isNeverSpared of [() => false, (voters: readonly string[]) => voters.includes("server 0")])
     expect((await check(modelWith(isNeverSpared))).verdict).toBe("inconclusive");
+});
+
+test("`recovers` does not pass with a quorum that is never met", async () => {
+  const down = { of: "server", isQuorum: () => false };
+  expect((await check(logModel({ ...BASE, termination: { down } })({ thorough: true }))).verdict).toBe("inconclusive");
+});
+
+test("`recovering` excuses only a server that has crashed", async () => {
+  const model = logModel({ ...BASE, termination: false, recovering: ({ isFresh }) => !isFresh });
+  expect(await violatedIn(model({ thorough: true }))).toEqual(["recovery-follows-a-crash"]);
 });
 
 test("options may depend on the parameters, and their results are validated", async () => {
