@@ -1,4 +1,4 @@
-// `logModel` with protocols other than plain Raft. test/release/other-logs.test.ts runs their whole jobs.
+// `logModel` with protocols other than plain Raft. test/full/models/other-logs.test.ts runs their whole jobs.
 import { readFileSync } from "node:fs";
 import { check, type Model, simulate } from "synod";
 import { expect, test } from "vitest";
