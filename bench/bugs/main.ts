@@ -43,7 +43,7 @@ await main(
   {
     simulate: (settings) => compare(PUBLISHED, bySynod("simulate", settings), settings),
     check: (settings) => compare(PUBLISHED, bySynod("check", settings), settings),
-    "by-hand": (settings) => compare(SMALL_RAFT, [byHand(settings), ...bySynod("simulate", settings)], settings),
+    plain: (settings) => compare(SMALL_RAFT, [byHand(settings), ...bySynod("simulate", settings)], settings),
     snapshot: (settings) => compare(SNAPSHOT, bySynod("simulate", settings), settings),
     loop: (settings) => compare(PUBLISHED, [plainLoop(MODELS)], settings),
     engines: compareEngines,

@@ -62,7 +62,7 @@ function methodOf(
 }
 
 export const byHand = ({ folder }: Settings): Method =>
-  methodOf("by hand", projectIn(folder, ROOT), (_, seed) => ({
+  methodOf("plain", projectIn(folder, ROOT), (_, seed) => ({
     program: process.execPath,
     args: ["--import", "tsx", "by-hand.ts", `${seed}`],
   }));

@@ -1,95 +1,107 @@
-/** Runs the job of `synod init --paxos` on projects with subtle bugs. See bench/README.md. */
-import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+/** Runs the jobs of the starters on projects with subtle bugs. See bench/README.md. */
+import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { membersMistakes } from "../../test/edits/members-mistakes.ts";
 import { type Bug, blindBugs, knownBugs } from "../../test/edits/paxos-bugs.ts";
 import { applyEdits } from "../../test/edits/paxos-edits.ts";
 import { aimedWithinLimits, lectureBugs } from "../../test/edits/paxos-gap-bugs.ts";
+import { paxosMistakes, raftMistakes } from "../../test/edits/public-mistakes.ts";
+import { raftBugs } from "../../test/edits/raft-bugs.ts";
 import { matching } from "../lib/arguments.ts";
 import { main, type Settings } from "../lib/main.ts";
 import { table } from "../lib/markdown.ts";
-import { run } from "../lib/process.ts";
 import { ROOT } from "../lib/root.ts";
+import { median } from "../lib/statistics.ts";
 import { digits } from "../lib/units.ts";
+import { checkMutants } from "./mutants.ts";
+import { newProject, runIn } from "./project.ts";
 import { measureSpeed } from "./speed.ts";
 
-const SCRIPTS: Readonly<Record<string, string>> = {
-  synod: join(ROOT, "dist/cli.cjs"),
-  vitest: join(ROOT, "node_modules/vitest/vitest.mjs"),
-  tsc: join(ROOT, "node_modules/typescript/bin/tsc"),
-};
-
-const GIT_SETTINGS = ["-c", "user.name=bench", "-c", "user.email=bench@example.com", "-c", "commit.gpgSign=false"];
-
-function runIn(project: string, command: string) {
-  const [name = "", ...args] = command.split(" ");
-  const inProject = ["-C", project, process.execPath, SCRIPTS[name] ?? name, ...args];
-  return run({ program: "env", args: inProject }, project, { exitCodes: [0, 1, 2, 3] });
+interface Job {
+  readonly project: string;
+  /** The folder of the protocol in the project. */
+  readonly protocol: string;
+  readonly commands: readonly string[];
 }
 
-async function projectWith(changes: Bug["changes"], folder: string): Promise<string> {
-  const project = mkdtempSync(join(folder, "project-"));
-  const git = (...args: string[]) => execFileSync("git", [...GIT_SETTINGS, ...args], { cwd: project });
-  // Without these, the project would adopt the settings of the surrounding repository.
-  git("init", "--quiet");
-  writeFileSync(join(project, "vitest.config.mjs"), "export default {};");
-  await runIn(project, "synod init --paxos");
-  // A failure is compared with the last commit, and that takes time too.
-  git("add", "--all");
-  git("commit", "--quiet", "--message", "Start the project");
-  mkdirSync(join(project, "node_modules"), { recursive: true });
-  symlinkSync(ROOT, join(project, "node_modules/synod"));
-  applyEdits(project, changes);
-  return project;
-}
-
-/** Runs the commands of the project's own script, up to the first that fails. */
-async function* stepsOfJob(project: string, seed: number) {
+async function starterJob(protocol: "paxos" | "raft", folder: string): Promise<Job> {
+  const project = await newProject(protocol, folder);
   const { verify } = JSON.parse(readFileSync(join(project, "package.json"), "utf8")).scripts;
-  for (const written of String(verify).split(" && ")) {
-    const command = written.replace(/^synod .*/, `$& --seed ${seed} --workers 1`);
+  return { project, protocol, commands: String(verify).split(" && ") };
+}
+
+async function membersJob(folder: string): Promise<Job> {
+  const project = await newProject("raft", folder);
+  cpSync(join(ROOT, "test/logs"), join(project, "logs"), { recursive: true });
+  return { project, protocol: "logs", commands: ["synod check logs/members.ts --strict --bail"] };
+}
+
+/** Runs the commands up to the first that fails. */
+async function* stepsOf({ project, commands }: Job, seed: number) {
+  for (const written of commands) {
+    const command = written.replace(/^synod .*/, `$& --seed ${seed} --workers 1 --shrink-time 0`);
     const step = await runIn(project, command);
     yield { ...step, name: command.replace("synod ", "").split(" ")[0] ?? "" };
     if (step.end !== 0) return;
   }
 }
 
-async function outcomeOf({ changes }: Bug, seed: number, folder: string): Promise<string[]> {
+/** A type error is a flaw of the edit, and does not count as catching it. */
+async function outcomeOf(job: Job, seed: number): Promise<{ seconds: number; finding?: string }> {
   let seconds = 0;
-  for await (const { name, cost, printed, end } of stepsOfJob(await projectWith(changes, folder), seed)) {
+  for await (const { name, cost, printed, end } of stepsOf(job, seed)) {
     seconds += cost.cpu;
-    const [, property = `exit code ${end}`, finder = name, steps = ""] =
-      /✗ (\S+)\s+(paxos\S*)\s+violated\s\D*(\d+)/.exec(printed) ?? [];
-    if (end !== 0) return [finder, property, steps, `${digits(seconds)} s`];
+    const [, property, finder] = /✗ (\S+)\s+(\S+)\s+violated/.exec(printed) ?? [];
+    if (end !== 0 && name !== "tsc")
+      return { seconds, finding: property ? `${property} in ${finder}` : `${name}, with exit code ${end}` };
   }
-  return ["missed", "", "", `${digits(seconds)} s`];
+  return { seconds };
 }
 
-async function measure(bugs: readonly Bug[], { row, runs = 3, folder }: Settings): Promise<void> {
-  const rows: string[][] = [];
-  for (const bug of matching(row, bugs, ({ name }) => name))
-    for (let seed = 1; seed <= runs; seed++) {
-      rows.push([`\`${bug.name}\``, `${seed}`, ...(await outcomeOf(bug, seed, folder))]);
+type Row = Bug & { readonly origin: string };
+
+const from = (origin: string, bugs: readonly Bug[]): Row[] => bugs.map((bug) => ({ ...bug, origin }));
+const ported = (bugs: typeof raftMistakes): Row[] => bugs.map((bug) => ({ ...bug, origin: `[public](${bug.source})` }));
+
+const measuring =
+  (jobIn: (folder: string) => Promise<Job>, bugs: readonly Row[]) =>
+  async ({ row, runs = 3, folder }: Settings) => {
+    const rows: string[][] = [];
+    for (const { name, origin, changes } of matching(row, bugs, (each) => each.name)) {
+      const job = await jobIn(folder);
+      applyEdits(job.project, changes, job.protocol);
+      const outcomes = [];
+      for (let seed = 1; seed <= runs; seed++) outcomes.push(await outcomeOf(job, seed));
+      const findings = outcomes.flatMap(({ finding }) => finding ?? []);
+      const time = `${digits(median(outcomes.map(({ seconds }) => seconds)))} s`;
+      rows.push([`\`${name}\``, `${findings.length} of ${runs}`, outcomes[0]?.finding ?? "missed", time, origin]);
       console.error(rows.at(-1)?.join("  "));
     }
-  console.log(table(["bug", "seed", "found by", "property", "steps", "time"], rows));
-}
+    console.log(table(["bug", "seeds", "with seed 1", "time", "origin"], rows));
+  };
 
 async function measureCost({ folder }: Settings): Promise<void> {
   const rows: string[][] = [];
-  for await (const { name, cost, end } of stepsOfJob(await projectWith([], folder), 1))
-    rows.push([name, `${end}`, `${digits(cost.cpu)} s`]);
-  console.log(table(["command", "exit code", "time"], rows));
+  for (const starter of ["paxos", "raft"] as const)
+    for await (const { name, cost, end } of stepsOf(await starterJob(starter, folder), 1))
+      rows.push([starter, name, `${end}`, `${digits(cost.cpu)} s`]);
+  console.log(table(["project", "command", "exit code", "time"], rows));
 }
+
+const OF_PAXOS = [
+  ...ported(paxosMistakes),
+  ...from("planted", [...knownBugs, ...blindBugs, ...lectureBugs]),
+  ...from("aimed", aimedWithinLimits),
+];
 
 await main(
   {
     cost: measureCost,
     speed: measureSpeed,
-    known: (settings) => measure(knownBugs, settings),
-    blind: (settings) => measure(blindBugs, settings),
-    lecture: (settings) => measure(lectureBugs, settings),
-    aimed: (settings) => measure(aimedWithinLimits, settings),
+    paxos: measuring((folder) => starterJob("paxos", folder), OF_PAXOS),
+    raft: measuring((folder) => starterJob("raft", folder), [...ported(raftMistakes), ...from("planted", raftBugs)]),
+    members: measuring(membersJob, ported(membersMistakes)),
+    mutants: checkMutants,
   },
-  { speed: ["runs"], known: ["row", "runs"], blind: ["row", "runs"], lecture: ["row", "runs"], aimed: ["row", "runs"] },
+  { speed: ["runs"], paxos: ["row", "runs"], raft: ["row", "runs"], members: ["row", "runs"], mutants: ["row"] },
 );

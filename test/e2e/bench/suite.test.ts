@@ -1,4 +1,4 @@
-// Validates the benchmark rows: each must name an existing model, valid parameters, and peers that implement the model.
+// Validates the benchmark rows: each must name an existing model, valid parameters, and peers that have the model.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Model } from "synod";
@@ -16,7 +16,8 @@ test.each(ROWS)("$name is a valid instance of a Synod model", ({ model, size, sm
   expect(() => known?.configured("", smallest)).not.toThrow();
 });
 
-test.each(ROWS)("every peer of $name implements its model", ({ model, against }) => {
+// test/full/bench/spin.test.ts and the benchmark itself compare the numbers of states.
+test.each(ROWS)("every peer of $name has a source file for its model", ({ model, against }) => {
   for (const [peer, extension] of Object.entries(sources)) {
     if (against.some((name) => name === peer)) expect(existsSync(join(PEERS, `${model}.${extension}`))).toBe(true);
   }

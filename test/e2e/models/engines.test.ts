@@ -15,11 +15,10 @@ const SMALL: Readonly<Record<string, string>> = {
   "paxos-refinement": "one-promise-is-enough",
 };
 
-const configurations = models.flatMap((model) =>
-  model.configurations
-    .filter(({ name, simulateOnly }) => !simulateOnly && name === (SMALL[model.modelName] ?? name))
-    .slice(0, 1)
-    .map(({ name }) => [`${model.modelName}/${name}`, () => model.configured(name)] as const),
+test.for(models.map((model) => [model.modelName, model] as const))(
+  "%s",
+  ([modelName, { configurations, configured }]) => {
+    const name = SMALL[modelName] ?? configurations.find(({ simulateOnly }) => !simulateOnly)?.name ?? "";
+    return expectSameAnswer(() => configured(name));
+  },
 );
-
-test.for(configurations)("%s", ([, configured]) => expectSameAnswer(configured));

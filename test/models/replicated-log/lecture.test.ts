@@ -4,10 +4,12 @@
 // The log has three servers, and server 0 starts by preparing epoch 0. A leader promises and votes in the step in which
 // it asks the others, so one answer completes its quorum. Client 0 sends the commands a1, a2 and so on, and client 1
 // sends b1. A server's `state`, like each reply, is the list of the commands executed so far.
+
 import { scenario } from "synod";
 import { describe, expect, test } from "vitest";
 import { basicPaxos } from "../../../models/basic-paxos/index.ts";
 import { leaderElection } from "../../../models/leader-election/index.ts";
+import { paxos } from "../../../models/paxos/index.ts";
 import { NOOP } from "../../../models/paxos/messages.ts";
 import { primaryBackup } from "../../../models/primary-backup/index.ts";
 import { replicatedLog } from "../../../models/replicated-log/index.ts";
@@ -399,6 +401,16 @@ describe("The leader's three cases", () => {
     const { server } = run.play(choose(0, 0, 1), "client 0 -> server 0  request");
     expect(run.inFlight("reply")).toMatchObject([{ reply: "a1" }, { reply: "a1" }]);
     expect(server[0]?.leadership).toMatchObject({ next: 1 });
+  });
+
+  test("unlike the lecture, `paxos` answers a retry in flight by resending its proposal, in the same slot", () => {
+    const retried = `
+      ${prepare(0, 1)}
+      client 0 -> server 0  request
+      client 0 resend
+      client 0 -> server 0  request`;
+    const { state } = scenario(paxos({ retries: true }), retried);
+    expect(state.network.ofType("accept").map(({ message }) => message.slot)).toEqual([0, 0, 0, 0]);
   });
 });
 
