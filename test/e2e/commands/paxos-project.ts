@@ -20,7 +20,8 @@ export async function starterProject(flag: string, release?: string) {
   const modules = join(folder, "node_modules");
   mkdirSync(modules);
   symlinkSync(ROOT, join(modules, "synod"));
-  for (const name of ["fast-check", "vitest"]) symlinkSync(join(ROOT, "node_modules", name), join(modules, name));
+  for (const name of ["fast-check", "vitest", "@types"])
+    symlinkSync(join(ROOT, "node_modules", name), join(modules, name));
   const node = (script: string, ...args: string[]) =>
     spawnSync(process.execPath, [join(modules, script), ...args], { cwd: folder, encoding: "utf8" });
   return { folder, node, synod: (...args: string[]) => node("synod/dist/cli.cjs", ...args, "--workers", "1") };

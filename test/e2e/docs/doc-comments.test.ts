@@ -5,14 +5,13 @@ import { transformSync } from "esbuild";
 import * as fc from "fast-check";
 import * as synod from "synod";
 import { multiPaxos } from "synod/models/multi-paxos";
-import { paxos } from "synod/models/paxos";
+import { type PaxosView, paxos } from "synod/models/paxos";
 import { raft } from "synod/models/raft";
 import { replicatedLog } from "synod/models/replicated-log";
 import { twoPhaseCommit } from "synod/models/two-phase-commit";
 import * as properties from "synod/properties";
 import { expect, test } from "vitest";
 import { consensus } from "../../../models/consensus/index.ts";
-import type { MultiPaxosView } from "../../../models/multi-paxos/index.ts";
 import "../../../src/testing/vitest.ts";
 
 const root = join(import.meta.dirname, "../../..");
@@ -56,8 +55,8 @@ const scope = {
   nodes: { idle: [idle] },
   network: synod.bag({ noop: "leave" }),
   quorum: 2,
-  noNegativeSlot: synod.always<MultiPaxosView>("no-negative-slot", ({ chosen }) =>
-    chosen.some(({ slot = 0 }) => slot < 0) ? synod.violation("a slot is negative") : undefined,
+  noNegativeSlot: synod.always<PaxosView>("no-negative-slot", ({ nodes }) =>
+    nodes.server.some(({ executed }) => executed < 0) ? synod.violation("a slot is negative") : undefined,
   ),
 };
 

@@ -8,9 +8,12 @@ import { temporaryFolder } from "../../folder.ts";
 
 const root = join(import.meta.dirname, "../../..");
 
+const BROKEN = "paxos({ quorum: 1, clients: 3, timeouts: 6, lossy: true })";
+
 /** For each page, the edit that gives its example a model with a seeded bug. */
 const BUGS: Readonly<Record<string, readonly [right: string, wrong: string]>> = {
-  "docs/guides/testing.md": ['paxos.configured("duel")', "paxos({ quorum: 1, clients: 3, timeouts: 6, lossy: true })"],
+  "README.md": ['paxos.configured("duel")', BROKEN],
+  "docs/guides/testing.md": ['paxos.configured("drawn")', BROKEN],
 };
 
 test("every example has a seeded bug to find", () => {
@@ -57,6 +60,7 @@ describe("in a project", () => {
     for (const { page, code, files } of examples) {
       const [right = "", wrong = ""] = BUGS[page] ?? [];
       for (const [name, text] of Object.entries(files)) if (!name.includes(".test.")) write(join(page, name), text);
+      write(join(page, "paxos/model.js"), 'export * from "synod/models/paxos";');
       write(join(page, "sound.test.ts"), code);
       write(join(page, "seeded.test.ts"), code.replace(right, wrong));
     }

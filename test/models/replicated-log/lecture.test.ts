@@ -409,8 +409,13 @@ describe("The leader's three cases", () => {
       client 0 -> server 0  request
       client 0 resend
       client 0 -> server 0  request`;
-    const { state } = scenario(paxos({ retries: true }), retried);
-    expect(state.network.ofType("accept").map(({ message }) => message.slot)).toEqual([0, 0, 0, 0]);
+    const { states } = scenario(paxos({ retries: true }), retried);
+    expect(
+      states
+        .at(-1)
+        ?.network.ofType("accept")
+        .map(({ message }) => message.slot),
+    ).toEqual([0, 0, 0, 0]);
   });
 });
 
