@@ -17,7 +17,7 @@ const parameters = {
 
 const { observers, properties } = replicatedStateMachine({ program: counter });
 
-export const nodesAndFaults = ({ replicas, clients, requests, restarts }: Values<typeof parameters>) => ({
+const nodesAndFaults = ({ replicas, clients, requests, restarts }: Values<typeof parameters>) => ({
   nodes: {
     client: Array.from({ length: clients }, () => client(requests)),
     leader: [leader, leader],
