@@ -81,7 +81,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   {
     what: "a recovery missed a goal within a burst",
     file: "src/recovery/attempt.ts",
-    right: " || passes(run, isMet)",
+    right: " || this.passes(run, isMet)",
     wrong: "",
     test: RULES,
     name: "between two deliveries",
