@@ -34,7 +34,8 @@ const cacheKeys: Plugin = {
 
 type Settings = NonNullable<TestProjectInlineConfiguration["test"]>;
 
-const quick: Settings = { execArgv: briefRuns, testTimeout: 60_000, hookTimeout: 60_000 };
+/** A timeout only ends a test that hangs, so it must be far beyond what a busy machine needs. */
+const quick: Settings = { execArgv: briefRuns, testTimeout: 300_000, hookTimeout: 300_000 };
 /** A long search may have to share its core with two others, and leaves a large heap behind. */
 const long: Settings = { testTimeout: 3_600_000, hookTimeout: 600_000 };
 

@@ -61,8 +61,12 @@ export const counted = () => expect(primaryBackup({ backups: 1 })).toHaveStates(
   expect(await node(join(root, "node_modules/typescript/bin/tsc"), "-p", ".")).toBe("");
 }
 
-/** Returns the fast-check example from the package's docs. */
+/**
+ * Returns the fast-check example from the package's docs, with a small configuration, which suffices to test an
+ * installation. test/full/docs/fast-check-examples.test.ts runs it unchanged.
+ */
 export function testOfRuns(): string {
   const page = readFileSync(join(consumer, "node_modules/synod/docs/guides/testing.md"), "utf8");
-  return page.split("```ts file=runs.test.ts\n")[1]?.split("```")[0] ?? "";
+  const example = page.split("```ts file=runs.test.ts\n")[1]?.split("```")[0] ?? "";
+  return example.replace('"drawn"', '"duel"');
 }

@@ -8,7 +8,7 @@ import { seedWhere } from "../seeds.ts";
 const verdictOf = async (model: Checkable, strategy: string, runs: number) =>
   (await simulate(model, { seed: 1, strategy, runs })).verdict;
 
-describe("guided runs find", { timeout: 120_000 }, () => {
+describe("guided runs find", () => {
   test("the end of a chain of unlikely steps in a transition system", async () => {
     expect(await verdictOf(combinationLock() as Checkable, "uniform", 500)).toBe("no-failure");
     // Half of the seeds need about 100 runs, and one in ten over 1,000.

@@ -16,16 +16,14 @@ async function checked(workers: number, ...words: string[]): Promise<{ document:
   return { document, threads };
 }
 
-test("gives the same results with one or several threads", { timeout: 120_000 }, async () => {
+test("gives the same results with one or several threads", async () => {
   const { document, threads } = await checked(1, "lamport-paxos/three-ballots");
   expect(JSON.stringify(document)).toContain('"distinct":185369');
   expect(threads).toEqual([1]);
   expect(await checked(4, "lamport-paxos/three-ballots")).toEqual({ document, threads: [1] });
 });
 
-test("checks several configurations in parallel and reports them in order", {
-  timeout: 120_000,
-}, async () => {
+test("checks several configurations in parallel and reports them in order", async () => {
   const words = ["basic-paxos/skip-prepare", "primary-backup"];
   const one = await checked(1, ...words);
   expect(JSON.stringify(one)).toContain('"violated"');

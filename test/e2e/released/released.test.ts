@@ -58,7 +58,7 @@ describe.each(RELEASES)("%s", (commit) => {
     },
   );
 
-  test("commands keep their exit codes and all their fields", { timeout: 300_000 }, async () => {
+  test("commands keep their exit codes and all their fields", async () => {
     writeCommandFiles(join(import.meta.dirname, commit), folder);
     const lost: string[] = [];
     for (const { command, code, json } of recorded) {

@@ -46,7 +46,7 @@ beforeAll(async () => {
   await project.synod("check", "wide.ts", "--save");
   await project.run("--reporter=json", "--outputFile=results.json");
   results = JSON.parse(readFileSync(join(project.folder, "results.json"), "utf8")).testResults[0].assertionResults;
-}, 180_000);
+});
 
 test("each configuration and each saved failure has a result", () => {
   expect(statusesOf("election")).toEqual([

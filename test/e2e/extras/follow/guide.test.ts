@@ -7,7 +7,7 @@ import { expectAsShownInProject } from "../../user-project.ts";
 
 const folder = temporaryFolder("follow-guide", IN_REPOSITORY);
 
-test("the examples of recorded histories produce the output shown", { timeout: 180_000 }, async () => {
+test("the examples of recorded histories produce the output shown", async () => {
   const project = join(folder, "trace-validation");
   await expectAsShownInProject("docs/extras/trace-validation.md", project, "module", "## Recorded histories");
 });

@@ -43,7 +43,7 @@ test("servers started from any directory sell a seat once, change membership and
   expect(code).toBe(0);
 });
 
-test("the log survives `synod torture`", { timeout: 120_000 }, async () => {
+test("the log survives `synod torture`", async () => {
   const { text, code } = await run(folder, ["torture", "torture.ts"]);
   expect(text).toMatch(/✓ .* the history is linearizable\n.*✓ all .* lines are steps of replicated-log\n$/s);
   expect(code).toBe(0);
