@@ -2,7 +2,7 @@
 import { reasonOf, SynodError } from "../errors.ts";
 import { whatIs } from "../values/value.ts";
 import type { Home } from "./evidence.ts";
-import { nearest, suggestion } from "./names.ts";
+import { suggestion } from "./names.ts";
 import type { Settings } from "./parameters.ts";
 import { isEvaluable, isRecovery, type Property } from "./property.ts";
 import type { SkippedProperty } from "./unchecked.ts";
@@ -55,12 +55,7 @@ function whySkipped(
 ): Omit<SkippedProperty, "property"> | undefined {
   if (!appliesWith(parameters, property)) return { reason: "does-not-apply" };
   if (cannotProgress && isOfProgress(property)) return { reason: "no-progress", detail: cannotProgress };
-  const { name, independentOf } = property;
-  if (!idealises || independentOf === idealises) return undefined;
-  if (independentOf !== undefined && nearest(independentOf, [idealises]) !== undefined)
-    throw new SynodError("badDefinition", `property ${name} is independent of ${independentOf}, which is unknown`, {
-      hint: `Did you mean ${idealises}?`,
-    });
+  if (!idealises || property.independentOf === idealises) return undefined;
   return { reason: "idealised", detail: idealises };
 }
 

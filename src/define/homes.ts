@@ -5,6 +5,7 @@ import type { Configuration } from "./configuration.ts";
 import type { Draws } from "./draws.ts";
 import type { Home } from "./evidence.ts";
 import { instancesOf, isRoutine } from "./exercises.ts";
+import { nearest } from "./names.ts";
 import type { Property } from "./property.ts";
 import { reasonText, type SkippedProperty } from "./unchecked.ts";
 
@@ -53,8 +54,17 @@ export function homeAmong(
   return undefined;
 }
 
-/** Throws SYN006 if a skipped property has no home. Returns a warning for each that a plain check leaves out. */
+/** Throws SYN006 if a skipped property has no home. Returns a warning for each that may be skipped by mistake. */
 export function validateSkipped(model: Instance): string[] {
+  return [...validateHomes(model), ...(model.skipped ?? []).flatMap(misspeltPart)];
+}
+
+function misspeltPart({ property: { name, independentOf }, reason, detail = "" }: SkippedProperty): string[] {
+  if (reason !== "idealised" || independentOf === undefined || !nearest(independentOf, [detail])) return [];
+  return [warning("unchecked-property", [name], `${name} is independent of ${independentOf}; did you mean ${detail}?`)];
+}
+
+function validateHomes(model: Instance): string[] {
   return (model.skipped ?? []).flatMap(({ property, nth, ...why }) => {
     const { name } = property;
     const home = property.home?.();

@@ -113,7 +113,17 @@ test("an idealised part leaves only the properties that are independent of it", 
     (await check(counting().withProperties(below(1, options))({ most: 2 }))).verdict;
   expect(await verdictWith({})).toBe("held");
   expect(await verdictWith({ independentOf: "adding" })).toBe("violated");
-  await expect(verdictWith({ independentOf: "Adding" })).rejects.toThrow("unknown");
+});
+
+test("a part that resembles the idealised one gets a warning, since it may be misspelt or another part", async () => {
+  const { warnings } = await check(counting().withProperties(below(1, { independentOf: "Adding" }))({ most: 2 }));
+  expect(warnings).toContainEqual(expect.stringContaining("did you mean adding?"));
+});
+
+test("a model that wraps one that cannot progress checks its own progress properties", async () => {
+  const build = () => ({ ...counting()(), properties: [possible<State>("begins", (state) => countIn(state) === 1)] });
+  const outer = defineModel({ name: "outer", about: "wraps", build });
+  expect(await check(outer())).toMatchObject({ verdict: "held", properties: [{ name: "begins", status: "held" }] });
 });
 
 test("a model that wraps another keeps what that one has skipped", async () => {
@@ -122,7 +132,7 @@ test("a model that wraps another keeps what that one has skipped", async () => {
   expect(await check(outer())).toMatchObject({ verdict: "held", unchecked: [{ name: "below" }], warnings: [] });
 });
 
-test("a model that wraps another keeps its restrictions", async () => {
+test("a model that wraps another idealises the same part", async () => {
   const inner = counting();
   const { parameters, configurations } = inner;
   const outer = defineModel({ name: "outer", about: "wraps", parameters, configurations, build: inner });
