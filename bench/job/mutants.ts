@@ -1,26 +1,46 @@
-/** `npm run mutants:release`: fails if a mutant of the Paxos project's protocol survives, and is not dismissed. */
+/**
+ * `npm run mutants:release`: fails if a mutant of the Paxos project passes its job, and is not dismissed.
+ *
+ * `--fail-on-survivors` would take hours, because it gives the whole check to every dismissed mutant too. Here those
+ * get only a few runs. The others get the abridged check, and the whole job if they survive that.
+ */
 import { spawnSync } from "node:child_process";
-import { matching } from "../lib/arguments.ts";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { isOpen, type MutantResult, type Mutation, type Position } from "../../src/mutants/result.ts";
+import { BenchFailure } from "../lib/failure.ts";
 import type { Settings } from "../lib/main.ts";
-import { newProject, SYNOD } from "./project.ts";
+import { newProject, runIn, SYNOD } from "./project.ts";
 
-const PROTOCOL = [
-  "replica",
-  "leader",
-  "client",
-  "server",
-  "snapshots",
-  "catching-up",
-  "recovery",
-  "messages",
-  "epoch",
-  "quorum",
-];
+function openAfterAbridgedCheck(project: string): MutantResult[] {
+  const args = [SYNOD, "mutants", "paxos", "--only", "source", "--reporter", "text,json"];
+  const { status } = spawnSync(process.execPath, args, { cwd: project, stdio: "inherit" });
+  if (status !== 0) throw new BenchFailure("not all mutants were checked");
+  return JSON.parse(readFileSync(join(project, "reports/mutants.json"), "utf8")).source.mutants.filter(isOpen);
+}
 
-/** `--row` selects files. */
-export async function checkMutants({ folder, row }: Settings): Promise<void> {
-  const cwd = await newProject("paxos", folder);
-  const files = matching(row, PROTOCOL, (name) => name).flatMap((name) => ["--mutate", `paxos/${name}.ts`]);
-  const args = [SYNOD, "mutants", "paxos", "--only", "source", "--fail-on-survivors", ...files];
-  process.exitCode = spawnSync(process.execPath, args, { cwd, stdio: "inherit" }).status ?? 2;
+function mutate(project: string, { file, start, end, replacement }: Mutation): void {
+  const text = readFileSync(join(project, file), "utf8");
+  const lines = text.split(/^/m);
+  const offsetOf = ({ line, column }: Position) => lines.slice(0, line - 1).join("").length + column - 1;
+  const [before, after] = [text.slice(0, offsetOf(start)), text.slice(offsetOf(end))];
+  // A removed statement may be the whole body of an `if`.
+  const terminator = replacement === "" && text[offsetOf(end) - 1] === ";" ? ";" : "";
+  writeFileSync(join(project, file), before + replacement + terminator + after);
+}
+
+/** Only a failed assertion or a violation counts, since an error may come from the edit. */
+async function isCaughtByJob(mutation: Mutation, folder: string): Promise<boolean> {
+  const project = await newProject("paxos", folder);
+  mutate(project, mutation);
+  if ((await runIn(project, "vitest run --bail 1")).stderr.includes("AssertionError")) return true;
+  return (await runIn(project, "synod check --bail --shrink-time 0 --time 5m")).end === 1;
+}
+
+export async function checkMutants({ folder }: Settings): Promise<void> {
+  for (const mutation of openAfterAbridgedCheck(await newProject("paxos", folder))) {
+    const isCaught = await isCaughtByJob(mutation, folder);
+    console.log(`${mutation.name} ${isCaught ? "is caught by" : "survives"} the whole job`);
+    if (!isCaught) process.exitCode = 1;
+  }
 }

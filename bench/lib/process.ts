@@ -36,6 +36,7 @@ interface Conditions {
 export interface Run {
   readonly cost: Cost;
   readonly printed: string;
+  readonly stderr: string;
   /** The exit code, or the reason why the command was stopped. */
   readonly end: number | "limit" | "matched";
 }
@@ -84,7 +85,12 @@ export async function run({ program, args }: Command, folder: string, conditions
     throw new BenchFailure(
       `${program} ${args.join(" ")} exited with code ${code}:\n${printed.stdout}${printed.stderr}`,
     );
-  return { cost: costIn(readFileSync(costs, "utf8")), printed: printed.stdout, end: stopped ?? code };
+  return {
+    cost: costIn(readFileSync(costs, "utf8")),
+    printed: printed.stdout,
+    stderr: printed.stderr,
+    end: stopped ?? code,
+  };
 }
 
 const childrenOf = (pid: number | undefined) => `/proc/${pid}/task/${pid}/children`;
