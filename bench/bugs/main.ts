@@ -8,7 +8,7 @@ import { geometricMean } from "../lib/statistics.ts";
 import { digits } from "../lib/units.ts";
 import { Attempts, MISSED } from "./attempts.ts";
 import { compareEngines } from "./engines.ts";
-import { type Bug, byHand, bySynod, type Method } from "./methods.ts";
+import { type Bug, byPlainScheduler, bySynod, type Method } from "./methods.ts";
 import { plainLoop } from "./plain-loop.ts";
 
 /** Strategies are tuned with lower seeds. */
@@ -43,7 +43,7 @@ await main(
   {
     simulate: (settings) => compare(PUBLISHED, bySynod("simulate", settings), settings),
     check: (settings) => compare(PUBLISHED, bySynod("check", settings), settings),
-    plain: (settings) => compare(SMALL_RAFT, [byHand(settings), ...bySynod("simulate", settings)], settings),
+    plain: (settings) => compare(SMALL_RAFT, [byPlainScheduler(settings), ...bySynod("simulate", settings)], settings),
     snapshot: (settings) => compare(SNAPSHOT, bySynod("simulate", settings), settings),
     loop: (settings) => compare(PUBLISHED, [plainLoop(MODELS)], settings),
     engines: compareEngines,

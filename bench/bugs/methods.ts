@@ -35,7 +35,7 @@ function projectIn(folder: string, checkout: string): string {
   return project;
 }
 
-/** How Synod and the hand-written scheduler report a bug. */
+/** How Synod and the plain scheduler report a bug. */
 const FOUND = /violated\s+(?:after|by)/;
 
 function methodOf(
@@ -61,10 +61,10 @@ function methodOf(
   };
 }
 
-export const byHand = ({ folder }: Settings): Method =>
+export const byPlainScheduler = ({ folder }: Settings): Method =>
   methodOf("plain", projectIn(folder, ROOT), (_, seed) => ({
     program: process.execPath,
-    args: ["--import", "tsx", "by-hand.ts", `${seed}`],
+    args: ["--import", "tsx", "plain-scheduler.ts", `${seed}`],
   }));
 
 /** Returns the command of this checkout, the same `--without` some heuristics, and that of `--against`. */

@@ -8,6 +8,7 @@ import { aimedWithinLimits, lectureBugs } from "../../test/edits/paxos-gap-bugs.
 import { paxosMistakes, raftMistakes } from "../../test/edits/public-mistakes.ts";
 import { raftBugs } from "../../test/edits/raft-bugs.ts";
 import { matching } from "../lib/arguments.ts";
+import { BenchFailure } from "../lib/failure.ts";
 import { main, type Settings } from "../lib/main.ts";
 import { table } from "../lib/markdown.ts";
 import { ROOT } from "../lib/root.ts";
@@ -46,14 +47,20 @@ async function* stepsOf({ project, commands }: Job, seed: number) {
   }
 }
 
-/** A type error is a flaw of the edit, and does not count as catching it. */
+/** Describes how a command has caught a bug. A type error, a limit or a file that does not load is no catch. */
+function findingIn(printed: string, command: string): string {
+  const [, property, finder] = /✗ (\S+)\s+(\S+)\s+violated/.exec(printed) ?? [];
+  if (property !== undefined) return `${property} in ${finder}`;
+  const [error] = /SYN01[36]|Property failed|AssertionError/.exec(printed) ?? [];
+  if (error === undefined) throw new BenchFailure(`${command} fails for another reason than the bug:\n${printed}`);
+  return `${error} in ${command}`;
+}
+
 async function outcomeOf(job: Job, seed: number): Promise<{ seconds: number; finding?: string }> {
   let seconds = 0;
-  for await (const { name, cost, printed, end } of stepsOf(job, seed)) {
+  for await (const { name, cost, printed, stderr, end } of stepsOf(job, seed)) {
     seconds += cost.cpu;
-    const [, property, finder] = /✗ (\S+)\s+(\S+)\s+violated/.exec(printed) ?? [];
-    if (end !== 0 && name !== "tsc")
-      return { seconds, finding: property ? `${property} in ${finder}` : `${name}, with exit code ${end}` };
+    if (end !== 0) return { seconds, finding: findingIn(printed + stderr, name) };
   }
   return { seconds };
 }
@@ -103,5 +110,5 @@ await main(
     members: measuring(membersJob, ported(membersMistakes)),
     mutants: checkMutants,
   },
-  { speed: ["runs"], paxos: ["row", "runs"], raft: ["row", "runs"], members: ["row", "runs"], mutants: ["row"] },
+  { speed: ["runs"], paxos: ["row", "runs"], raft: ["row", "runs"], members: ["row", "runs"], mutants: [] },
 );

@@ -27,7 +27,7 @@ export async function newProject(starter: "paxos" | "raft", folder: string): Pro
   // Without these, the project would adopt the settings of the surrounding repository.
   git("init", "--quiet");
   writeFileSync(join(project, "vitest.config.mjs"), "export default {};");
-  await runIn(project, `synod init --${starter}`);
+  execFileSync(process.execPath, [SYNOD, "init", `--${starter}`], { cwd: project, stdio: "pipe" });
   // A failure is compared with the last commit, and that takes time too.
   git("add", "--all");
   git("commit", "--quiet", "--message", "Start the project");

@@ -17,10 +17,10 @@ test.each(ROWS)("$name is a valid instance of a Synod model", ({ model, size, sm
 });
 
 // test/full/bench/spin.test.ts and the benchmark itself compare the numbers of states.
-test.each(ROWS)("every peer of $name has a source file for its model", ({ model, against }) => {
-  for (const [peer, extension] of Object.entries(sources)) {
-    if (against.some((name) => name === peer)) expect(existsSync(join(PEERS, `${model}.${extension}`))).toBe(true);
-  }
+test.each(Object.entries(sources))("%s has a source file for each of its models", (peer, extension) => {
+  const rows = ROWS.filter(({ against }) => against.some((name) => name === peer));
+  expect(rows).not.toEqual([]);
+  expect(rows.filter(({ model }) => !existsSync(join(PEERS, `${model}.${extension}`)))).toEqual([]);
 });
 
 test("every row has a unique name and a checker to compare with", () => {

@@ -1,7 +1,7 @@
 /**
- * The baseline: a hand-written scheduler in which fast-check picks the steps of three RaftNodes, without Synod.
+ * The baseline: a plain scheduler in which fast-check picks the steps of three RaftNodes, without Synod.
  *
- *     BUG=truncate node --import tsx by-hand.ts SEED
+ *     BUG=truncate node --import tsx plain-scheduler.ts SEED
  */
 import { isDeepStrictEqual } from "node:util";
 import * as fc from "fast-check";
