@@ -35,7 +35,7 @@ const counts: Readonly<Record<string, Readonly<Record<string, number>>>> = {
     "four-acceptors": 54_289,
     "promise-only-once": 4_761,
   },
-  paxos: { crash: 212_927, burst: 1_173 },
+  paxos: { crash: 212_927, burst: 1_173, "any-log": 246_786 },
   "leader-election": { "slower-messages": 2_247_677, timers: 8_493 },
   "leader-lease": {
     "": 10_536,
