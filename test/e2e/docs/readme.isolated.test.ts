@@ -41,10 +41,12 @@ test("the README's invariant holds", async () => {
   expect([status, stdout]).toEqual([0, expect.stringContaining("✓ leaders-have-promised")]);
 });
 
-test("the README's simulation fails with a shrunk trace", async () => {
+test("the README's simulation fails with a shrunk trace, which replays", async () => {
   const args = argumentsOf(/npx synod (simulate .*)/);
   const { stdout, code } = await run(folder, [...args, "--seed", "1", "--workers", "1"]);
   expect([code, stdout]).toEqual([1, expect.stringContaining(".shrunk.json")]);
+  const replayed = await run(folder, argumentsOf(/npx synod (replay.*)/));
+  expect(replayed).toMatchObject({ code: 1, stdout: expect.stringContaining("paxos/large") });
 });
 
 test("the README has at most 1,100 words", () => {
