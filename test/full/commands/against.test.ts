@@ -149,10 +149,9 @@ test("worker threads and shards keep the cause, and a new configuration has none
   const { stdout, stderr } = await synod([...CHECK, ...options]);
   expect(stderr).toBe("warning: cannot compare with HEAD: it has no configuration counter/c\n");
   for (const report of [stdout, (await synod(["merge", "reports/shard-*.json", "--verbose"])).stdout]) {
-    expect(report.split(cause)).toHaveLength(2);
-    // A later failure with the same run repeats its explanation only if that differs, as it does without the cause.
-    const sharing = report.matchAll(/ (counter\/\w) +violated .*\n +the same run as above/g);
-    expect([...sharing].map(([, name]) => name)).toEqual(["counter/b"]);
+    const failures = report.split("✗ small  ").slice(1);
+    const hasCause = Object.fromEntries(failures.map((text) => [text.split(" ")[0], text.includes(cause)]));
+    expect(hasCause).toEqual({ "counter/a": true, "counter/b": true, "counter/c": false });
   }
 });
 
@@ -184,7 +183,8 @@ test("a signal ends a revision that hangs, and removes its copy", async () => {
 test("the copy is removed even if the command is killed", async () => {
   const hanging = modelWith("const next = () => { for (;;); };").replace('"counter"', '"hanging"');
   const { temporary, cause, start } = broken({ "hanging.js": hanging });
-  const child = start([...CHECK, "./hanging.js", "--workers", "1"]);
+  // Without --verbose, the trace would wait for the other model.
+  const child = start([...CHECK, "./hanging.js", "--workers", "1", "--verbose"]);
   onTestFinished(() => void child.kill("SIGKILL"));
   const end = ended(child);
   let printed = "";
