@@ -89,9 +89,10 @@ export class Budget {
     this.memory = process.memoryUsage.rss();
     this.heap = heapUsed();
     if (this.heap - heap > MOST_HEAP_GROWTH) return true;
-    // A single step cannot be stopped, so leave room for one that needs twice as much as the last.
+    // A single step cannot be stopped, so leave room for one that needs twice as much as the last. Garbage collection
+    // may have hidden half of what that one needed.
     const growth = this.memory - memory;
-    return this.memory + (growth > LITTLE ? 2 * growth : 0) > this.mostMemory;
+    return this.memory + (growth > LITTLE ? 4 * growth : 0) > this.mostMemory;
   }
 
   /** Runs work that is shared between mutants, without charging it to this budget. */
