@@ -57,5 +57,6 @@ export const claimFaults: readonly CaughtByTest[] = [
     wrong: "true ?",
     test: "test/e2e/page/run.test.ts",
     name: "does not call a step the cause",
+    needsBuild: true,
   },
 ];

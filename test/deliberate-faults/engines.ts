@@ -114,6 +114,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     wrong: "",
     test: "test/e2e/mutants/claims.test.ts",
     name: "is not said of a durable field",
+    needsBuild: true,
   },
   {
     what: "a zone forgets what the firing of a timer implies for the other clocks",

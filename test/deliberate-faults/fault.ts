@@ -18,6 +18,8 @@ export interface CaughtByTest extends Edit {
   readonly test: string;
   /** Runs only the tests whose names contain this string, which must occur in their source. */
   readonly name?: string;
+  /** Set if the test runs the edited code from dist/, as processes and pages do. */
+  readonly needsBuild?: true;
 }
 
 /** An edit that a check of the edited model must notice. */

@@ -76,16 +76,14 @@ function withEdit(text: string, { file, right, wrong }: Edit): string {
 /** Edits a copy of the repository, runs the test there, and undoes the edit. */
 export async function expectCaughtByTest(fault: CaughtByTest, copy: Copy, signal: AbortSignal): Promise<void> {
   const original = copy.read(fault.file);
-  // Building takes longer than most tests, and only end-to-end tests run the edited code from dist/.
-  const runsBuild = fault.test.startsWith("test/e2e/");
   copy.write(fault.file, withEdit(original, fault));
   try {
-    if (runsBuild) build(copy.folder);
+    if (fault.needsBuild) build(copy.folder);
     const { kind, detail } = await copy.runTests(fault.test, [fault.name ?? ""], signal);
     expect(kind, detail).toBe("failed assertion");
   } finally {
     copy.write(fault.file, original);
-    if (runsBuild) copy.restoreBuild();
+    if (fault.needsBuild) copy.restoreBuild();
   }
 }
 

@@ -64,12 +64,12 @@ describe("random runs", () => {
   });
 
   test("always try their last state", async () => {
-    const never = modelOf(
+    const stuckOnlyAtTheEnd = modelOf(
       service({ faults: {} }),
-      recovers("progress", () => false),
+      recovers<ServiceState>("progress", (state) => !isDone(state)),
     );
     for (let seed = 0; seed < 8; seed++)
-      expect((await simulate(never, { seed, runs: 1, strategy: "uniform" })).verdict).toBe("violated");
+      expect((await simulate(stuckOnlyAtTheEnd, { seed, runs: 1, strategy: "uniform" })).verdict).toBe("violated");
   });
 
   test("try the early states of short runs too", async () => {
