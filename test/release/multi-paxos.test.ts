@@ -1,9 +1,10 @@
 // Every configuration of Multi-Paxos has its pinned result.
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
-import { pinned } from "../e2e/models/multi-paxos/spaces.ts";
+import { largeSpaces, pinned } from "../e2e/models/multi-paxos/spaces.ts";
 import { testEveryConfiguration } from "../full/models/every-configuration.ts";
 
 testEveryConfiguration(multiPaxos, pinned, {
   // A takeover, a partition, stages, a membership change, a safety bug and a stall.
   withBoth: ["duel", "five-servers-partition", "destroyed-while-preparing", "members-join", "skip-prepare", "no-noop"],
+  withDiagrams: Object.keys(largeSpaces),
 });

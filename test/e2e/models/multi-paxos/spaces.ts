@@ -108,7 +108,7 @@ const memorySpaces: readonly [configuration: string, distinct: number][] = [
 ];
 
 /** The distinct states of the remaining large configurations. */
-const largeSpaces = {
+export const largeSpaces = {
   "snapshots-announced": 6_843_424,
   "snapshots-election": 1_928_549,
   "snapshots-cache-announced": 3_588_266,
