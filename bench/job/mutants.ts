@@ -12,6 +12,9 @@ import { BenchFailure } from "../lib/failure.ts";
 import type { Settings } from "../lib/main.ts";
 import { newProject, runIn, SYNOD } from "./project.ts";
 
+const TESTS = "vitest run --bail 1";
+const CHECK = "synod check --bail --shrink-time 0 --time 5m";
+
 function openAfterAbridgedCheck(project: string): MutantResult[] {
   const args = [SYNOD, "mutants", "paxos", "--only", "source", "--reporter", "text,json"];
   const { status } = spawnSync(process.execPath, args, { cwd: project, stdio: "inherit" });
@@ -33,12 +36,16 @@ function mutate(project: string, { file, start, end, replacement }: Mutation): v
 async function isCaughtByJob(mutation: Mutation, folder: string): Promise<boolean> {
   const project = await newProject("paxos", folder);
   mutate(project, mutation);
-  if ((await runIn(project, "vitest run --bail 1")).stderr.includes("AssertionError")) return true;
-  return (await runIn(project, "synod check --bail --shrink-time 0 --time 5m")).end === 1;
+  if ((await runIn(project, TESTS)).stderr.includes("AssertionError")) return true;
+  return (await runIn(project, CHECK)).end === 1;
 }
 
 export async function checkMutants({ folder }: Settings): Promise<void> {
-  for (const mutation of openAfterAbridgedCheck(await newProject("paxos", folder))) {
+  const project = await newProject("paxos", folder);
+  // A job that always failed would seem to catch every mutant.
+  for (const command of [TESTS, CHECK])
+    if ((await runIn(project, command)).end !== 0) throw new BenchFailure(`${command} fails without a mutant`);
+  for (const mutation of openAfterAbridgedCheck(project)) {
     const isCaught = await isCaughtByJob(mutation, folder);
     console.log(`${mutation.name} ${isCaught ? "is caught by" : "survives"} the whole job`);
     if (!isCaught) process.exitCode = 1;
