@@ -89,6 +89,9 @@ export default defineModel({ name: "double", about: "doubles", build: () => ({
   properties: [always("fine", () => undefined)],
 }) });`;
     const ran = projectIn(parent, { "double.ts": model }).synod(`mutants double.ts --budget 1h ${options}`);
-    expect(ran, ran.stderr).toMatchObject({ code: 0, stdout: expect.stringContaining("undecided: the search of double") });
+    expect(ran, ran.stderr).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining("undecided: the search of double"),
+    });
   });
 });
