@@ -27,7 +27,7 @@ test("reports a function that exits the process and keeps the results of the oth
 test("a killed run does not leave the previous run's verdict behind", async () => {
   await synod("check", "two-phase-commit", "--set", "rms=3", ...reports());
   expect(JSON.parse(read("check.json"))).toMatchObject({ verdict: "held" });
-  const child = start(["check", "two-phase-commit/nine", ...reports()]);
+  const child = start(["check", "test/fixtures/endless.mjs", ...reports()]);
   while (read("check.junit.xml").includes('errors="0"')) await new Promise((resolve) => setTimeout(resolve, 20));
   child.kill("SIGKILL");
   await ended(child);

@@ -58,7 +58,7 @@ test("the command printed after a failure works when pasted", async () => {
 });
 
 test("a closed pipe is not an error", async () => {
-  const child = start(["list", "--verbose"]);
+  const child = start(["list", "primary-backup", "two-phase-commit", "--verbose"]);
   child.stdout?.destroy();
   const { code, stderr } = await ended(child);
   expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
@@ -131,8 +131,9 @@ test("leaves no files behind when the output path is not writable", async () => 
 });
 
 test("a check whose output is closed early counts as interrupted, not as passed", async () => {
-  const child = start(["check", "primary-backup", "two-phase-commit/nine", "--out", folder]);
-  child.stdout?.once("data", () => child.stdout?.destroy());
+  // The first result meets the closed pipe, and the second model cannot finish before that is noticed.
+  const child = start(["check", "primary-backup", "test/fixtures/endless.mjs", "--out", folder]);
+  child.stdout?.destroy();
   expect(await new Promise((resolve) => void child.on("exit", resolve))).toBe(130);
 });
 
