@@ -3,11 +3,28 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import type { TestProject } from "vitest/node";
 
+declare module "vitest" {
+  interface ProvidedContext {
+    hasDeclarations?: true;
+  }
+}
+
+/** Vitest calls this for the root project, and then for each project with tests to run. One build serves them all. */
 export function setup(project: TestProject): void {
-  // Every project inherits this setup, but one build serves them all.
-  if (!project.isRootProject()) return;
-  build(project.config.root);
-  project.onTestsRerun(() => build(project.config.root));
+  const buildForEachRun = (step: (repository: string) => void) => {
+    step(project.config.root);
+    project.onTestsRerun(() => step(project.config.root));
+  };
+  if (project.isRootProject()) return buildForEachRun(build);
+  // The core suite type-checks no user project.
+  if (project.name.startsWith("core") || project.getProvidedContext().hasDeclarations) return;
+  buildForEachRun(buildDeclarations);
+  project.vitest.provide("hasDeclarations", true);
+}
+
+function buildDeclarations(repository: string): void {
+  const tsc = join(repository, "node_modules/typescript/bin/tsc");
+  execFileSync(process.execPath, [tsc, "-p", "tsconfig.build.json"], { cwd: repository, stdio: "inherit" });
 }
 
 export function build(repository: string): void {

@@ -56,7 +56,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/analysis/conclusion.ts",
     right: "limit: stoppedBy }",
     wrong: 'limit: "states" }',
-    test: "test/e2e/engine/stopped-anywhere.test.ts",
+    test: "test/e2e/engine/stopped-anywhere.isolated.test.ts",
   },
   {
     what: "diagrams forgot a violation if a limit stopped their search for a shortest run",
@@ -72,7 +72,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/check/scheduler.ts",
     right: "diagrams.hasAnswer || diagrams.search.knowsViolation",
     wrong: "diagrams.hasAnswer",
-    test: "test/e2e/check/scheduler.test.ts",
+    test: "test/e2e/check/scheduler.isolated.test.ts",
     name: "is reported before it is announced",
   },
   {

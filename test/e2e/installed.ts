@@ -31,7 +31,7 @@ export function programOfNpx(command: string): readonly string[] | undefined {
   return [process.execPath, join(root, "dist/cli.js"), ...args];
 }
 
-/** Type-checks some of a project's files with the given module settings, and returns the compiler's output. */
+/** Type-checks some of a project's files against the built declarations, and returns the compiler's output. */
 export function typeErrorsIn(folder: string, module: object, include: readonly string[]): string {
   const compilerOptions = {
     ...module,
@@ -40,7 +40,6 @@ export function typeErrorsIn(folder: string, module: object, include: readonly s
     noEmit: true,
     types: ["node"],
     skipLibCheck: true,
-    customConditions: ["synod-source"],
     allowImportingTsExtensions: true,
   };
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify({ compilerOptions, include }));
