@@ -147,6 +147,14 @@ const commands: Readonly<Record<string, string>> = {
     simulate paxos/burst --draw requests=2..3,5 --runs 20 --seed 7 --bail --workers 1
     init --paxos
   `,
+  e1926203: `
+    list paxos --reporter json
+    check paxos/burst --set requests=2 --strict --no-statistics --workers 1 --reporter json
+    check paxos/ --set quorum=1 --property agreement --engine explicit --workers 1
+    replay --reporter json
+    simulate basic-paxos --unsearched --property agreement --runs 5 --seed 7 --workers 1
+    init --paxos
+  `,
 };
 
 const PROJECT = /^(?:paxos\/.*|package\.json|tsconfig\.json|reports\/traces\/.*\.json)$/;
@@ -156,6 +164,7 @@ const kept: Readonly<Record<string, RegExp>> = {
   "8647db45": PROJECT,
   "106f809a": PROJECT,
   "182baf4b": PROJECT,
+  e1926203: PROJECT,
 };
 
 const [commit = ""] = process.argv.slice(2);

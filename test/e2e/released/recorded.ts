@@ -14,6 +14,7 @@ export const RELEASES = [
   "8647db45",
   "106f809a",
   "182baf4b",
+  "e1926203",
 ];
 
 interface Recorded {
