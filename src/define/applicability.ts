@@ -7,9 +7,12 @@ import type { Settings } from "./parameters.ts";
 import { isEvaluable, isRecovery, type Property } from "./property.ts";
 import type { SkippedProperty } from "./unchecked.ts";
 
-/** What a model's bounds rule out. A pass names the properties that are skipped for these reasons. */
+/** What a model's bounds rule out. */
 export interface Restrictions {
-  /** Says why no run within these bounds can finish its work. Every progress property is then skipped. */
+  /**
+   * Says why no run within these bounds can finish its work. Every progress property is then skipped. A model that
+   * wraps this one must say so again for its own properties.
+   */
   readonly cannotProgress?: string | undefined;
   /**
    * Names a part of the protocol that these bounds replace with an ideal one, such as "consensus". Only the properties

@@ -60,7 +60,8 @@ export function validateSkipped(model: Instance): string[] {
 }
 
 function misspeltPart({ property: { name, independentOf }, reason, detail = "" }: SkippedProperty): string[] {
-  if (reason !== "idealised" || independentOf === undefined || !nearest(independentOf, [detail])) return [];
+  if (reason !== "idealised" || independentOf === undefined) return [];
+  if (!nearest(independentOf.toLowerCase(), [detail.toLowerCase()])) return [];
   return [warning("unchecked-property", [name], `${name} is independent of ${independentOf}; did you mean ${detail}?`)];
 }
 

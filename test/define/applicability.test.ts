@@ -115,10 +115,13 @@ test("an idealised part leaves only the properties that are independent of it", 
   expect(await verdictWith({ independentOf: "adding" })).toBe("violated");
 });
 
-test("a part that resembles the idealised one gets a warning, since it may be misspelt or another part", async () => {
-  const { warnings } = await check(counting().withProperties(below(1, { independentOf: "Adding" }))({ most: 2 }));
-  expect(warnings).toContainEqual(expect.stringContaining("did you mean adding?"));
-});
+test.each(["Adding", "ADDING", "addng"])(
+  "a part that resembles the idealised one gets a warning, since it may be misspelt or another part: %s",
+  async (independentOf) => {
+    const { warnings } = await check(counting().withProperties(below(1, { independentOf }))({ most: 2 }));
+    expect(warnings).toContainEqual(expect.stringContaining("did you mean adding?"));
+  },
+);
 
 test("a model that wraps one that cannot progress checks its own progress properties", async () => {
   const build = () => ({ ...counting()(), properties: [possible<State>("begins", (state) => countIn(state) === 1)] });
