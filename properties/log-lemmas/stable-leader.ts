@@ -13,7 +13,7 @@ const ASSUMPTION =
 export function stableLeader<State, Server>(
   serversIn: (state: State) => readonly Server[],
   accessors: LogLemmaOptions<Server>,
-  options: Pick<AboutRecovery<State>, "within" | "down" | "system">,
+  options: Pick<AboutRecovery<State>, "down" | "system"> & { readonly within: number },
 ): Property<State> {
   function hasLeaderWithQuorum(state: State): boolean {
     const all = replicasOf(serversIn(state), accessors);
@@ -23,6 +23,8 @@ export function stableLeader<State, Server>(
   const property = recovers("leaders-stay-in-office", hasLeaderWithQuorum, {
     ...options,
     lasting: LASTING,
+    // Nobody has said how many ticks make an election timeout, but the deadline must leave room for two.
+    lastingTicks: Math.ceil(options.within / 2),
     noop: "consume",
     about: `Once the faults stop, some leader stays in office. ${ASSUMPTION}`,
     missing: () => violation(`no leader stays in office. ${ASSUMPTION.slice(0, -1)}`),

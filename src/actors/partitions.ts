@@ -13,7 +13,7 @@ import { type ActorGroup, faultGroup, withLayer, withoutExternalEvents } from ".
 import { dropping } from "./traffic.ts";
 
 /** The cut links, sorted. */
-type Cut = readonly string[];
+export type Cut = readonly string[];
 
 export const NO_CUT: Cut = Object.freeze([]);
 
@@ -22,7 +22,7 @@ export const linkOf = (from: Address, to: Address) => `${from} → ${to}`;
 /** The number of splits doubles with each node. */
 const MOST_SPLIT = 12;
 
-const HEAL: Event = Object.freeze({ kind: "heal", node: NETWORK });
+export const HEAL: Event = Object.freeze({ kind: "heal", node: NETWORK });
 
 export function withPartitions(
   groups: readonly ActorGroup[],
@@ -30,7 +30,7 @@ export function withPartitions(
   budget: Budget,
   component: number,
 ): ActorGroup[] {
-  const partitions = sidesOf(nodes, budget).map((sides) => partitionOf(sides, budget.shape === "one-way"));
+  const partitions = partitionsOf(nodes, budget);
   const cutting = faultGroup("partitions", [budget.component, component], ([left, value]) => {
     const cut = value as Cut;
     const worse = left === 0 ? [] : partitions.filter(({ links }) => links.some((link) => !cut.includes(link)));
@@ -61,8 +61,12 @@ export function allowsPartition(
   budget: Budget,
   event: Extract<Event, { kind: "partition" }>,
 ): boolean {
-  const isOneWay = budget.shape === "one-way";
-  return sidesOf(nodes, budget).some((sides) => sameEvent(partitionOf(sides, isOneWay).event, event));
+  return partitionsOf(nodes, budget).some((each) => sameEvent(each.event, event));
+}
+
+/** Returns the partitions that a budget allows. */
+export function partitionsOf(nodes: readonly Node[], budget: Budget) {
+  return sidesOf(nodes, budget).map((sides) => partitionOf(sides, budget.shape === "one-way"));
 }
 
 type Sides = readonly [readonly Node[], readonly Node[]];

@@ -4,7 +4,7 @@
  * the turns shorter, but cannot change what happens in them.
  */
 import { performance } from "node:perf_hooks";
-import type { GuidedRuns } from "../analysis/result.ts";
+import type { AccompanyingRuns } from "../analysis/result.ts";
 import { DistinctWarnings } from "../base/warning.ts";
 import { isEvaluable } from "../define/property.ts";
 import { SECOND } from "../engine/costs.ts";
@@ -12,7 +12,7 @@ import type { Subject } from "../simulate/checking/checked-walk.ts";
 import { Driver, extentOf, NO_RUNS } from "../simulate/driver.ts";
 import { firstOfEach, type MetFailure, type Plan, type Run } from "../simulate/executor.ts";
 import type { Extent } from "../simulate/results/result.ts";
-import { PORTFOLIO } from "../simulate/strategies/strategies.ts";
+import { PORTFOLIO } from "../simulate/strategies.ts";
 import type { WorkerOptions } from "../threads/worker-options.ts";
 import { type CheckContext, type Goal, type Method, meets, SLICE } from "./context.ts";
 
@@ -40,8 +40,8 @@ export type Ending = "answered" | "limit" | "abandoned";
 interface Outcome {
   readonly failures: readonly MetFailure[];
   readonly exception?: Pick<Run, "thrown"> | undefined;
-  readonly guided?: GuidedRuns;
-  /** The warnings about in-place runs that did not replay. */
+  readonly guided?: AccompanyingRuns;
+  /** The warnings about simulated runs that did not replay. */
   readonly warnings: readonly string[];
 }
 
@@ -61,7 +61,7 @@ export class RandomRuns<State> implements Method {
   /** The totals of the runs that begin within the granted work. */
   private accepted = { ...NO_RUNS, work: 0 };
   private readonly warnings = new DistinctWarnings();
-  private hasStoppedTrials = false;
+  private hasStoppedProbes = false;
   private readonly driver: Driver<State>;
   private readonly goal: Goal;
   private readonly workers: WorkerOptions | undefined;
@@ -139,13 +139,13 @@ export class RandomRuns<State> implements Method {
     if (ending === "answered") return { failures: this.failures, warnings };
     // Only a limit lets the runs count that were made ahead of their turn.
     const countsAll = ending === "limit" && !this.isViolated;
-    const { runs, steps, inPlace } = countsAll ? this.driver.extent : this.accepted;
-    const guided: GuidedRuns = {
+    const { runs, steps, simulated } = countsAll ? this.driver.extent : this.accepted;
+    const guided: AccompanyingRuns = {
       seed: PLAN.seed,
       runs,
       steps,
-      ...(inPlace.runs > 0 && { inPlace }),
-      ...(this.hasStoppedTrials && { hasStoppedTrials: true }),
+      ...(simulated.runs > 0 && { inPlace: simulated }),
+      ...(this.hasStoppedProbes && { hasStoppedTrials: true }),
     };
     return {
       failures: countsAll ? this.known : this.failures,
@@ -160,7 +160,7 @@ export class RandomRuns<State> implements Method {
     for (const witness of run.reached) this.reached.add(witness);
     for (const action of run.exercised) this.exercised.add(action);
     for (const each of run.warnings) this.warnings.add(each);
-    this.hasStoppedTrials ||= run.hasStoppedTrials;
+    this.hasStoppedProbes ||= run.hasStoppedProbes;
     this.depth = Math.max(this.depth, run.depth);
     this.failures = firstOfEach([...this.failures, ...run.failures]);
     if (run.end === "thrown" && !this.isViolated) this.exception = run;

@@ -87,6 +87,7 @@ async function attempt(searches: Searches, context: CheckContext): Promise<Attem
   }
 
   async function afterTurn(turn: Turn): Promise<void> {
+    await context.afterTurn?.(turn);
     if (turn.hasFailure) return;
     work += turn.work;
     explicit = turn.explicit ?? explicit;

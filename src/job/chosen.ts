@@ -39,6 +39,8 @@ export interface Chosen {
   readonly replays?: SavedFailure;
   /** Set if `synod check` makes so many random runs instead of a search. */
   readonly runs?: number | undefined;
+  /** Whether other configurations of its model in the job have declared runs. */
+  readonly isBesideRuns?: boolean;
   /** What its traces record about its draws. */
   readonly drawn?: Trace["drawn"];
   /** Builds the model with the given values of all parameters, and with all of its properties. */

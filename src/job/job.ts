@@ -53,6 +53,7 @@ export function jobOf(named: readonly Entry[], options: JobOptions, purpose: Pur
     return {
       ...chosenFrom(entry, nameAmong(entries, entry, folder), { ...options, set }, options.set),
       runs: makesRuns(options, purpose) ? runsOf(entry, options) : undefined,
+      isBesideRuns: makesRuns(options, purpose) && siblings.some((each) => makesSoundRuns(each, options)),
     };
   });
   const skipped = distinct(named.filter(({ configuration }) => configuration === undefined))
@@ -62,7 +63,7 @@ export function jobOf(named: readonly Entry[], options: JobOptions, purpose: Pur
   return { chosen, models: named.filter(isWhole), skipped };
 }
 
-/** Random runs find the most bugs, and take the longest. Only the saved failures of their models precede them. */
+/** Random runs find the most bugs, so they begin first. Only the saved failures of their models precede them. */
 export function inOrder(chosen: readonly Chosen[]): Chosen[] {
   const runs = chosen.filter(hasRuns);
   const saved = chosen.filter(
@@ -145,6 +146,10 @@ export function runsOf(entry: Entry, { set, limits }: JobOptions): number | unde
   const isSearched = isPinned && (limits.runs ?? limits.seed ?? limits.depth) === undefined;
   return runs === undefined || isSearched ? undefined : (limits.runs ?? runs);
 }
+
+/** The runs of a seeded bug say nothing about the protocol. */
+const makesSoundRuns = (entry: Entry, options: JobOptions): boolean =>
+  runsOf(entry, options) !== undefined && configurationOf(entry)?.expect === undefined;
 
 const isSameEntry = (a: Entry, b: Entry): boolean => a.model === b.model && a.configuration === b.configuration;
 

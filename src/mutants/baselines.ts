@@ -139,7 +139,7 @@ async function baselineOf(
       onProgress();
       if (isOver(limits) || (allowance === undefined && exceeds(size, coverage, recording))) stop.abort();
     };
-    return checkWithin(model, { maxMemory, signal: stop.signal, onProgress: watch }, undefined, allowance);
+    return checkWithin(model, { maxMemory, signal: stop.signal, onProgress: watch }, undefined, { allowance });
   };
   const baseline = await original.probed(target, run).catch(throwsUnchanged(target));
   const { model, result, recording } = baseline;

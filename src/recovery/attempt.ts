@@ -24,20 +24,24 @@ export interface Outcome {
   readonly steps: number;
 }
 
+/** The options of `recovers` that are in periods (clocks.ts). Those that were not given are 0, apart from `within`. */
+export interface Deadlines {
+  readonly within: number;
+  readonly lasting: number;
+  readonly lastingTicks: number;
+}
+
 export class RecoveryAttempt<State> {
   private readonly continuation: Continuation<State, Outcome>;
   private readonly goal: Goal;
-  private readonly within: number;
-  /** For how many periods the goal must stay true. */
-  private readonly lasting: number;
+  private readonly deadlines: Deadlines;
   /** Many states lead to the same one once their messages have arrived, so the timers start only there. */
   private readonly settling: SynchronousRun<State>;
 
-  constructor(continuation: Continuation<State, Outcome>, goal: Goal, within: number, lasting: number) {
+  constructor(continuation: Continuation<State, Outcome>, goal: Goal, deadlines: Deadlines) {
     this.continuation = continuation;
     this.goal = goal;
-    this.within = within;
-    this.lasting = lasting;
+    this.deadlines = deadlines;
     this.settling = new SynchronousRun(continuation, continuation.start);
     this.settling.settle(10 * BURST);
   }
@@ -84,16 +88,25 @@ export class RecoveryAttempt<State> {
 
   private singleRunFrom(first: RunState, options: RunOptions) {
     const { isMet } = this.goal;
+    const { within, lasting, lastingTicks } = this.deadlines;
+    if (lasting > 0) {
+      const usual = this.lastingRunFrom(first, options, lasting);
+      const mustGoOn = usual.isReached && lastingTicks > lasting && hasTicks(usual.run);
+      return mustGoOn ? this.lastingRunFrom(first, options, lastingTicks) : usual;
+    }
     const run = new SynchronousRun(this.continuation, first, options);
-    const { within, lasting } = this;
-    if (lasting > 0) return { run, isReached: run.reaches(lastingIn(run, this.goal, lasting), within + lasting) };
     // Most goals stay true, so a run looks for them only between bursts until it has failed.
     return { run, isReached: run.reaches(isMet, within) || this.passes(run, isMet) };
   }
 
+  private lastingRunFrom(first: RunState, options: RunOptions, periods: number) {
+    const run = new SynchronousRun(this.continuation, first, options);
+    return { run, isReached: run.reaches(lastingIn(run, this.goal, periods), this.deadlines.within + periods) };
+  }
+
   /** Returns whether a run has met a goal in passing, if that is enough. */
   private passes({ first, runState }: SynchronousRun<State>, isGoal: (runState: RunState) => boolean): boolean {
-    return this.lasting === 0 && (isGoal(first) || runStatesBetween(first, runState).some(isGoal));
+    return this.deadlines.lasting === 0 && (isGoal(first) || runStatesBetween(first, runState).some(isGoal));
   }
 
   private resultOfMiss(run: SynchronousRun<State>, options: RunOptions): Outcome["result"] {
@@ -128,6 +141,12 @@ export class RecoveryAttempt<State> {
     if (stuckProof === "stuck for good") return 0;
     return stuckProof === "may recover" && !run.isAtLimit ? REPEATS.promising : REPEATS.choices;
   }
+}
+
+/** Returns whether a timer has fired without sending anything. */
+function hasTicks<State>({ first, runState }: SynchronousRun<State>): boolean {
+  const steps = runStatesBetween(first, runState).map(({ taken }) => taken);
+  return steps.some((each) => each?.move.event.kind === "timeout" && each.step.sent.length === 0);
 }
 
 /** Returns a test of whether the goal has been true throughout the last so many periods of a run. */

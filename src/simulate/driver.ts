@@ -17,7 +17,7 @@ import type { WorkerOptions } from "../threads/worker-options.ts";
 import { joinPool, WorkerPool } from "../threads/worker-pool.ts";
 import type { Subject } from "./checking/checked-walk.ts";
 import { type Executor, type MetFailure, type Plan, prepareStretches, type Run, type Stretch } from "./executor.ts";
-import { type Extent, type InPlaceExtent, totalOf } from "./results/result.ts";
+import { type Extent, type SimulatedRuns, totalOf } from "./results/result.ts";
 
 /** How many milliseconds to work before yielding to the event loop, so that messages can be delivered. */
 const SLICE = 50;
@@ -26,18 +26,18 @@ const GRACE = 5000;
 /** The number of stretches by which workers may be ahead of the current one. */
 const MOST_AHEAD = 256;
 
-/** The steps include those of the in-place runs, but the runs do not. */
+/** The steps include those of the simulated runs, but the runs do not. */
 export interface Totals extends Extent {
-  readonly inPlace: InPlaceExtent;
+  readonly simulated: SimulatedRuns;
 }
 
-export const NO_RUNS: Totals = { runs: 0, steps: 0, inPlace: totalOf([]) };
+export const NO_RUNS: Totals = { runs: 0, steps: 0, simulated: totalOf([]) };
 
 export function extentOf(runs: readonly Run[], before = NO_RUNS): Totals {
   return {
     runs: before.runs + runs.length,
     steps: before.steps + sum(runs.map(({ steps }) => steps)),
-    inPlace: totalOf([before, ...runs].map(({ inPlace }) => inPlace)),
+    simulated: totalOf([before, ...runs].map(({ simulated }) => simulated)),
   };
 }
 
@@ -92,6 +92,10 @@ export class Driver<State> {
   get failuresAhead(): MetFailure[] {
     const runs = [...this.stretches.values()].flatMap(({ runs }) => runs);
     return runs.flatMap(({ failures }) => failures).sort((a, b) => a.run - b.run);
+  }
+
+  get hasWorkers(): boolean {
+    return this.pool !== undefined;
   }
 
   get areWorkersLoading(): boolean {

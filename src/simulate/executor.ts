@@ -8,12 +8,13 @@ import { ignoringExceptionsIn } from "../define/ignoring-exceptions.ts";
 import { instanceOf } from "../define/instances.ts";
 import type { Checkable } from "../define/model.ts";
 import { nowAndThen } from "../engine/limits.ts";
-import type { Subject } from "./checking/checked-walk.ts";
+import type { RunEnd, Subject } from "./checking/checked-walk.ts";
 import { DrawRecorder } from "./draws/recorder.ts";
 import { DrawSequence } from "./draws/sequence.ts";
+import { wantsSimulator } from "./plan.ts";
 import { Recorder, type Recording, type Statistics } from "./recorder.ts";
-import { type InPlaceExtent, type Shard, totalOf } from "./results/result.ts";
-import { type Failure, type RunEnd, Runner, type RunnerOptions } from "./runner.ts";
+import { type Shard, type SimulatedRuns, totalOf } from "./results/result.ts";
+import { type Failure, Runner, type RunnerOptions } from "./runner.ts";
 import { Stretches, type StretchPlace } from "./stretches.ts";
 
 /** Specifies a sequence of runs. */
@@ -44,12 +45,13 @@ export interface Run {
   readonly thrown?: unknown;
   /** The steps include those of its batch in the simulator. */
   readonly steps: number;
-  readonly inPlace: InPlaceExtent;
+  readonly simulated: SimulatedRuns;
+  /** Why the simulator has not made the batch that was planned. */
   readonly obstacle: string | undefined;
-  /** The warnings about those of them that did not replay. */
+  /** The warnings about simulated runs that did not replay. */
   readonly warnings: readonly string[];
   /** Whether the runner has had to leave out probe steps so far. */
-  readonly hasStoppedTrials: boolean;
+  readonly hasStoppedProbes: boolean;
   /** The depth at which it ended, less the `stutters` of its walk, and its counted work (engine/costs.ts). */
   readonly depth: number;
   readonly work: number;
@@ -152,14 +154,15 @@ function play<State>(runner: Runner<State>, number: number): Run {
   } catch (thrown) {
     ending = { end: "thrown", thrown };
   }
-  const inPlace = simulatorTotals.extent;
+  const isAlone = runner.chooserOnWalk === undefined && ending.end === "finished";
+  const simulated = totalOf([simulatorTotals.extent, { runs: 0, steps: 0, alone: Number(isAlone) }]);
   return {
     ...ending,
-    steps: checked.steps - before.steps + inPlace.steps,
-    inPlace,
-    obstacle: runner.obstacle,
+    steps: checked.steps - before.steps + simulated.steps,
+    simulated,
+    obstacle: wantsSimulator(runner) ? runner.obstacle : undefined,
     warnings: simulatorTotals.warnings.splice(0),
-    hasStoppedTrials: checked.walk.hasStoppedTrials,
+    hasStoppedProbes: checked.walk.hasStoppedProbes,
     depth: checked.walk.depth - checked.stutters,
     // Even a run in which nothing is enabled must make progress.
     work: runner.work - before.work + 1,

@@ -2,27 +2,13 @@
  * Runs that are each determined by a seed of their own, for a caller that asks for one run at a time. They share their
  * memoised steps, but nothing that steers a run.
  */
-import type { System } from "../define/system.ts";
 import { addressesIn } from "../walk/interned-event.ts";
 import { Random, seedOfRun } from "../walk/random.ts";
 import type { Cells } from "../walk/step.ts";
 import type { Position, Schedule } from "../walk/walk.ts";
 import type { Subject } from "./checking/checked-walk.ts";
+import { planOfIndependentRun } from "./plan.ts";
 import { type Failure, Runner, type RunnerOptions } from "./runner.ts";
-import { GUIDED, IN_PLACE, STRATEGIES } from "./strategies/strategies.ts";
-
-/** A guided run that stands alone takes this many steps, doubled a random number of times. */
-const STEPS_ALONE = 1000;
-const MOST_DOUBLINGS = 6;
-
-/**
- * One scheduled run in so many is followed by a campaign. It has these steps in a system of up to so many nodes, and
- * fewer in a larger one, since the time of a step grows roughly with the cube of the nodes.
- */
-const CAMPAIGNS = { oneIn: 16, steps: 4000, nodes: 4 };
-
-/** One run in so many comes from the simulator, and one in so many is followed by a batch of its runs. */
-const SIMULATED = { run: 4, batch: 4 };
 
 export interface IndependentRun<State> {
   readonly schedule: Schedule;
@@ -33,24 +19,20 @@ export interface IndependentRun<State> {
 
 export class IndependentRuns<State> {
   readonly runner: Runner<State>;
-  private readonly scheduled: readonly string[];
   private readonly canFail: boolean;
-  private readonly hasCampaigns: boolean;
-  private readonly campaignSteps: number;
-  /** The states of the latest scheduled run, and its steps once it has ended. Most callers ask for these states. */
+  private readonly nodes: number;
+  /** The states of the latest paced run, and its steps once it has ended. Most callers ask for these states. */
   private latest: { readonly states: Cells[]; steps?: Schedule["steps"] } = { states: [] };
+  private isRecording = false;
 
   /** Throws SYN004 for an invalid strategy or depth. */
   constructor(model: Subject<State>, options: Omit<RunnerOptions, "watch">) {
     const watch = ({ cells }: Position) => {
-      if (this.runner.strategy in STRATEGIES) this.latest.states.push(cells);
+      if (this.isRecording) this.latest.states.push(cells);
     };
-    this.runner = new Runner(model, { ...options, watch });
-    const { strategies } = this.runner;
+    this.runner = new Runner(model, { ...options, watch, keepsStates: true });
     this.canFail = model.properties.some(({ kind }) => kind !== "sometimes" && kind !== "possible");
-    this.scheduled = strategies.filter((name) => name !== GUIDED);
-    this.hasCampaigns = this.scheduled.length > 0 && strategies.includes(GUIDED);
-    this.campaignSteps = campaignStepsFor(model.system);
+    this.nodes = addressesIn(model.system).length;
   }
 
   /**
@@ -58,25 +40,18 @@ export class IndependentRuns<State> {
    * its own. The other branches of a campaign end anywhere, so they are not returned.
    */
   play(seed: number, campaigns: "played" | "skipped" = "played"): IndependentRun<State> {
-    const { runner, scheduled } = this;
-    const random = new Random(seed);
-    // The simulator has its own random numbers, so that it does not affect the other runs.
-    const own = new Random(seedOfRun(seed, 0));
-    const usual = scheduled.length === 0 ? GUIDED : random.pick(scheduled);
-    const strategy = runner.hasSimulator && own.oneIn(SIMULATED.run) ? IN_PLACE : usual;
+    const { runner } = this;
     runner.startAfresh(seed);
+    const { shown, further } = planOfIndependentRun(new Random(seedOfRun(seed, 1)), runner, this.nodes);
+    const isPaced = shown.every(({ kind }) => kind === "paced" || kind === "uniform");
     this.latest = { states: [] };
-    const end = runner.playFirst(strategy, random, guidedSteps(random));
+    this.isRecording = isPaced;
+    const end = runner.playStages(shown, seed);
+    this.isRecording = false;
     const { schedule } = runner;
-    if (strategy in STRATEGIES) this.latest.steps = schedule.steps;
-    const mayGoOn = this.canFail && end !== "violated";
-    const hasBatch = mayGoOn && runner.hasSimulator && own.oneIn(SIMULATED.batch);
-    const isGuided = mayGoOn && this.hasCampaigns && random.oneIn(CAMPAIGNS.oneIn);
-    if (campaigns === "played") {
-      const hasFailed = hasBatch && runner.playLoneBatch(own) === "violated";
-      if (isGuided && !hasFailed) runner.playBriefCampaign(random, this.campaignSteps);
-    }
-    const hasFurtherRuns = hasBatch || isGuided;
+    if (isPaced) this.latest.steps = schedule.steps;
+    const hasFurtherRuns = this.canFail && end !== "violated" && further.length > 0;
+    if (hasFurtherRuns && campaigns === "played") runner.playStages(further, seedOfRun(seed, 2));
     return { schedule, failure: runner.failures[0], hasFurtherRuns };
   }
 
@@ -94,16 +69,3 @@ export class IndependentRuns<State> {
     return states;
   }
 }
-
-function guidedSteps(random: Random): number {
-  let doublings = 0;
-  while (doublings < MOST_DOUBLINGS && random.oneIn(2)) doublings++;
-  return STEPS_ALONE << doublings;
-}
-
-function campaignStepsFor(system: System<unknown>): number {
-  const nodes = Math.max(CAMPAIGNS.nodes, addressesIn(system).length);
-  return Math.ceil((CAMPAIGNS.steps * cubed(CAMPAIGNS.nodes)) / cubed(nodes));
-}
-
-const cubed = (number: number) => number * number * number;

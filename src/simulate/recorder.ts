@@ -9,14 +9,13 @@ import type { DrawsResult } from "../define/draws.ts";
 import type { SetTo } from "../define/parameters.ts";
 import { isLiveness } from "../define/property.ts";
 import { ignoringCutOffs } from "../define/undecided.ts";
-import type { Subject } from "./checking/checked-walk.ts";
+import type { RunEnd, Subject } from "./checking/checked-walk.ts";
 import { WaitTally } from "./checking/waits.ts";
 import type { RoundCoverage } from "./results/coverage.ts";
 import { CoverageRecorder } from "./results/coverage-recorder.ts";
 import type { Inventory } from "./results/inventory.ts";
 import type { ThreadPart, UndecidedRun } from "./results/part.ts";
-import { type RunEnd, Runner, type RunnerOptions, resolved } from "./runner.ts";
-import { GUIDED } from "./strategies/strategies.ts";
+import { Runner, type RunnerOptions, resolved } from "./runner.ts";
 import type { StretchPlace } from "./stretches.ts";
 
 export interface Statistics {
@@ -61,7 +60,7 @@ export class Recorder<State> implements Recording<State> {
   }
 
   endRun(run: number, end: RunEnd): void {
-    const { checked, strategy } = this.runner;
+    const { checked, chooserOnWalk } = this.runner;
     this.coverage.endRun(end === "left");
     if (end === "left") return;
     for (const [property, schedule] of checked.undecided)
@@ -74,7 +73,8 @@ export class Recorder<State> implements Recording<State> {
         };
       });
     // A guided run skips from one state to another, so its waits would say nothing about typical runs.
-    for (const { property, met, wait } of strategy === GUIDED ? [] : checked.progress.monitors)
+    const isWhole = chooserOnWalk !== undefined && chooserOnWalk !== "guided";
+    for (const { property, met, wait } of isWhole ? checked.progress.monitors : [])
       this.waits.get(property.name)?.addRun(met, wait && checked.walk.depth - wait.since);
     for (const { property, isDecided } of checked.evaluator.properties) {
       if (property.kind !== "sometimes" || !isDecided) continue;

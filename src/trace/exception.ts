@@ -24,7 +24,13 @@ import { asViolation, type Judge, mayHappen, nothingThrows, ownReasonOf, throwin
 import type { Trace } from "./trace-file.ts";
 
 /** Identifies the random run that found a failure. */
-export type Chance = { readonly seed: number; readonly run: number; readonly strategy: string };
+export interface Chance {
+  readonly seed: number;
+  readonly run: number;
+  readonly strategy: string;
+  /** What the simulator drew for the run, if it made it, as phrases for people. Traces omit it. */
+  readonly conditions?: readonly string[] | undefined;
+}
 
 interface Start extends Omit<Events, "loop">, Pick<Replay, "retimed"> {
   readonly random?: Chance | undefined;

@@ -29,10 +29,12 @@ export type AuditRate = keyof typeof RATES;
 const MOST_VALUES = 20_000;
 
 export class WalkAudit<State> implements Audit {
+  /** While this is set, nothing is sampled. */
+  isPaused = false;
+  hasSampled = false;
   private readonly system: System<State>;
   private readonly properties: readonly Evaluable<State>[];
-  private space!: Space<State>;
-  private evaluator!: Evaluator<State>;
+  private started: { readonly space: Space<State>; readonly evaluator: Evaluator<State> } | undefined;
   private readonly sampler: Sampler<string>;
   /** The number of computations that are still audited whatever their type. */
   private unconditional: number;
@@ -43,23 +45,27 @@ export class WalkAudit<State> implements Audit {
     this.unconditional = RATES[rate].first;
     this.system = system;
     this.properties = properties;
-    this.begin();
   }
 
-  private begin(): void {
-    this.space = new Space(this.system.fresh());
+  /** It is set up on demand, since that takes long, and many draws make no run on the walk. */
+  private get search(): NonNullable<typeof this.started> {
+    if (this.started !== undefined) return this.started;
+    const space = new Space(this.system.fresh());
     // With one word per component, the ids of a state are its row.
-    this.space.relayout(new Layout(this.space.domains.map(() => 2 ** MAX_WIDTH)));
-    this.evaluator = new Evaluator(this.space, this.properties);
+    space.relayout(new Layout(space.domains.map(() => 2 ** MAX_WIDTH)));
+    this.started = { space, evaluator: new Evaluator(space, this.properties) };
+    return this.started;
   }
 
   samples(kind: string): boolean {
+    if (this.isPaused) return false;
+    this.hasSampled = true;
     const isDue = this.sampler.samples(kind);
     return this.unconditional-- > 0 || isDue;
   }
 
   expand(group: number, values: readonly Value[], asked: Asked): readonly Effect[] {
-    const { domains, system } = this.space;
+    const { domains, system } = this.search.space;
     const { reads, expand } = system.groups[group]!;
     const interned = reads.map((component, at) => {
       const domain = domains[component]!;
@@ -71,7 +77,7 @@ export class WalkAudit<State> implements Audit {
   /** Counts an evaluation, and repeats it if it is sampled. Those that create evidence are a type of their own. */
   noteEvaluation(property: Evaluable<State>, before: Cells, after: Cells, hasEvidence: boolean): void {
     if (!this.samples(hasEvidence ? `evidence of ${property.name}` : property.name)) return;
-    const { space, evaluator } = this;
+    const { space, evaluator } = this.search;
     const row = space.idsOf(valuesOf(before));
     const next = after === before ? row : space.idsOf(valuesOf(after));
     const tracked = evaluator.properties[this.properties.indexOf(property)]!;
@@ -80,22 +86,23 @@ export class WalkAudit<State> implements Audit {
 
   /** Recomputes the sampled results of properties in another order. Throws SYN013 if one of them changes. */
   end(): void {
-    this.space.audit.end();
+    this.started?.space.audit.end();
   }
 
   /** Frees the audit's memory if it has grown large. */
   trim(): void {
-    if (this.space.stored <= MOST_VALUES) return;
+    if (this.started === undefined || this.started.space.stored <= MOST_VALUES) return;
     this.end();
     this.earlierWarnings = this.warnings();
-    this.begin();
+    this.started = undefined;
   }
 
   /** Returns warnings about likely mistakes in the model that the sample has revealed. */
   warnings(): readonly string[] {
-    return [...new Set([...this.earlierWarnings, ...warningsOn(this.space, this.evaluator, false)])];
+    const { space, evaluator } = this.search;
+    return [...new Set([...this.earlierWarnings, ...warningsOn(space, evaluator, false)])];
   }
 
   /** Returns every value of a component that the sample has. */
-  readonly valuesHad = (component: number): readonly Value[] => this.space.valuesHad(component);
+  readonly valuesHad = (component: number): readonly Value[] => this.search.space.valuesHad(component);
 }

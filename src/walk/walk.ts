@@ -118,7 +118,7 @@ export class Walk<State> implements Position {
   }
 
   /** Whether a probe has been left out, because a handler did not return. */
-  get hasStoppedTrials(): boolean {
+  get hasStoppedProbes(): boolean {
     return this.hadStoppedProbes || this.knownProbes?.hasGivenUp === true;
   }
 
@@ -129,7 +129,7 @@ export class Walk<State> implements Position {
     tables.updates = this.tables.updates;
     this.tables = tables;
     this.groups = groupsOf(tables);
-    this.hadStoppedProbes = this.hasStoppedTrials;
+    this.hadStoppedProbes = this.hasStoppedProbes;
     this.knownProbes = undefined;
     this.starts = [];
     this.resume({ cells: NOTHING, initial: 0, trail: undefined, depth: 0 });
@@ -202,6 +202,10 @@ export class Walk<State> implements Position {
       choice += countBefore(others, others.length, moves[index]);
     }
     return choice;
+  }
+
+  get hasStarted(): boolean {
+    return this.cells.length > 0;
   }
 
   /** Whether the last step changed the state. False before the first step. */

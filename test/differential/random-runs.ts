@@ -5,7 +5,6 @@
 import assert from "node:assert/strict";
 import { type Checkable, canonicalText, type System, sameValue } from "synod";
 import { Runner, type RunnerOptions } from "../../src/simulate/runner.ts";
-import { GUIDED } from "../../src/simulate/strategies/strategies.ts";
 import { enabledIn } from "../../src/trace/interpret.ts";
 import { replay } from "../../src/trace/replay.ts";
 import type { Value } from "../../src/values/value.ts";
@@ -33,7 +32,7 @@ function runsOf(model: Subject, seed: number, options: RunnerOptions) {
     const { evaluator, walk } = runner.checked;
     return {
       end,
-      strategy: runner.strategy,
+      strategy: runner.chooserOnWalk,
       ...runner.schedule,
       fingerprints: fingerprints.splice(0),
       failures: runner.failures.map(({ property, schedule, loop }) => [property.name, schedule.steps.length, loop]),
@@ -62,7 +61,7 @@ export function runRightly(plan: Plan, seed: number): Promise<void> {
     const system = subject.system();
     const properties = subject.properties();
     for (const { end, strategy, initial, steps, failures, decided } of sameInAllModes({ system, properties }, seed)) {
-      if (strategy === GUIDED) continue;
+      if (strategy === "guided") continue;
       const { states } = replay(system, initial, steps);
       const last = states.at(-1) ?? [];
       const changing = enabledIn(system, last).filter(({ after }) => !sameValue(after, last));
@@ -95,7 +94,7 @@ export function guidedRightly(plan: Plan, seed: number): Promise<void> {
       {
         ...ENDLESS,
         seed,
-        strategy: GUIDED,
+        strategy: "guided",
         watch({ cells, cellsBefore, trail, depth, initial }) {
           const [before, after] = [placeOf(valuesOf(cellsBefore)), placeOf(valuesOf(cells))];
           const text = machine.textOf(after.state);

@@ -33,8 +33,7 @@ export function compareSimulated<State>(subject: Subject<State>, seed: number, {
       safety,
       recoveries: [],
       witnesses: [],
-      probes: false,
-      followsMiss: false,
+      affordable: { sample: [], miss: [] },
     };
     const { history, suspicion } = new SimulatedRun(live, { ...plan, seed: seedOfRun(seed, number) }).play();
     assert.ok(history.events.length <= depth, "the run keeps to its depth");

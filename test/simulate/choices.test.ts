@@ -15,7 +15,6 @@ import {
   violation,
 } from "synod";
 import { expect, test } from "vitest";
-import { STRATEGIES } from "../../src/simulate/strategies/strategies.ts";
 import { evidenceAtEnd, replay } from "../steps.ts";
 
 const DIGITS = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9];
@@ -62,7 +61,7 @@ function dial(turn: Turn, property: Property<State> = never(({ sum }) => sum < 0
 }
 
 test.for(["action", "message"])("every strategy calls the handler of one %s a few times per step", async (cause) => {
-  for (const strategy of ["guided", "in-place", ...Object.keys(STRATEGIES)]) {
+  for (const strategy of ["guided", "in-place", "uniform", "paced"]) {
     const { counter, model } = dial(add, undefined, cause);
     const { steps } = await simulate(model, { seed: 1, runs: 1, depth: 30, strategy });
     expect(counter.calls, strategy).toBeLessThan(10 * steps + AUDITS);

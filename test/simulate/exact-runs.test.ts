@@ -6,7 +6,6 @@ import { join } from "node:path";
 import { simulate } from "synod";
 import { expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
-import { STRATEGIES } from "../../src/simulate/strategies/strategies.ts";
 import { Random, seedOfRun } from "../../src/walk/random.ts";
 import { temporaryFolder } from "../folder.ts";
 import { run } from "../run-cli.ts";
@@ -46,7 +45,7 @@ test("a seed produces the same numbers on every machine", () => {
 
 test("a seed gives the same runs with each strategy", async () => {
   const counts: Record<string, string> = {};
-  for (const strategy of ["portfolio", "guided", ...Object.keys(STRATEGIES)]) {
+  for (const strategy of ["portfolio", "guided", "uniform", "paced", "in-place"]) {
     const { steps, coverage } = await simulate(basicPaxos({ restarts: 1 }), { seed: 1, runs: 10, strategy });
     counts[strategy] = `${steps} steps, ${coverage.states} states`;
   }

@@ -17,7 +17,6 @@ import { expect, test } from "vitest";
 import { PAGE } from "../../src/report/parts/layout.ts";
 import { cutText } from "../../src/report/text.ts";
 import { ROUND, Runner } from "../../src/simulate/runner.ts";
-import { Random } from "../../src/walk/random.ts";
 import { modelOf } from "../model-of.ts";
 
 type Player = { count: number; hasQuit: boolean };
@@ -131,9 +130,8 @@ test("schedules end a simulated run sooner if its states are large, since all of
   });
   const system = actorSystem({ nodes: { keeper: [node] }, network: bag({ noop: "consume" }) });
   const [byDefault, given] = [undefined, 1500].map((depth) => {
-    const runner = new Runner({ system, properties: [] }, { depth, audit: "none" });
-    runner.playFirst("in-place", new Random(1), 0);
-    return runner.schedule.steps.length;
+    const runs = new IndependentRuns({ system, properties: [] }, { strategy: "in-place", depth, audit: "none" });
+    return runs.play(1, "skipped").schedule.steps.length;
   });
   expect(byDefault).toBeLessThan(1500);
   expect(given).toBe(1500);

@@ -11,11 +11,10 @@ import type { Options } from "../shared/cli/options.ts";
 import { isContinued, type Terminal } from "../shared/cli/terminal.ts";
 import { selectionOf } from "../shared/loading/selection.ts";
 import { type OnChosen, watchingFiles } from "../shared/loading/watched.ts";
-import type { Previews } from "../shared/session/previews.ts";
 import { previewedAmong } from "../shared/session/previews.ts";
 import { needsStatistics } from "../shared/session/reporters.ts";
 import { tuneForRandomRuns } from "../shared/session/runs.ts";
-import { runSession } from "../shared/session/session.ts";
+import { runSession, type Watchers } from "../shared/session/session.ts";
 import { shareOf, weightsIn } from "../shared/session/shards.ts";
 import { skipsOf } from "../shared/session/skips.ts";
 import { unreplayedAmong } from "../shared/session/unreplayed.ts";
@@ -44,7 +43,7 @@ async function checkOnce(terminal: Terminal, options: Options, onChosen: OnChose
   const chosen = shard ? shareOf(names, weightsIn(folder, weightsFile), shard).flatMap((at) => all[at] ?? []) : all;
   await onChosen(chosen);
   if (chosen.some(hasRuns)) tuneForRandomRuns();
-  function sourceFor(saved: readonly SavedFailure[], previews: Previews) {
+  function sourceFor(saved: readonly SavedFailure[], watchers: Watchers) {
     const replayedApart = replays.flatMap((each) => each.replays?.path ?? []);
     const request = {
       folder,
@@ -54,7 +53,7 @@ async function checkOnce(terminal: Terminal, options: Options, onChosen: OnChose
       previewed: previewedAmong(chosen.filter((each) => !each.replays).length, options),
       statistics: needsStatistics(options),
     };
-    return new CheckSource(terminal, request, chosen, previews);
+    return new CheckSource(terminal, request, chosen, watchers);
   }
   const skips = skipsOf(skipped, "check", terminal, options);
   return await runSession({ command: "check", terminal, options, all, chosen, ...skips, sourceFor });

@@ -14,7 +14,7 @@ import { Deadline } from "../../shrink/shrink.ts";
 import type { SimulationResult } from "../../simulate/results/result.ts";
 import { ROUND, Runner, resolved } from "../../simulate/runner.ts";
 import { DEFAULT_RUNS, simulate } from "../../simulate/simulate.ts";
-import { PORTFOLIO } from "../../simulate/strategies/strategies.ts";
+import { PORTFOLIO } from "../../simulate/strategies.ts";
 import { type Trial, trialOf } from "./added.ts";
 
 export interface Mutant {

@@ -125,8 +125,11 @@ function waitText({ engine }: CheckResult): string {
   return `a shorter trace may exist; to wait for one, use ${engines}`;
 }
 
-const chanceText = ({ run, seed, strategy }: Chance, { verbose }: Layout): string =>
-  `run ${count(run)} with seed ${seed}${verbose ? `, strategy ${strategy}` : ""}`;
+function chanceText({ run, seed, strategy, conditions }: Chance, { verbose }: Layout): string {
+  const which = `run ${count(run)} with seed ${seed}`;
+  if (!verbose) return which;
+  return `${which}, strategy ${strategy}${conditions ? `, which drew ${printable(conditions.join("; "), 1000)}` : ""}`;
+}
 
 /** The commands that confirm a fix. There is no `near` for liveness, which that search cannot decide. */
 export interface Confirmation {

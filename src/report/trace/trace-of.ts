@@ -16,11 +16,13 @@ export function traceOf(
   origin: Origin = {},
 ): Trace {
   const { property, evidence, initial, start, steps, loop } = run;
+  const { random } = origin;
   return {
     formatVersion: versionOf(run),
     tool: TOOL,
     model: name,
     ...origin,
+    ...(random && { random: { seed: random.seed, run: random.run, strategy: random.strategy } }),
     parameters: run.parameters ?? parameters,
     property,
     verdict: "violated",

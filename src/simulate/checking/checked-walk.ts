@@ -1,4 +1,4 @@
-/** A walk on which every state, step and run is checked. Strategies and guided runs only choose its steps. */
+/** A walk on which every state, step and run is checked. The choosers only pick its steps. */
 
 import { performance } from "node:perf_hooks";
 import { doubtsAbout } from "../../analysis/doubts.ts";
@@ -20,9 +20,20 @@ import { type Adopt, type Position, type Schedule, scheduleOf, Walk } from "../.
 import { type Broken, isRunProperty, RunProgress, type Waits } from "./liveness.ts";
 import { type Counted, Meter } from "./meter.ts";
 import { ModelTime } from "./model-time.ts";
-import { RecoverySampler } from "./sampling.ts";
+import { ALLOWANCE, RecoverySampler } from "./sampling.ts";
 
 export type Subject<State> = Pick<Checkable<State>, "system" | "properties" | "runs">;
+
+/**
+ * Why a run stopped: no step could change the state, it hit the depth limit, it found a violation, or `isOver` fired.
+ */
+export type RunEnd = "finished" | "cut" | "violated" | "left";
+
+/**
+ * The checks of a run that are only sampled. Beside the simulator, which has its own, `recovers` gets far fewer
+ * fault-free steps. An `unaudited` run also leaves the audit to others.
+ */
+export type Checks = "usual" | "beside the simulator" | "unaudited";
 
 /** A checked state from which a run can continue. */
 export interface Checkpoint extends Position {
@@ -105,8 +116,9 @@ export class CheckedWalk<State> {
   }
 
   /** Makes the sample of the next run independent of earlier runs. */
-  beginSample(offset: number, allowance?: number): void {
-    this.sampler = new RecoverySampler(offset, allowance);
+  beginSample(offset: number, checks: Checks = "usual"): void {
+    this.sampler = new RecoverySampler(offset, checks === "usual" ? ALLOWANCE.usual : ALLOWANCE.besideSimulator);
+    if (this.audit !== undefined) this.audit.isPaused = checks === "unaudited";
   }
 
   /** Evaluates the `recovers` properties in the current state, unless the run has ended. See `Tally` for `pick`. */
@@ -225,9 +237,11 @@ export class CheckedWalk<State> {
     this.progress.startAfresh();
   }
 
-  /** Frees all memoised results. */
+  /** Frees all memoised results. The current run can go on, but only its later cycles are noticed. */
   forget(): Adopt {
+    const { cells, initial, trail, depth } = this.walk;
     const adopt = this.walk.forget();
+    this.walk.resume({ cells: cells.map(adopt), initial, trail, depth });
     this.evaluator.forget();
     this.progress.forget();
     return adopt;
@@ -242,7 +256,7 @@ export class CheckedWalk<State> {
   /** Returns the timers that only the timeout budget may have kept from firing, as far as the audit's sample shows. */
   stoppedTimers(): readonly StoppedTimer[] {
     const { audit, walk } = this;
-    const last = valuesOf(walk.cells);
+    const last = valuesOf(walk.hasStarted ? walk.cells : walk.initialCells(0));
     const valuesHad = (component: number) => [last[component], ...(audit?.valuesHad(component) ?? [])];
     return walk.system.fresh().stoppedTimers?.(valuesHad) ?? [];
   }
@@ -250,7 +264,7 @@ export class CheckedWalk<State> {
   /** Returns warnings about likely mistakes in the model that the runs have revealed. */
   warnings(): readonly string[] {
     const { audit, walk, evaluator } = this;
-    if (audit === undefined) return [];
+    if (!audit?.hasSampled) return [];
     const { system } = walk;
     const undecided = evaluator.properties.filter(({ isDecided }) => !isDecided);
     const properties = [...undecided, ...this.progress.monitors].map(({ property }) => property);

@@ -86,7 +86,10 @@ export class RunProgress<State> {
   forget(): void {
     this.states.length = 0;
     this.taken.length = 0;
-    for (const { evaluator } of this.monitors) evaluator.forget();
+    for (const { evaluator, visits } of this.monitors) {
+      evaluator.forget();
+      visits.clear();
+    }
   }
 
   /** For each monitor, the depth since which its goal has been pending, if it is. */

@@ -6,7 +6,7 @@
  */
 
 import type { InternedEvent } from "../../walk/interned-event.ts";
-import { isInFault } from "../strategies/lasting-faults.ts";
+import { isInFault } from "../paced/lasting-faults.ts";
 import type { Propagation } from "./propagation.ts";
 
 /**

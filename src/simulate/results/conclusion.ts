@@ -23,7 +23,7 @@ import { ROUND } from "../runner.ts";
 import { type Defined, type Inventory, unionOf } from "./inventory.ts";
 import { joinedParts, type Part } from "./part.ts";
 import type { RunFailure, SimulatedProperty, SimulationInconclusive, SimulationResult } from "./result.ts";
-import { type InPlaceExtent, totalOf } from "./result.ts";
+import { type SimulatedRuns, totalOf } from "./result.ts";
 import { addedTallies } from "./tally.ts";
 
 export interface RoundTotals {
@@ -33,7 +33,7 @@ export interface RoundTotals {
   readonly steps: number;
   /** The number of runs cut off at the depth limit. */
   readonly cut: number;
-  readonly inPlace: InPlaceExtent;
+  readonly simulated: SimulatedRuns;
 }
 
 type Given = "parameters" | "changed" | "needs" | "seed" | "strategy" | "shard" | "depth" | "failures" | "engine";
@@ -41,7 +41,7 @@ type Given = "parameters" | "changed" | "needs" | "seed" | "strategy" | "shard" 
 /** The result fields that are not aggregated. `failures` contains the failures of all parts. */
 interface Outline extends Defined, Inventory, Pick<SimulationResult, Given | "seconds" | "memory"> {
   readonly warned: Warned;
-  readonly hasStoppedTrials: boolean;
+  readonly hasStoppedProbes: boolean;
   readonly withoutSimulator?: string | undefined;
   readonly expected?: string | undefined;
   readonly startsFrom?: string | undefined;
@@ -77,7 +77,7 @@ export function resultOf(outline: Outline, totals: readonly RoundTotals[], parts
     steps,
     ...(rounds.inPlace && { inPlace: totalOf(rounds.inPlace) }),
     ...(outline.withoutSimulator !== undefined && { withoutSimulator: outline.withoutSimulator }),
-    ...(outline.hasStoppedTrials && { hasStoppedTrials: true }),
+    ...(outline.hasStoppedProbes && { hasStoppedTrials: true }),
     depth,
     cut,
     ...(furthest.length > 0 && { furthest: Object.fromEntries(furthest) }),
@@ -150,7 +150,7 @@ function aggregate(outline: Outline, totals: readonly RoundTotals[], found: Part
   });
   const counted = totals.filter(({ round }) => round <= lastRound).sort((a, b) => a.round - b.round);
   const all = (field: "runs" | "steps" | "cut") => counted.map((round) => round[field]);
-  const inPlace = counted.map((round) => round.inPlace);
+  const inPlace = counted.map((round) => round.simulated);
   const rounds = {
     steps: all("steps"),
     cut: all("cut"),
@@ -280,7 +280,7 @@ export function merged(parts: readonly [SimulationResult, ...SimulationResult[]]
     refuted,
     warned: mergedWarnings(parts, refuted),
     withoutSimulator: parts.flatMap(({ withoutSimulator }) => withoutSimulator ?? [])[0],
-    hasStoppedTrials: parts.some(({ hasStoppedTrials }) => hasStoppedTrials),
+    hasStoppedProbes: parts.some(({ hasStoppedTrials }) => hasStoppedTrials),
     engine: { threads: Math.max(...parts.map(({ engine }) => engine.threads)) },
     seconds: sum(parts.map(({ seconds }) => seconds)),
     memory: Math.max(...parts.map(({ memory }) => memory)),
@@ -288,11 +288,11 @@ export function merged(parts: readonly [SimulationResult, ...SimulationResult[]]
   const rounds = parts.flatMap(({ shard, runs, rounds }) =>
     rounds.steps.map((steps, nth) => {
       const round = shard.part - 1 + nth * shard.of;
-      const inPlace = rounds.inPlace?.[nth] ?? totalOf([]);
+      const simulated = rounds.inPlace?.[nth] ?? totalOf([]);
       return {
         round,
         steps,
-        inPlace,
+        simulated,
         runs: Math.max(0, Math.min(ROUND, runs - nth * ROUND)),
         cut: rounds.cut[nth] ?? 0,
       };

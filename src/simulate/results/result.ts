@@ -36,6 +36,8 @@ export interface RunFailure {
    */
   readonly run: number;
   readonly strategy: string;
+  /** What the simulator drew for the run, if it made it, as phrases for people. */
+  readonly conditions?: readonly string[] | undefined;
 }
 
 type OfProperty =
@@ -82,31 +84,39 @@ export interface Extent {
 }
 
 /** How many runs the simulator has made, how many of them a depth limit cut off, and the steps of the longest. */
-export interface SteadyRuns {
+export interface Lengths {
   readonly runs: number;
   readonly cut: number;
   readonly longest: number;
 }
 
 /** The runs of the simulator. */
-export interface InPlaceExtent extends Extent {
-  readonly steady?: SteadyRuns;
+export interface SimulatedRuns extends Extent {
+  readonly steady?: Lengths;
+  /** How many of them were repeated to their end, with every check. */
+  readonly repeated?: number;
+  /** How many of the result's own `runs` consisted only of such sampled runs. */
+  readonly alone?: number;
   /** What it has stopped looking for, because a failure did not occur on stored states. */
   readonly unconfirmed?: readonly string[];
 }
 
-export function totalOf(extents: readonly InPlaceExtent[]): InPlaceExtent {
+export function totalOf(extents: readonly SimulatedRuns[]): SimulatedRuns {
   const lengths = extents.flatMap(({ steady }) => steady ?? []);
   const unconfirmed = [...new Set(extents.flatMap((each) => each.unconfirmed ?? []))];
+  const repeated = sum(extents.map((each) => each.repeated ?? 0));
+  const alone = sum(extents.map((each) => each.alone ?? 0));
   return {
     runs: sum(extents.map(({ runs }) => runs)),
     steps: sum(extents.map(({ steps }) => steps)),
     ...(lengths.length > 0 && { steady: lengths.reduce(joinedLengths) }),
+    ...(repeated > 0 && { repeated }),
+    ...(alone > 0 && { alone }),
     ...(unconfirmed.length > 0 && { unconfirmed }),
   };
 }
 
-function joinedLengths(a: SteadyRuns, b: SteadyRuns): SteadyRuns {
+function joinedLengths(a: Lengths, b: Lengths): Lengths {
   return { runs: a.runs + b.runs, cut: a.cut + b.cut, longest: Math.max(a.longest, b.longest) };
 }
 
@@ -115,8 +125,8 @@ export interface RoundFigures {
   /** The number of steps and of cut-off runs in each round, in order. */
   readonly steps: readonly number[];
   readonly cut: readonly number[];
-  /** The in-place runs of each round, if there were any. */
-  readonly inPlace?: readonly InPlaceExtent[];
+  /** The simulated runs of each round, if there were any. */
+  readonly inPlace?: readonly SimulatedRuns[];
   /** Each action, with the first round (0-based) in which it was enabled. */
   readonly actions: readonly { readonly name: string; readonly isIdle: boolean; readonly round?: number }[];
   /** With drawn parameters, describes the model, since shards need not meet the same properties. */
@@ -138,10 +148,10 @@ export interface SimulationResult extends CommonResult {
   readonly shard: Shard;
   /** The number of runs in this shard. */
   readonly runs: number;
-  /** The number of steps, including those of in-place runs. */
+  /** The number of steps, including those of simulated runs. */
   readonly steps: number;
   /** The runs of the simulator, if any. They come on top of `runs`, and only sample the properties. */
-  readonly inPlace?: InPlaceExtent;
+  readonly inPlace?: SimulatedRuns;
   /** Why the simulator cannot run the model, or some of its draws, if it would have had most of the time. */
   readonly withoutSimulator?: string;
   /** Set if a handler did not return from a probe step. The same seed may then give other runs. */

@@ -3,8 +3,10 @@
  * model allows. Its unit is such that a message usually takes up to `LATENCY`, and the longest timer `TIMEOUT`.
  */
 
+import type { Budget } from "../../actors/faults.ts";
 import { groupedBy } from "../../base/grouped.ts";
 import type { NodeFault } from "../../define/event-kinds.ts";
+import type { Network } from "../../define/network.ts";
 import type { Duration } from "../../define/node.ts";
 import type { Random } from "../../walk/random.ts";
 import type { LiveNode, Own, Reducer } from "./live-node.ts";
@@ -19,6 +21,9 @@ const EAGER = 50;
 const FEW_TIMEOUTS = 50;
 /** With this many, the faults usually begin late, so that they meet long logs too. */
 const MANY_TIMEOUTS = 1000;
+
+/** On a FIFO network, a message that is late or missing holds up its whole link, so such faults are this much rarer. */
+const ON_FIFO = 1 / 4;
 
 export const isTight = (timeouts: number): boolean => timeouts < FEW_TIMEOUTS;
 
@@ -38,11 +43,15 @@ export interface Conditions {
   readonly loss: number;
   readonly lateness: number;
   readonly duplication: number;
+  /** The factor that the first two include for the kind of network. */
+  readonly rarity: number;
   /** The chance that a missing message turns up much later. */
   readonly comeback: number;
   /** The chances that a disturbance crashes a node, or destroys one. */
   readonly restart: number;
   readonly destroy: number;
+  /** The chance that it spends the partition budget, so that the messages between the sides are really lost. */
+  readonly partition: number;
   /** The chance that a message has the aftermath of its type, and whether its sender is then cut off. */
   readonly aftermath: number;
   readonly isolatesSenders: boolean;
@@ -54,7 +63,12 @@ export interface Conditions {
 }
 
 /** The nodes must be in their initial states. */
-export function drawConditions(random: Random, nodes: readonly LiveNode[], timeouts: number): Conditions {
+export function drawConditions(
+  random: Random,
+  { nodes, network }: { readonly nodes: readonly LiveNode[]; readonly network: Network },
+  timeouts: number,
+): Conditions {
+  const rarity = network.kind === "fifo" ? ON_FIFO : 1;
   const roles = drawRoles(random, nodes);
   const hasTakeovers = isTight(timeouts) || random.oneIn(2);
   const length = random.pick([1, 1, 1, 3]);
@@ -76,18 +90,36 @@ export function drawConditions(random: Random, nodes: readonly LiveNode[], timeo
     period: random.pick(hasTakeovers ? [40, 80, 160] : [100, 400, 900]),
     duration: length * (500 + 3000 * random.fraction()) * (hasTakeovers ? 0.4 : 1),
     latency: hasTakeovers ? LATENCY : LATENCY * random.pick([1, 1, 4]),
-    loss: random.pick([0, 0, 0.1, 0.3]),
-    lateness: random.pick(hasTakeovers ? [0, 0, 0.1] : [0, 0.1, 0.4]),
+    loss: rarity * random.pick([0, 0, 0.1, 0.3]),
+    lateness: rarity * random.pick(hasTakeovers ? [0, 0, 0.1] : [0, 0.1, 0.4]),
     duplication: random.pick([0.02, 0.1]),
+    rarity,
     comeback: random.pick([0, 0.2, 1]),
     restart: random.pick([0, 0, 0.3, 1]),
     destroy: 0.1 / length,
+    partition: random.pick([0, 0.3, 1]),
     aftermath: random.pick([0.2, 0.7]),
     isolatesSenders: random.oneIn(2),
     slowness: hasTakeovers ? random.pick([1, 6, 6]) : 1,
     scale: drawScale(random, roles.flat()),
     delays: new Map(own.map((each) => [each.route.reducer, delayOf(each)])),
   };
+}
+
+/** Describes the conditions for people, without the faults for which the model has no budget. */
+export function conditionTexts(conditions: Conditions, model: { hasBudget(kind: Budget["kind"]): boolean }): string[] {
+  const { onset, duration, period, hasTakeovers, loss, lateness, duplication, restart, partition } = conditions;
+  const timeouts = (time: number) => `${(time / TIMEOUT).toFixed(1)} timeouts`;
+  const share = (chance: number, what: string) => chance > 0 && `${Math.round(100 * chance)}% ${what}`;
+  return [
+    `faults from about step ${onset}, for ${timeouts(duration)}`,
+    `${hasTakeovers ? "a takeover" : "a split"} about every ${timeouts(period)}`,
+    model.hasBudget("restart") && share(restart, "of them with a crash"),
+    model.hasBudget("partition") && share(partition, "of them with a partition"),
+    share(loss, "of the messages missing"),
+    share(lateness, "of the messages late"),
+    model.hasBudget("duplicate") && share(duplication, "of the messages duplicated"),
+  ].filter((each) => each !== false);
 }
 
 /** The timeout budget is the only hint at the length of the workload. */
@@ -106,10 +138,10 @@ export interface Treatment {
   readonly aftermath: NodeFault | "takeover" | undefined;
 }
 
-export function drawTreatment(random: Random, { loss, lateness }: Conditions): Treatment {
+export function drawTreatment(random: Random, { loss, lateness, rarity }: Conditions): Treatment {
   return {
-    loss: random.oneIn(6) ? 0.5 : loss,
-    lateness: random.oneIn(4) ? 0.6 : lateness,
+    loss: random.oneIn(6) ? 0.5 * rarity : loss,
+    lateness: random.oneIn(4) ? 0.6 * rarity : lateness,
     aftermath: random.pick(["destroy", "restart", "takeover", undefined] as const),
   };
 }

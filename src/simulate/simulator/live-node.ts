@@ -74,6 +74,8 @@ export class Activity {
   readonly recorded: Value[] = [];
   toSelf: Message[] | undefined;
   chose: Value[] | undefined;
+  /** Whether a chosen object had an equal one beside it, so that `chose` does not determine the outcome. */
+  hasEqualOptions = false;
   resets: Own[] | undefined;
   /** The durable fields at the last call of `sync()`. */
   synced: Fields | undefined;
@@ -227,6 +229,13 @@ export class LiveNode {
     throw new Error(`no timer ${name} has a duration`);
   }
 
+  private pickAmong<Option>(options: readonly Option[]): Option {
+    const option = this.random.pick(options);
+    this.activity.hasEqualOptions ||=
+      typeof option === "object" && options.some((other) => other !== option && sameValue(other, option));
+    return option;
+  }
+
   private chosen<Option>(option: Option): Option {
     this.activity.chose ??= [];
     if (this.activity.chose.push(copy(option)) > MOST_CHOICES) throw new Error("too many choices");
@@ -252,7 +261,7 @@ export class LiveNode {
       return [this.heard, ...toSelf, ...sent.map(({ message }) => message), ...recorded];
     },
     environment: {
-      choose: (options) => this.chosen(this.random.pick(arrayOf(this.address, options))),
+      choose: (options) => this.chosen(this.pickAmong(arrayOf(this.address, options))),
       sync: () => {
         const { durable = [], unsynced } = this.definition;
         if (!unsynced) throw new Error("the node has no disk to sync");

@@ -1,11 +1,11 @@
 /** Repeats a simulated run on the checked walk. */
 
 import type { Event } from "../../define/event.ts";
-import { sameValue, type Value } from "../../values/value.ts";
-import { applied } from "../../walk/step.ts";
+import { sameValue } from "../../values/value.ts";
+import { applied, type Step } from "../../walk/step.ts";
 import type { Walk } from "../../walk/walk.ts";
 import type { CheckedWalk } from "../checking/checked-walk.ts";
-import type { History } from "./live-system.ts";
+import type { History, Outcome } from "./live-system.ts";
 
 /**
  * Takes the steps of a history for as long as `goesOn` allows, and skips those without an effect. A limit waits until
@@ -20,7 +20,7 @@ export function replayOn<State>(
   checked.start(history.initial);
   for (const [at, event] of history.events.entries()) {
     if (checked.end !== undefined || !goesOn(at)) break;
-    const place = placeOf(checked.walk, event, history.survivors.get(at));
+    const place = placeOf(checked.walk, event, history.outcomes.get(at));
     if (place !== undefined) checked.take(...place);
     if (checked.end !== "left") continue;
     checked.end = undefined;
@@ -29,12 +29,24 @@ export function replayOn<State>(
   if (isOver) checked.end ??= "left";
 }
 
-/** Several outcomes of a crash may have the same event. They differ in the state that they leave. */
-function placeOf<State>(walk: Walk<State>, event: Event, survivor: Value) {
-  if (event.kind !== "restart" || survivor === undefined) return walk.placeOf({ event, choice: 0 });
-  const node = walk.system.components.findIndex(({ name }) => name === event.node);
-  for (let choice = 0; ; choice++) {
+/** Among the outcomes that have the same event, it takes the one that is most like that of the simulator. */
+function placeOf<State>(walk: Walk<State>, event: Event, outcome: Outcome | undefined) {
+  let best = walk.placeOf({ event, choice: 0 });
+  if (best === undefined || outcome === undefined) return best;
+  let most = likenessOf(walk, best[2], outcome);
+  for (let choice = 1; ; choice++) {
     const place = walk.placeOf({ event, choice });
-    if (place === undefined || sameValue(applied(place[2], walk.cells)[node]!.value, survivor)) return place;
+    if (place === undefined) return best;
+    const likeness = likenessOf(walk, place[2], outcome);
+    if (likeness > most) [best, most] = [place, likeness];
   }
+}
+
+/** Counts the components and the sent messages that agree. Some never do, since the simulator neglects them. */
+function likenessOf<State>(walk: Walk<State>, step: Step, { values, sent }: Outcome): number {
+  const components = applied(step, walk.cells).filter(({ value }, at) => sameValue(value, values[at]));
+  const messages = step.sent.filter(({ event }) =>
+    sent.some(({ to, message }) => event.kind === "deliver" && event.node === to && sameValue(event.message, message)),
+  );
+  return components.length + messages.length;
 }

@@ -26,7 +26,7 @@ const WITH_INVARIANTS = 2;
 const PATIENT = 4;
 
 /** All that determines a run. */
-export interface RunPlan<State> {
+export interface RunSettings<State> {
   readonly seed: number;
   /** So many of its first steps are careful (live-system.ts). */
   readonly carefulSteps: number;
@@ -35,10 +35,12 @@ export interface RunPlan<State> {
   readonly safety: readonly Evaluable<State>[];
   readonly recoveries: readonly Always<State>[];
   readonly witnesses: readonly Sometimes<State>[];
-  /** Whether to try the real `recovers` in one state of the faulty phase, and after a missed goal. */
-  readonly probes: boolean;
-  readonly followsMiss: boolean;
+  /** The `recovers` properties that may be evaluated for each reason. */
+  readonly affordable: Readonly<Record<Reason, readonly Always<State>[]>>;
 }
+
+/** The real `recovers` is tried as a sample in the last state of the faulty phase, and after a missed goal. */
+export type Reason = "sample" | "miss";
 
 /** Without a property, it is about an exception in a step. */
 export interface Suspicion<State> {
@@ -52,21 +54,20 @@ export class SimulatedRun<State> {
   /** The witnesses that it seems to reach, with the number of steps. */
   readonly reached = new Map<Sometimes<State>, number>();
   /** Where the real `recovers` has been tried, and with how many fault-free steps. */
-  readonly attempts: { readonly property: Always<State>; readonly reason: "probe" | "miss"; readonly steps: number }[] =
-    [];
+  readonly attempts: { readonly property: Always<State>; readonly reason: Reason; readonly steps: number }[] = [];
   readonly continuations = newTally("verdicts");
   history!: History;
   private readonly live: LiveSystem<State>;
-  readonly plan: RunPlan<State>;
+  readonly settings: RunSettings<State>;
   private readonly random: Random;
   private readonly isOver: (() => boolean) | undefined;
   /** The property that is being evaluated, which gets the blame for an exception. */
   private evaluating: Evaluable<State> | undefined;
 
-  constructor(live: LiveSystem<State>, plan: RunPlan<State>, isOver?: () => boolean) {
+  constructor(live: LiveSystem<State>, settings: RunSettings<State>, isOver?: () => boolean) {
     this.live = live;
-    this.plan = plan;
-    this.random = new Random(plan.seed);
+    this.settings = settings;
+    this.random = new Random(settings.seed);
     this.isOver = isOver;
   }
 
@@ -90,19 +91,27 @@ export class SimulatedRun<State> {
   }
 
   private playPhases(): void {
-    const { live, random, plan } = this;
-    live.start(random, plan.carefulSteps > 0);
+    const { live, random, settings } = this;
+    live.start(random, settings.carefulSteps > 0);
     const timeline = new Timeline(live, random);
-    const recovery = plan.recoveries.length > 0 ? random.pick(plan.recoveries) : undefined;
+    live.history.conditions = timeline.conditions;
+    const recovery = this.drawGoal();
     this.continuations.pick = random.below(SEEDS);
 
     // Later steps often undo what keeps a cluster from recovering, so some runs calm down early.
     const lastFaultyStep = recovery && random.oneIn(4) ? random.magnitude(7) : Number.POSITIVE_INFINITY;
     const isDone = this.watchForGoal(recovery, []);
     this.advance(timeline, (isSampled) => this.length >= lastFaultyStep || (isSampled && isDone() && random.oneIn(3)));
-    if (recovery && plan.probes && this.isOpen) this.tryToRecover(recovery, "probe");
+    for (const each of settings.affordable.sample) if (this.isOpen) this.tryToRecover(each, "sample");
     if (this.isOpen) this.playCalm(timeline, recovery);
     if (this.suspicion === undefined) this.sample(undefined);
+  }
+
+  /** Draws the property whose goal the run pursues. That of a lemma would end it before the real work is done. */
+  private drawGoal(): Always<State> | undefined {
+    const { recoveries } = this.settings;
+    const essential = recoveries.filter(({ role }) => role !== "auxiliary");
+    return recoveries.length === 0 ? undefined : this.random.pick(essential.length > 0 ? essential : recoveries);
   }
 
   /** The fault-free phase resembles the run of `recovers`, but keeps to the budgets, and is checked for safety. */
@@ -121,19 +130,20 @@ export class SimulatedRun<State> {
     const hasResumed = () => !isPatient && timeline.calmFor > 1 && live.history.events.at(-1)?.kind === "act";
     const isDone = this.watchForGoal(recovery, down);
     const isSatisfied = this.advance(timeline, (isSampled) => hasResumed() || (isSampled && isDone()));
-    if (isSatisfied || this.suspicion !== undefined || !this.plan.followsMiss) return;
-    if (!this.meetsGoal(recovery, down)) this.tryToRecover(recovery, "miss");
+    if (isSatisfied) return;
+    for (const each of this.settings.affordable.miss)
+      if (this.suspicion === undefined && !this.meetsGoal(each, down)) this.tryToRecover(each, "miss");
   }
 
   /** Takes steps until the phase is over, or `isEnough` says so. Returns whether it has. */
   private advance(timeline: Timeline, isEnough: (isSampled: boolean) => boolean): boolean {
-    const { live, random, plan, isOver } = this;
+    const { live, random, settings, isOver } = this;
     while (this.isOpen) {
-      if (this.length >= plan.depth) {
+      if (this.length >= settings.depth) {
         this.end = "cut";
         return false;
       }
-      if (this.length === plan.carefulSteps) live.isCareful = false;
+      if (this.length === settings.carefulSteps) live.isCareful = false;
       live.keepsPast = random.oneIn(SAMPLED);
       if (!timeline.step()) return false;
       const past = live.readPast();
@@ -162,7 +172,7 @@ export class SimulatedRun<State> {
   }
 
   private sample(past: Read | undefined): void {
-    const { safety, witnesses } = this.plan;
+    const { safety, witnesses } = this.settings;
     const present = this.live.readPresent();
     const after = this.viewOf(present);
     const before = past && this.viewOf(past);
@@ -181,7 +191,7 @@ export class SimulatedRun<State> {
         this.reached.set(witness, this.length);
   }
 
-  private tryToRecover(property: Always<State>, reason: "probe" | "miss"): void {
+  private tryToRecover(property: Always<State>, reason: Reason): void {
     const { continuations } = this;
     const { steps } = continuations;
     const present = this.live.readPresent();

@@ -53,6 +53,11 @@ export class Sides {
     return this.sides[a.number]! * this.sides[b.number]! < 0;
   }
 
+  /** Returns whether two nodes are on the same side. An outsider is on neither. */
+  join(a: LiveNode, b: LiveNode): boolean {
+    return this.sides[a.number]! * this.sides[b.number]! > 0;
+  }
+
   heal(): void {
     this.sides.fill(0);
   }

@@ -2,8 +2,8 @@
  * Chooses the steps of one run, as a discrete-event simulation. It has a faulty phase, in which *disturbances* split
  * the nodes, force takeovers and cause crashes, and then a fault-free one.
  *
- * A partition is only a delay, which needs no budget. A message that goes missing is lost if the budget allows that,
- * and otherwise stays in flight.
+ * A split is only a delay, which needs no budget, but it may come with a real partition. A message that goes missing
+ * is lost if the budget allows that, and otherwise stays in flight.
  */
 
 import { memoised } from "../../base/memo.ts";
@@ -75,12 +75,12 @@ interface Crash {
   readonly node: LiveNode;
 }
 
-type Item = Cause | Crash | "disturbance" | "calm";
+type Item = Cause | Crash | "disturbance" | "partition" | "heal" | "calm";
 
 export class Timeline {
+  readonly conditions: Conditions;
   private readonly live: LiveSystem<unknown>;
   private readonly random: Random;
-  private readonly conditions: Conditions;
   private readonly agenda = new Agenda<Item>();
   private readonly sides: Sides;
   private readonly places: readonly Place[];
@@ -105,7 +105,7 @@ export class Timeline {
     const timeouts = live.left("timeout");
     this.live = live;
     this.random = random;
-    this.conditions = drawConditions(random, live.nodes, timeouts);
+    this.conditions = drawConditions(random, live, timeouts);
     this.sides = new Sides(live.nodes, this.conditions, random);
     this.isTight = isTight(timeouts);
     this.reserve = this.isTight || !Number.isFinite(timeouts) ? -1 : RESERVE * timeouts;
@@ -148,6 +148,7 @@ export class Timeline {
     this.calmSince = agenda.now;
     this.deadline = agenda.now + within * TIMEOUT;
     this.sides.heal();
+    agenda.add(0, "heal");
     this.doomed.clear();
     // On a FIFO network, a message that never arrives would block its link.
     if (dropsMessages && live.network.kind !== "fifo") this.droppedUpTo = live.history.events.length;
@@ -169,7 +170,9 @@ export class Timeline {
     const { item } = due;
     if (item instanceof Packet) return this.arrive(item);
     if (item instanceof Own) return item.due === due && this.fire(item);
+    if (item === "heal") return this.live.heal();
     if (this.phase === "calm") return false;
+    if (item === "partition") return this.partition();
     return typeof item === "object" ? this.crash(item) : this.disturb();
   }
 
@@ -334,9 +337,23 @@ export class Timeline {
     this.agenda.add(2 * conditions.period * random.fraction(), "disturbance");
     if (conditions.hasTakeovers) this.takeOver();
     else this.sides.split();
+    if (live.hasBudget("partition")) {
+      if (random.oneIn(2)) this.agenda.add(0, "heal");
+      if (random.chance(conditions.partition)) this.agenda.add(random.below(LATENCY) + 1, "partition");
+    }
     // A link with order cannot leave a message behind, so it resumes as soon as it may.
     if (live.network.kind === "fifo") live.packets.unscheduled.push(...this.held.splice(0));
     return this.mayCrash("destroy") || this.mayCrash("restart");
+  }
+
+  /** Prefers the partitions that leave each of the present sides connected. */
+  private partition(): boolean {
+    const { live, sides, random } = this;
+    const possible = live.possiblePartitions();
+    if (possible.length === 0) return false;
+    const fitting = possible.filter(({ pairs }) => pairs.every(([from, to]) => !sides.join(from, to)));
+    live.partition(random.pick(fitting.length > 0 ? fitting : possible));
+    return true;
   }
 
   private takeOver(): void {

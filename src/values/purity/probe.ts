@@ -19,14 +19,14 @@ let runner: { readonly script: Script; readonly context: Context } | undefined;
 export const isProbing = (): boolean => isActive;
 
 /** Makes probes under one timeout. Each call starts a thread, which takes longer than several probes. */
-export function asProbe(makeTrials: () => void): "finished" | "timed out" {
+export function asProbe(makeProbes: () => void): "finished" | "timed out" {
   const outer = { isActive, console: globalThis.console };
   silent ??= new Console(new Writable({ write: (_chunk, _encoding, done) => done() }));
-  runner ??= { script: new Script("makeTrials()"), context: createContext() };
+  runner ??= { script: new Script("makeProbes()"), context: createContext() };
   const { script, context } = runner;
   globalThis.console = silent;
   isActive = true;
-  context.makeTrials = makeTrials;
+  context.makeProbes = makeProbes;
   try {
     // A timeout skips the `finally` blocks within the script, so these two restore what a call of user code changes.
     during("a probe step", () =>
@@ -37,7 +37,7 @@ export function asProbe(makeTrials: () => void): "finished" | "timed out" {
     if ((thrown as { code?: unknown } | null)?.code === "ERR_SCRIPT_EXECUTION_TIMEOUT") return "timed out";
     throw thrown;
   } finally {
-    context.makeTrials = undefined;
+    context.makeProbes = undefined;
     isActive = outer.isActive;
     globalThis.console = outer.console;
   }

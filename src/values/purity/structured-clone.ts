@@ -26,7 +26,9 @@ let isReplaced = false;
 
 const cloneAsPlain: typeof structuredClone = (value, options) => {
   try {
-    return native(plainCopy(value, new Map()) as typeof value, options);
+    const cloning: Cloning = { copies: new Map(), isComplete: options === undefined };
+    const copy = plainCopy(value, cloning) as typeof value;
+    return cloning.isComplete ? copy : native(copy, options);
   } catch (thrown) {
     if (thrown instanceof Cycle) return native(value, options);
     throw thrown;
@@ -36,14 +38,25 @@ const cloneAsPlain: typeof structuredClone = (value, options) => {
 /** Signals a cyclic value. It cannot be part of a state, so the native function can clone it. */
 class Cycle extends Error {}
 
-/** Copies a value, preserving sharing only between mutable objects. In `copies`, undefined marks a copy in progress. */
-function plainCopy(value: Value, copies: Map<object, object | undefined>): Value {
-  if (typeof value !== "object" || value === null || !hasParts(value)) return value;
+interface Cloning {
+  /** Undefined marks a copy in progress. */
+  readonly copies: Map<object, object | undefined>;
+  /** Unset if the native function, which is much slower, has something to clone or to refuse. */
+  isComplete: boolean;
+}
+
+/** Copies a value, preserving sharing only between mutable objects. */
+function plainCopy(value: Value, cloning: Cloning): Value {
+  const { copies } = cloning;
+  if (typeof value !== "object" || value === null || !hasParts(value)) {
+    cloning.isComplete &&= value === null || !["object", "function", "symbol"].includes(typeof value);
+    return value;
+  }
   const known = copies.get(value);
   if (known !== undefined) return known;
   if (copies.has(value)) throw new Cycle();
   copies.set(value, undefined);
-  const part = (item: Value) => plainCopy(item, copies);
+  const part = (item: Value) => plainCopy(item, cloning);
   // `map` preserves holes.
   const copy = Array.isArray(value) ? value.map(part) : mapParts(value, part);
   if (Object.isFrozen(value)) copies.delete(value);

@@ -4,7 +4,6 @@ import { describe, expect, test } from "vitest";
 import { CheckedWalk } from "../../../src/simulate/checking/checked-walk.ts";
 import { duplicatedLate } from "../../../src/simulate/guided/late-duplicates.ts";
 import { Runner } from "../../../src/simulate/runner.ts";
-import { GUIDED, STRATEGIES } from "../../../src/simulate/strategies/strategies.ts";
 import { Random } from "../../../src/walk/random.ts";
 import { scheduleOf } from "../../../src/walk/walk.ts";
 import { sameInAllModes } from "../../differential/random-runs.ts";
@@ -14,11 +13,11 @@ const MODELS = [dice({ duplication: 1 }), earlyAck(), lease(), takeover(), numbe
 
 describe.each(MODELS)("$name", (model) => {
   test("has a bug that guided runs find", async () => {
-    expect((await simulate(model, { seed: 1, strategy: GUIDED, runs: 256 })).verdict).toBe("violated");
+    expect((await simulate(model, { seed: 1, strategy: "guided", runs: 256 })).verdict).toBe("violated");
   });
 });
 
-test.each(Object.keys(STRATEGIES))("the strategy %s takes every kind of event and outcome", (strategy) => {
+test.each(["uniform", "paced"])("the strategy %s takes every kind of event and outcome", (strategy) => {
   const seen = new Set<string>();
   for (const system of [...MODELS.map(({ system }) => system), heartbeats({ pause: 3 })]) {
     const runner = new Runner({ system, properties: [] }, { seed: 1, strategy, depth: 30, audit: "none" });
@@ -62,7 +61,7 @@ test("whether a message is duplicated does not depend on how its handler runs, i
   });
   const network = bag({ noop: "consume" });
   const system = actorSystem({ nodes: { node: [node, node, node] }, network, faults: { duplication: 1 } });
-  expect(sameInAllModes({ system, properties: [] }, 1).map(({ strategy }) => strategy)).toContain(GUIDED);
+  expect(sameInAllModes({ system, properties: [] }, 1).map(({ strategy }) => strategy)).toContain("guided");
 });
 
 test("states are counted without their zones, as in a search", async () => {

@@ -103,7 +103,7 @@ test("one timeout of a probe, as after a pause of the machine, changes no answer
     assign(self);
   });
   isPaused = true;
-  expect([hasForgotten(), isPaused, run.walk.hasStoppedTrials]).toEqual([true, false, false]);
+  expect([hasForgotten(), isPaused, run.walk.hasStoppedProbes]).toEqual([true, false, false]);
 });
 
 test("mutation testing does not see probe steps", async () => {

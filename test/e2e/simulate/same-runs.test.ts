@@ -7,7 +7,7 @@ import { multiPaxos } from "../../../models/multi-paxos/index.ts";
 import { twoPhaseCommit } from "../../../models/two-phase-commit/index.ts";
 import { IndependentRuns } from "../../../src/simulate/independent-runs.ts";
 import { ROUND, Runner } from "../../../src/simulate/runner.ts";
-import { PORTFOLIO } from "../../../src/simulate/strategies/strategies.ts";
+import { PORTFOLIO } from "../../../src/simulate/strategies.ts";
 import { expectSameRuns } from "../../simulate/same-runs.ts";
 
 const DEPTH = 40;

@@ -471,6 +471,6 @@ test("a run with many unsynced writes does not overwhelm the walk", async () => 
     },
   });
   const system = actorSystem({ nodes: { cache: [node] }, network: bag({ noop: "consume" }), faults: { restart: 99 } });
-  const runner = new Runner({ system, properties: [] }, { audit: "none" });
-  for (const seed of [1, 2, 3]) expect(() => runner.playFirst("in-place", new Random(seed), 0)).not.toThrow();
+  const runs = new IndependentRuns({ system, properties: [] }, { strategy: "in-place", audit: "none" });
+  for (const seed of [1, 2, 3]) expect(() => runs.play(seed)).not.toThrow();
 });

@@ -1,10 +1,10 @@
 /**
  * Spreads timeouts, faults and actions over a run. Such events are pending from the start and limited by budgets, so a
- * strategy that ranks them with the deliveries spends the budgets before there is any state to damage.
+ * uniform choice among them and the deliveries spends the budgets before there is any state to damage.
  *
- * In a paced run, the strategy orders the deliveries. Now and then, and whenever it has nothing to choose from, a
- * spontaneous event is drawn instead. Some bugs need early faults as well as a late one, so in an *eager* run the
- * strategy may also choose the first spontaneous event of each type, and only the repetitions wait to be drawn.
+ * A paced run usually picks a delivery. Now and then, and whenever there is none, it draws a spontaneous event instead.
+ * Some bugs need early faults as well as a late one, so an *eager* run picks the first spontaneous event of each type
+ * like a delivery, and only the repetitions wait to be drawn.
  *
  * Pacing adds two coincidences that independent draws rarely produce: a timer fires at two nodes at once, and a node
  * crashes right after it has reacted.
@@ -12,7 +12,7 @@
 
 import type { InternedEvent } from "../../walk/interned-event.ts";
 import type { Random } from "../../walk/random.ts";
-import { type Choose, chosenAmong, isAnswer, type SchedulerView, type Strategy } from "./scheduler.ts";
+import { type Choose, chosenAmong, isAnswer, type RunView } from "./choose.ts";
 
 /** The share of the runs that are eager. */
 const EAGER = 3 / 5;
@@ -25,16 +25,10 @@ const AIMING = 3 / 4;
 /** The base-2 logarithm of the most reactions before an aimed crash. */
 const BEFORE_CRASH = 4;
 
-/** Returns a strategy that paces its runs, and otherwise chooses as the given one does. */
-export function withPacing(strategy: Strategy): Strategy {
-  return () => {
-    const scheduler = strategy();
-    return (random) => {
-      const choose = scheduler(random);
-      const pace = new Pace(random);
-      return (view) => pace.choose(view, choose);
-    };
-  };
+/** Returns a function that paces one run, and otherwise chooses as the given one does. */
+export function withPacing(choose: Choose, random: Random): Choose {
+  const pace = new Pace(random);
+  return (view) => pace.choose(view, choose);
 }
 
 type Test = (move: InternedEvent) => boolean;
@@ -66,7 +60,7 @@ class Pace {
     this.reactionsBeforeCrash = random.magnitude(BEFORE_CRASH);
   }
 
-  choose(view: SchedulerView, choose: Choose): number {
+  choose(view: RunView, choose: Choose): number {
     const { events, last, depth } = view;
     const isOffered: Test = (move) => isAnswer(move) || this.isEagerFor(move);
     if (depth > this.depth) {
@@ -80,7 +74,7 @@ class Pace {
     return position ?? chosenAmong(view, choose, isOffered);
   }
 
-  /** Returns whether the strategy may choose a spontaneous event. */
+  /** Returns whether a spontaneous event is picked like a delivery. */
   private isEagerFor(move: InternedEvent): boolean {
     return this.isEager && !this.firsts.some((first) => isAlike(first, move));
   }

@@ -1,5 +1,5 @@
 /**
- * Gives the partitions and pauses of a scheduled run a start and a duration. Otherwise the end of a fault is one of a
+ * Gives the partitions and pauses of a paced run a start and a duration. Otherwise the end of a fault is one of a
  * few pending events at every step, and the odds that the fault outlasts a timeout fall exponentially with the number
  * of heartbeats in that timeout.
  */
@@ -9,9 +9,9 @@ import type { InternedEvent } from "../../walk/interned-event.ts";
 import type { Random } from "../../walk/random.ts";
 import type { Walk } from "../../walk/walk.ts";
 import type { CheckedWalk } from "../checking/checked-walk.ts";
-import { type Choose, chosenAmong } from "./scheduler.ts";
+import { type Choose, chosenAmong } from "./choose.ts";
 
-/** One run in so many is left to its strategy. */
+/** One run in so many has no such plan. */
 const UNPLANNED = 4;
 /** The base-2 logarithm of the most steps before a fault. */
 const GAP = 6;

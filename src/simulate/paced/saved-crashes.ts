@@ -1,12 +1,12 @@
 /**
- * Saves the crashes of some scheduled runs for a step that syncs several times. Otherwise a small budget is spent on
+ * Saves the crashes of some paced runs for a step that syncs several times. Otherwise a small budget is spent on
  * the ordinary writes at the beginning, long before a rare step such as a compaction.
  */
 
 import type { InternedEvent } from "../../walk/interned-event.ts";
 import type { Random } from "../../walk/random.ts";
 import type { Walk } from "../../walk/walk.ts";
-import { type Choose, chosenAmong } from "./scheduler.ts";
+import { type Choose, chosenAmong } from "./choose.ts";
 
 /** One run in so many saves its crashes. */
 const SAVING = 3;

@@ -1,6 +1,5 @@
 /**
- * The events that a strategy chooses from. An event that turns out to do nothing is dropped,
- * and another is drawn.
+ * The events that a paced run chooses from. An event that turns out to do nothing is dropped, and another is drawn.
  *
  * A dropped event may have an effect later, so it is tried again when the state that it reads changes. Most dropped
  * messages are obsolete for good, and a long run collects dozens of them. A change to a node therefore retries only
@@ -49,7 +48,6 @@ export class PendingEvents<State> {
    */
   draw(choose: () => number): number {
     const { walk, groups, indices } = this;
-    if (walk.depth === 0) this.clear();
     this.retrySome();
     if (walk.depth % RETRY_INTERVAL === 0) this.retryInTurn();
     this.list();
@@ -131,7 +129,7 @@ export class PendingEvents<State> {
     }
   }
 
-  /** Empties the pending events. Call it before the walk replaces its moves. */
+  /** Empties the pending events. Call it before each run. */
   clear(): void {
     this.turn = 0;
     this.events.length = 0;
