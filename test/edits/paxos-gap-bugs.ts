@@ -1,7 +1,7 @@
 /** Model-labelled bugs like those of paxos-bugs.ts, but aimed at what an earlier job left out. */
 import type { Bug } from "./paxos-bugs.ts";
 
-/** They need a long log, an empty string, a lost disk, or a property besides the guarantees. */
+/** They need a long log, an empty string, a lost disk, or a lemma or another property besides the guarantees. */
 export const lectureBugs: readonly Bug[] = [
   {
     name: "last-slot-sorted-as-text",
@@ -109,6 +109,53 @@ export const lectureBugs: readonly Bug[] = [
         right: "adoptReport(self, report, rules);",
         wrong:
           "adoptReport(self, report, rules);\nif (all.length - 1 - self.unheard.size > all.length / 2) self.unheard.clear();",
+      },
+    ],
+  },
+  {
+    name: "seen-request-blocks-retry",
+    about: "A leader ignores every request for which it has ever voted, although that vote may have lost.",
+    changes: [
+      {
+        file: "leader.ts",
+        right: "slotOf(self, self.leadership, client, number) !== undefined",
+        wrong: "self.seen.has(client + number)",
+      },
+      {
+        file: "replica.ts",
+        right: "  self.votes.set(slot, { epoch, value });\n",
+        wrong:
+          "  self.votes.set(slot, { epoch, value });\n  if (value !== NOOP) self.seen.add(value.client + value.number);\n",
+      },
+      { file: "server.ts", right: "      leadership: null,", wrong: "      seen: new Set(),\n      leadership: null," },
+      {
+        file: "state.ts",
+        right: "  sessions: Map<Address, Session>; // by client",
+        wrong: "  seen: Set<string>;\n  sessions: Map<Address, Session>; // by client",
+      },
+    ],
+  },
+  {
+    name: "epoch-reused-after-restart",
+    about: "A server derives its next epoch from a field that a crash erases.",
+    changes: [
+      { file: "leader.ts", right: "servers, self.promised);", wrong: "servers, self.latest);\n  self.latest = epoch;" },
+      { file: "recovery.ts", right: "self.promised = promised;", wrong: "self.promised = self.latest = promised;" },
+      { file: "replica.ts", right: "  self.promised = epoch;\n}", wrong: "  self.promised = self.latest = epoch;\n}" },
+      {
+        file: "replica.ts",
+        right: "self.promised = epoch;\n  // Step",
+        wrong: "self.promised = self.latest = epoch;\n  // Step",
+      },
+      {
+        file: "server.ts",
+        right: "      leadership: null,",
+        wrong: "      latest: NO_EPOCH,\n      leadership: null,",
+      },
+      {
+        file: "state.ts",
+        right: "  sessions: Map<Address, Session>; // by client",
+        wrong: "  latest: Epoch;\n  sessions: Map<Address, Session>; // by client",
       },
     ],
   },

@@ -17,17 +17,10 @@ const plainBugs = (["inventsRequest", "adoptsOutdatedVote"] as const).map((name)
 const bugs = [...knownBugs, ...blindBugs, ...lectureBugs, ...aimedWithinLimits, ...plainBugs, ...paxosMistakes];
 const ofCheck = bugs.map(({ name }) => name).filter((name) => name !== FOR_A_TEST);
 
-/** Naming the part of the job that catches a bug saves the drawn runs before it. */
+/** Naming the part of the job that catches a bug saves the runs and searches before it. */
 const CAUGHT_BY: Readonly<Record<string, string>> = {
-  "last-slot-sorted-as-text": "paxos/long",
-  "promise-capped-at-32-votes": "paxos/long",
-  "resend-renumbers": "paxos/long",
-  "oldest-request-sorted-as-text": "paxos/long",
   "promise-not-recovered": "paxos/replacement",
 };
-
-/** The job misses this one with its default seed, and leaves it to the nightly runs. */
-const FOR_THE_NIGHT = "recovers-only-unexecuted-slots";
 
 const VIOLATED = { status: 1, stdout: expect.stringMatching(/✗ .* violated/) };
 
@@ -42,8 +35,7 @@ async function projectWith(bug: string) {
 
 test.each(ofCheck)("synod check fails on %s", async (bug) => {
   const { synod } = await projectWith(bug);
-  const runs = bug === FOR_THE_NIGHT ? ["--runs", "512"] : [];
-  const ran = synod("check", CAUGHT_BY[bug] ?? "paxos", ...runs, "--bail", "--shrink-time", "0");
+  const ran = synod("check", CAUGHT_BY[bug] ?? "paxos", "--bail", "--shrink-time", "0");
   if (bug === ORDER_DEPENDENT && ran.status === 2) expect(ran.stdout + ran.stderr).toMatch(/SYN013.*sessions/);
   else expect(ran).toMatchObject(VIOLATED);
 });

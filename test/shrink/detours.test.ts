@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { type Run, schedules, transitionSystem } from "synod";
 import { expect, test } from "vitest";
 import { shrinkWith } from "../../src/shrink/shrink.ts";
+import { seeds } from "../seeds.ts";
 import { blinking, runOf } from "./blinking.ts";
 
 interface Track {
@@ -39,7 +40,9 @@ test("a run that fails the test's own predicate shrinks to a shortest run to its
     next: ({ place }: Track) => (place === 0 ? { place: 5 } : undefined),
   };
   const track = transitionSystem<Track>({ initial: { place: 0 }, actions: [...steps, jump] });
-  const runs = schedules(track, { strategy: "uniform", depth: 10 });
+  const runsWith = (runSeed: number) => schedules(track, { strategy: "uniform", depth: 10, runSeed });
+  const omitsJump = (seed: number) => fc.sample(runsWith(seed), 1)[0]?.states[1]?.place === 1;
+  const runs = runsWith(seeds(10).find(omitsJump) ?? -1);
   const lengths: number[] = [];
   const isNear = ({ states, events }: Run<Track>) => {
     if (states.every(({ place }) => place < 6)) return true;

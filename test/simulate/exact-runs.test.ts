@@ -51,19 +51,10 @@ test("a seed gives the same runs with each strategy", async () => {
   }
   expect(counts).toMatchInlineSnapshot(`
     {
-      "bursts": "126 steps, 108 states",
-      "delays": "104 steps, 68 states",
-      "few": "136 steps, 114 states",
       "guided": "4441 steps, 3006 states",
-      "hold": "135 steps, 120 states",
-      "novelty": "158 steps, 140 states",
+      "in-place": "6497 steps, 196 states",
       "paced": "129 steps, 113 states",
-      "pct": "115 steps, 93 states",
-      "pct-messages": "139 steps, 122 states",
-      "portfolio": "293 steps, 248 states",
-      "pos": "146 steps, 130 states",
-      "starve": "144 steps, 117 states",
-      "swarm": "157 steps, 145 states",
+      "portfolio": "300 steps, 255 states",
       "uniform": "133 steps, 117 states",
     }
   `);
@@ -73,27 +64,27 @@ test("a seed gives the same report of a pass", async () => {
   expect(await printed("key.ts", "--set serves=first --runs 20 --coverage")).toMatchInlineSnapshot(`
     "✓ key  no failure in 21 runs  with serves=first returns=true
         seed 1
-        11,261 steps · 157 states
+        19,261 steps · 171 states
         20 runs checked in every step, and 1 sampled in the simulator
         0.00 s · N steps/s · N MB
         13 of 21 runs cut off after up to 4,000 steps
         · the-first-gets-in
-          goal reached after 9 steps (median), 13 (90%), 19 at most; 6 still pending when the run ended
+          goal reached after 9 steps (median), 12 (90%), 19 at most; 6 still pending when the run ended
         not checked: the-first-can-get-in (\`possible\` needs a search)
 
-        coverage: 7,850 new states per 1,000 runs at the end, 0.5 % of the states in a run are new,
-        at least 159 states are reachable by such runs
-        states by number of runs: 20: 157
-        ask     guest 1.50k, porter 1.80k
-        return  guest 1.19k, porter 1.30k
-        take    guest 1.47k
+        coverage: 8,550 new states per 1,000 runs at the end, 0.7 % of the states in a run are new,
+        at least 175 states are reachable by such runs
+        states by number of runs: 20: 171
+        ask     guest 3.10k, porter 3.41k
+        return  guest 2.79k, porter 2.90k
+        take    guest 3.07k
     "
   `);
 });
 
 test("a seed gives the same report of a failure", async () => {
   expect(await printed("lock.ts", "--set clients=3 --set bug=double-grant")).toMatchInlineSnapshot(`
-    "✗ mutual-exclusion  lock  violated after 6 steps, down from 11
+    "✗ mutual-exclusion  lock  violated after 6 steps
         run 1 with seed 1 · no shorter trace exists · with clients=3 bug=double-grant
 
        1  client 0             ask       phase: idle → waiting
@@ -112,7 +103,7 @@ test("a seed gives the same report of a failure", async () => {
         page: reports/traces/lock.mutual-exclusion.random.shrunk.html
         original: reports/traces/lock.mutual-exclusion.random.json
 
-    FAIL  1 failed: lock   1 run with seed 1, 11 steps in 0.00 s
+    FAIL  1 failed: lock   1 run with seed 1, 6 steps in 0.00 s
     "
   `);
 });

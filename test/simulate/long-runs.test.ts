@@ -16,6 +16,7 @@ import {
 import { expect, test } from "vitest";
 import { PAGE } from "../../src/report/parts/layout.ts";
 import { cutText } from "../../src/report/text.ts";
+import { IndependentRuns } from "../../src/simulate/independent-runs.ts";
 import { ROUND, Runner } from "../../src/simulate/runner.ts";
 import { modelOf } from "../model-of.ts";
 
@@ -66,9 +67,11 @@ test("a draw of the opening gets simulated runs too", async () => {
   expect((await simulate(model.configured("drawn"), { seed: 1, runs: 2 })).verdict).toBe("violated");
 });
 
-test("the limit on simulated runs grows when it cuts one off", async () => {
-  const { inPlace } = await simulate(modelOf(rally(4100), below(9999)), { seed: 1, runs: 3, strategy: "in-place" });
-  expect(inPlace?.steady).toMatchObject({ cut: 1, longest: 4100 });
+test("the limit on simulated runs grows when it cuts one off", () => {
+  const runner = new Runner(modelOf(rally(4100), below(9999)), { strategy: "in-place", audit: "none" });
+  // Run 0 would lift the limit at once.
+  for (const run of [1, 2, 3]) runner.play(run);
+  expect(runner.simulatorTotals.extent.steady).toMatchObject({ cut: 1, longest: 4100 });
 });
 
 test("a given depth cuts simulated runs off, and the report says so", async () => {

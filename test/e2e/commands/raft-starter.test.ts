@@ -20,3 +20,30 @@ test.for([
   const { stdout } = synod("check", "raft-log/tiny", "--set", `servers=${servers}`, "--shrink-time", "0");
   expect(stdout).toContain(`✗ ${property} `);
 });
+
+test.for([
+  [1, ""],
+  [0, "self.elapsed = 0;"],
+] as const)("a Raft that counts ticks exits with %i if a leader's message does `%s`", async ([status, reset]) => {
+  const { folder, synod } = await starterProject("--raft");
+  const tick = `tick: { after: 50, run(self, context) {
+      if (isLeader(self)) return replicateToAll(self, context);
+      if (++self.elapsed < 4 + 2 * context.index) return;
+      self.elapsed = 0;
+      startElection(self, context);
+    } },`;
+  const edits = [
+    ["initial: initialServer", "initial: () => ({ ...initialServer(), elapsed: 0 })"],
+    ["election: { after: [150, 300], enabled: (self) => !isLeader(self), run: startElection },", tick],
+    ["heartbeat: { after: 50, enabled: isLeader, run: replicateToAll },", ""],
+    ['context.resetTimer("election");', "self.elapsed = 0;"],
+    ['  resetTimer("election");\n  return true;', `${reset} return true;`],
+  ] as const;
+  applyEdits(
+    folder,
+    edits.map(([right, wrong]) => ({ file: "server.ts", right, wrong })),
+    "raft",
+  );
+  const only = ["--property", "leaders-stay-in-office", "--set", "servers=2", "--runs", "2", "--shrink-time", "0"];
+  expect(synod("check", "raft-log/tiny", ...only)).toMatchObject({ status });
+});

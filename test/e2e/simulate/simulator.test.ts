@@ -21,6 +21,7 @@ import { paxos } from "../../../models/paxos/index.ts";
 import { accountOf } from "../../../src/report/account.ts";
 import { lostShortcutTexts, simulatorText } from "../../../src/report/shortcuts.ts";
 import { heuristicsWithout } from "../../../src/simulate/heuristics.ts";
+import { IndependentRuns } from "../../../src/simulate/independent-runs.ts";
 import { merged } from "../../../src/simulate/results/conclusion.ts";
 import { ROUND, Runner } from "../../../src/simulate/runner.ts";
 import type { LiveNode, Own } from "../../../src/simulate/simulator/live-node.ts";

@@ -9,3 +9,8 @@ test.each(["vr.ts", "zab.ts", "chain.ts", "members.ts"])("%s passes", (model) =>
 test("the search of Mencius ends by itself", () => {
   expect(checkEdited("mencius.ts/")).toMatchObject({ status: 3, text: expect.stringContaining("shrink it with") });
 });
+
+test("the guided runs of the job find the lost operation in the state transfer of Viewstamped Replication", () => {
+  const found = checkEdited("vr-state-transfer.ts", [], "--shrink-time", "0", "--verbose");
+  expect(found).toMatchObject({ status: 1, text: expect.stringContaining("strategy guided") });
+});
