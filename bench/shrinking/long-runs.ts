@@ -7,8 +7,9 @@ import type { Evaluable } from "../../src/define/property.ts";
 import type { Checkable } from "../../src/index.ts";
 import { Runs, type Step } from "../../src/shrink/runs.ts";
 import type { Failure } from "../../src/shrink/shrink.ts";
-import { Runner, resolved } from "../../src/simulate/runner.ts";
+import { Runner } from "../../src/simulate/runner.ts";
 import type { TraceStep } from "../../src/trace/replay.ts";
+import { resolved } from "../../src/walk/resolved.ts";
 import { randomNumbers } from "../../test/shrink/random-numbers.ts";
 import { RandomWalks } from "../../test/shrink/random-walk.ts";
 

@@ -20,8 +20,8 @@ import {
   shrinkWith,
 } from "../shrink/shrink.ts";
 import type { MetFailure } from "../simulate/executor.ts";
-import { resolved } from "../simulate/runner.ts";
 import { ModelError, ThrownAfter, withTrace } from "../trace/exception.ts";
+import { resolved } from "../walk/resolved.ts";
 import type { CheckContext } from "./context.ts";
 import type { CheckOptions } from "./options.ts";
 

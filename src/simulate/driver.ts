@@ -69,6 +69,8 @@ export class Driver<State> {
   /** The last stretch that this thread has begun. */
   private own: Executor<State> | undefined;
   private pool: WorkerPool<Report, Report> | undefined;
+  /** When the workers abandon their runs, as a Unix timestamp in milliseconds. */
+  private deadline = Number.POSITIVE_INFINITY;
   private endWait: (() => void) | undefined;
 
   /** This thread abandons its run when `isOver` returns true. */
@@ -92,10 +94,6 @@ export class Driver<State> {
   get failuresAhead(): MetFailure[] {
     const runs = [...this.stretches.values()].flatMap(({ runs }) => runs);
     return runs.flatMap(({ failures }) => failures).sort((a, b) => a.run - b.run);
-  }
-
-  get hasWorkers(): boolean {
-    return this.pool !== undefined;
   }
 
   get areWorkersLoading(): boolean {
@@ -147,21 +145,32 @@ export class Driver<State> {
     });
   }
 
-  /** Lets workers take the stretches that follow the current one. Only the first call has an effect. */
+  /** Lets workers take the stretches that follow the current one. It has no effect while there are workers. */
   startWorkers(workers: WorkerOptions, secondsLeft: number): void {
-    const data: StretchesInput = { model: workers.data, plan: this.plan, deadline: Date.now() + 1000 * secondsLeft };
+    if (this.pool !== undefined) return;
+    this.deadline = Date.now() + 1000 * secondsLeft;
+    const data: StretchesInput = { model: workers.data, plan: this.plan, deadline: this.deadline };
     const receive = (nth: number, report: Report) => {
       this.stretches.set(nth, report);
       this.isOutOfMemory ||= report.isHeapFull;
     };
-    this.pool ??= new WorkerPool({ ...workers, data }, this.horizon, {
+    this.pool = new WorkerPool({ ...workers, data }, this.horizon, {
       first: this.nth + 1,
+      isTaken: (nth) => this.stretches.get(nth)?.hasEnded === true,
       onNews: receive,
       onEnd: (nth, report) => {
         if (report !== undefined) receive(nth, report);
         this.endWait?.();
       },
     });
+  }
+
+  /** Stops the workers if their time is over, although the caller has some left because it has paused. */
+  async dismissLateWorkers(secondsLeft: number): Promise<void> {
+    const { pool } = this;
+    if (pool === undefined || Date.now() < this.deadline || secondsLeft < 1) return;
+    this.pool = undefined;
+    await pool.dismiss();
   }
 
   /** Ends the stretches of all threads early, and returns those that the caller has not taken, in order. */

@@ -9,13 +9,14 @@ import type { DrawsResult } from "../define/draws.ts";
 import type { SetTo } from "../define/parameters.ts";
 import { isLiveness } from "../define/property.ts";
 import { ignoringCutOffs } from "../define/undecided.ts";
+import { resolved } from "../walk/resolved.ts";
 import type { RunEnd, Subject } from "./checking/checked-walk.ts";
 import { WaitTally } from "./checking/waits.ts";
 import type { RoundCoverage } from "./results/coverage.ts";
 import { CoverageRecorder } from "./results/coverage-recorder.ts";
 import type { Inventory } from "./results/inventory.ts";
 import type { ThreadPart, UndecidedRun } from "./results/part.ts";
-import { Runner, type RunnerOptions, resolved } from "./runner.ts";
+import { Runner, type RunnerOptions } from "./runner.ts";
 import type { StretchPlace } from "./stretches.ts";
 
 export interface Statistics {

@@ -74,6 +74,12 @@ export class WalkAudit<State> implements Audit {
     return withFullAudits(() => expand(interned, asked));
   }
 
+  /** Adds a value that a component has had elsewhere, so that the warnings consider it. */
+  noteValue(component: number, value: Value): void {
+    this.hasSampled = true;
+    this.search.space.domains[component]!.idOf(value);
+  }
+
   /** Counts an evaluation, and repeats it if it is sampled. Those that create evidence are a type of their own. */
   noteEvaluation(property: Evaluable<State>, before: Cells, after: Cells, hasEvidence: boolean): void {
     if (!this.samples(hasEvidence ? `evidence of ${property.name}` : property.name)) return;

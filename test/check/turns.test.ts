@@ -20,11 +20,11 @@ async function workOf(parts: readonly Part[], isFree = (_at: number) => true): P
     signal: new AbortController().signal,
     isFree,
     onEarlyEnd() {},
-    async check(at, { signal, giveWay, afterTurn }) {
+    async check(at, { signal, pause, afterTurn }) {
       const { name, runs = 0, seconds = 0, hasFailure = false } = parts[at] as Part;
       for (let made = 1; made <= runs; made++) {
         log.push(name);
-        if (made < runs) await giveWay?.(made, Number.POSITIVE_INFINITY);
+        if (made < runs) await pause?.(made, Number.POSITIVE_INFINITY);
       }
       for (let left = seconds; left > 0 && !signal.aborted; left--) {
         log.push(name);

@@ -23,8 +23,8 @@ export const simulatorFaults: readonly CaughtByTest[] = [
   {
     what: "the walk followed the simulator to a crash with too many outcomes",
     file: "src/simulate/runner.ts",
-    right: "losesSubsets(this.system)",
-    wrong: "false",
+    right: "!leadsToTooManyOutcomes(walk, step)",
+    wrong: "true",
     test,
     name: "many unsynced writes",
   },
@@ -103,8 +103,8 @@ export const simulatorFaults: readonly CaughtByTest[] = [
   {
     what: "no simulated run was checked to its end, so a deadlock in every run passed",
     file: "src/simulate/plan.ts",
-    right: "if (repeats()) yield",
-    wrong: "if (false) yield",
+    right: "if (simulator === undefined) return;",
+    wrong: "if (run >= 0) return;",
     test: "test/simulate/whole-runs.test.ts",
     name: "finds a late deadlock",
   },

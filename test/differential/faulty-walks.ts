@@ -5,9 +5,10 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { actorSystem, canonicalText, type System } from "synod";
-import { Runner, resolved } from "../../src/simulate/runner.ts";
+import { Runner } from "../../src/simulate/runner.ts";
 import { choicesIn, enabledIn, stepsWith } from "../../src/trace/interpret.ts";
 import { replay } from "../../src/trace/replay.ts";
+import { resolved } from "../../src/walk/resolved.ts";
 import { applied, outcomesOf, valuesOf } from "../../src/walk/step.ts";
 import type { Walk } from "../../src/walk/walk.ts";
 import { Cluster } from "../oracle/faults/cluster.ts";

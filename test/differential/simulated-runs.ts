@@ -33,6 +33,7 @@ export function compareSimulated<State>(subject: Subject<State>, seed: number, {
       safety,
       recoveries: [],
       witnesses: [],
+      ofWholeRuns: [],
       affordable: { sample: [], miss: [] },
     };
     const { history, suspicion } = new SimulatedRun(live, { ...plan, seed: seedOfRun(seed, number) }).play();

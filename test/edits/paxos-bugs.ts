@@ -299,6 +299,8 @@ export const breakingLemmas = {
   "decisions-have-a-quorum": "follower-learns-on-accept",
   "proposals-are-safe": "last-vote-wins",
   "only-decisions-are-passed-on": "catch-up-serves-votes",
+  "leaders-propose-new-requests": "seen-request-blocks-retry",
+  "takeovers-use-a-new-epoch": "epoch-reused-after-restart",
   "pipelines-are-bounded": "window-counts-open-slots",
   "reply-caches-agree": "install-keeps-local-sessions",
 };

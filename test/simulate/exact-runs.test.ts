@@ -54,7 +54,7 @@ test("a seed gives the same runs with each strategy", async () => {
       "guided": "4441 steps, 3006 states",
       "in-place": "6497 steps, 196 states",
       "paced": "129 steps, 113 states",
-      "portfolio": "300 steps, 255 states",
+      "portfolio": "301 steps, 258 states",
       "uniform": "133 steps, 117 states",
     }
   `);
@@ -64,17 +64,17 @@ test("a seed gives the same report of a pass", async () => {
   expect(await printed("key.ts", "--set serves=first --runs 20 --coverage")).toMatchInlineSnapshot(`
     "✓ key  no failure in 21 runs  with serves=first returns=true
         seed 1
-        19,261 steps · 171 states
+        19,261 steps · 167 states
         20 runs checked in every step, and 1 sampled in the simulator
         0.00 s · N steps/s · N MB
         13 of 21 runs cut off after up to 4,000 steps
         · the-first-gets-in
-          goal reached after 9 steps (median), 12 (90%), 19 at most; 6 still pending when the run ended
+          goal reached after 9 steps (median), 12 (90%), 18 at most; 5 still pending when the run ended
         not checked: the-first-can-get-in (\`possible\` needs a search)
 
-        coverage: 8,550 new states per 1,000 runs at the end, 0.7 % of the states in a run are new,
-        at least 175 states are reachable by such runs
-        states by number of runs: 20: 171
+        coverage: 8,350 new states per 1,000 runs at the end, 1.0 % of the states in a run are new,
+        at least 182 states are reachable by such runs
+        states by number of runs: 20: 167
         ask     guest 3.10k, porter 3.41k
         return  guest 2.79k, porter 2.90k
         take    guest 3.07k
@@ -84,7 +84,7 @@ test("a seed gives the same report of a pass", async () => {
 
 test("a seed gives the same report of a failure", async () => {
   expect(await printed("lock.ts", "--set clients=3 --set bug=double-grant")).toMatchInlineSnapshot(`
-    "✗ mutual-exclusion  lock  violated after 6 steps
+    "✗ mutual-exclusion  lock  violated after 6 steps, down from 11
         run 1 with seed 1 · no shorter trace exists · with clients=3 bug=double-grant
 
        1  client 0             ask       phase: idle → waiting
@@ -103,7 +103,7 @@ test("a seed gives the same report of a failure", async () => {
         page: reports/traces/lock.mutual-exclusion.random.shrunk.html
         original: reports/traces/lock.mutual-exclusion.random.json
 
-    FAIL  1 failed: lock   1 run with seed 1, 6 steps in 0.00 s
+    FAIL  1 failed: lock   1 run with seed 1, 11 steps in 0.00 s
     "
   `);
 });

@@ -21,7 +21,7 @@ export const backupIn = ({ nodes }: Stream) => nodes.backup[0] as Backup;
 type Message = { type: "entry" | "ack" | "snapshto"; id: number };
 
 export interface StreamOptions {
-  readonly bug?: "stall" | "stall after a crash" | "blip" | "typo" | "random" | "overwrite";
+  readonly bug?: "stall" | "stall after a crash" | "blip" | "typo" | "random" | "overwrite" | "abort";
   /** The entry at which the bug strikes. */
   readonly at?: number;
   readonly entries?: number;
@@ -52,11 +52,12 @@ function systemOf(entries: number, { bug, at = 120, isTimed }: StreamOptions) {
       if (bug === "stall after a crash" && self.last >= at) self.isUp = false;
     },
     on: {
-      entry(self, { id }, { send }) {
+      entry(self, { id }, { send, choose }) {
         const strikes = id === at ? bug : undefined;
         if (!self.isUp || strikes === "stall") return;
+        if (strikes === "abort" && choose([0, 1, 2, 3]) === 0) return send("primary 0", { type: "snapshto", id });
         self.last = strikes === "blip" ? -1 : id;
-        if (id === 1) self.log.push({ id });
+        if (id % 10 === 1) self.log.push({ id });
         if (strikes === "overwrite") self.log[0] = { id };
         if (strikes === "typo") send("primary 0", { type: "snapshto", id });
         if (strikes === "random") self.jitter = Math.random();

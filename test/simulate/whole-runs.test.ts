@@ -18,6 +18,7 @@ import {
 import { describe, expect, test } from "vitest";
 import { simulatorText } from "../../src/report/shortcuts.ts";
 import { modelOf } from "../model-of.ts";
+import { seeds } from "../seeds.ts";
 import { backupIn, primaryIn, type Stream, stream } from "./stream.ts";
 
 const unless = (isFine: boolean) => (isFine ? undefined : violation("broken"));
@@ -61,6 +62,14 @@ test("the end of a run is found beyond the simulator's first limit, and beyond i
     { entries: 900, at: 890, isTimed: true },
   ])
     expect((await simulate(stream({ ...options, bug: "stall" }, ends), { seed: 1 })).verdict).toBe("violated");
+});
+
+test("a bug that ends only some runs early is found, although the longest run is a healthy one", async () => {
+  for (const seed of seeds(3)) {
+    const options = { bug: "abort", runs: 2 } as const;
+    expect((await simulate(stream(options, ends), { seed })).failures).toMatchObject([{ run: 1 }]);
+    expect((await simulate(stream(options, positive), { seed })).warnings.join()).toContain("snapshto");
+  }
 });
 
 test("a model without declared runs has the end of a long run checked too", async () => {

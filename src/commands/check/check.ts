@@ -14,7 +14,7 @@ import { type OnChosen, watchingFiles } from "../shared/loading/watched.ts";
 import { previewedAmong } from "../shared/session/previews.ts";
 import { needsStatistics } from "../shared/session/reporters.ts";
 import { tuneForRandomRuns } from "../shared/session/runs.ts";
-import { runSession, type Watchers } from "../shared/session/session.ts";
+import { type Displays, runSession } from "../shared/session/session.ts";
 import { shareOf, weightsIn } from "../shared/session/shards.ts";
 import { skipsOf } from "../shared/session/skips.ts";
 import { unreplayedAmong } from "../shared/session/unreplayed.ts";
@@ -43,7 +43,7 @@ async function checkOnce(terminal: Terminal, options: Options, onChosen: OnChose
   const chosen = shard ? shareOf(names, weightsIn(folder, weightsFile), shard).flatMap((at) => all[at] ?? []) : all;
   await onChosen(chosen);
   if (chosen.some(hasRuns)) tuneForRandomRuns();
-  function sourceFor(saved: readonly SavedFailure[], watchers: Watchers) {
+  function sourceFor(saved: readonly SavedFailure[], displays: Displays) {
     const replayedApart = replays.flatMap((each) => each.replays?.path ?? []);
     const request = {
       folder,
@@ -53,7 +53,7 @@ async function checkOnce(terminal: Terminal, options: Options, onChosen: OnChose
       previewed: previewedAmong(chosen.filter((each) => !each.replays).length, options),
       statistics: needsStatistics(options),
     };
-    return new CheckSource(terminal, request, chosen, watchers);
+    return new CheckSource(terminal, request, chosen, displays);
   }
   const skips = skipsOf(skipped, "check", terminal, options);
   return await runSession({ command: "check", terminal, options, all, chosen, ...skips, sourceFor });

@@ -11,6 +11,7 @@ import { SECOND } from "../../engine/costs.ts";
 import type { Chosen } from "../../job/chosen.ts";
 import type { Hooks } from "../../job/configuration.ts";
 import type { Answer } from "../../report/run.ts";
+import type { Pause } from "../../simulate/simulate.ts";
 
 /** Progress is the share of the runs that have been made, but of at most so many. */
 const FULL_PROGRESS = 64;
@@ -21,7 +22,7 @@ const SEARCHES = { from: 1 / 4, to: 3 / 4 };
 /** The counted work of such an attempt. One that has found a failure goes on to its end. */
 const ATTEMPT = 10 * SECOND;
 
-export type TurnHooks = Pick<Hooks, "signal" | "giveWay" | "afterTurn">;
+export type TurnHooks = Pick<Hooks, "signal" | "pause" | "afterTurn">;
 
 interface Work {
   readonly signal: AbortSignal;
@@ -34,6 +35,8 @@ interface Work {
 }
 
 export class Turns {
+  /** Whether any configuration has worked ahead of its turn. */
+  hasInterleaved = false;
   private readonly chosen: readonly Chosen[];
   private readonly work: Work;
   private readonly tasks = new Map<number, Task>();
@@ -48,9 +51,10 @@ export class Turns {
     this.untried = new Map(searches.map((at, nth) => [at, from + ((to - from) * nth) / searches.length]));
   }
 
-  /** Returns whether this thread has finished a configuration, or is in the middle of it. */
+  /** Returns whether this thread will have the answer. That is not certain during the attempt of a search. */
   has(at: number): boolean {
-    return this.tasks.has(at);
+    const task = this.tasks.get(at);
+    return task !== undefined && (this.chosen[at]?.runs !== undefined || task.ending !== undefined);
   }
 
   /** Works until a configuration has ended. Those with runs must be asked for first. */
@@ -59,8 +63,13 @@ export class Turns {
     const task = this.taskFor(wanted);
     while (task.ending === undefined) {
       const at = signal.aborted || this.chosen[wanted]?.runs === undefined ? wanted : this.nextAfter(wanted);
-      const ending = await (this.untried.has(at) && at !== wanted ? this.attempt(at) : this.taskFor(at).advance());
-      if (ending !== undefined && at !== wanted) onEarlyEnd(at, ending);
+      if (at === wanted) {
+        await task.advance("awaited");
+        continue;
+      }
+      this.hasInterleaved = true;
+      const ending = await (this.untried.has(at) ? this.attempt(at) : this.taskFor(at).advance("ahead"));
+      if (ending !== undefined) onEarlyEnd(at, ending);
     }
     this.tasks.delete(wanted);
     if (task.ending.status === "rejected") throw task.ending.reason;
@@ -85,7 +94,7 @@ export class Turns {
   }
 
   private taskFor(at: number, hooks: TurnHooks = { signal: this.work.signal }): Task {
-    const task = this.tasks.get(at) ?? new Task((giveWay) => this.work.check(at, { ...hooks, giveWay }));
+    const task = this.tasks.get(at) ?? new Task((pause) => this.work.check(at, { ...hooks, pause }));
     this.tasks.set(at, task);
     return task;
   }
@@ -102,7 +111,7 @@ export class Turns {
       },
     });
     this.untried.delete(at);
-    const ending = await task.advance();
+    const ending = await task.advance("ahead");
     if (!tooLong.signal.aborted && !(ending?.status === "fulfilled" && isOutOfMemory(ending.value))) return ending;
     this.tasks.delete(at);
     return undefined;
@@ -112,17 +121,15 @@ export class Turns {
 export const isOutOfMemory = ({ result: { inconclusive } }: Answer): boolean =>
   inconclusive?.kind === "limit" && inconclusive.limit === "memory";
 
-type GiveWay = NonNullable<Hooks["giveWay"]>;
-
 /** The check of one configuration, which works only during `advance`. */
 class Task {
   /** The number of runs that it had made at its last pause. */
   runs = 0;
   ending: PromiseSettledResult<Answer> | undefined;
-  private resume: () => void;
+  private resume: (mayStartWorkers: boolean) => void;
   private onPause = () => {};
 
-  constructor(check: (giveWay: GiveWay) => Promise<Answer>) {
+  constructor(check: (pause: Pause) => Promise<Answer>) {
     this.resume = async () => {
       [this.ending] = await Promise.allSettled([check((runs) => this.pause(runs))]);
       this.onPause();
@@ -130,15 +137,16 @@ class Task {
   }
 
   /** Works until the next pause, and returns the ending instead if that comes first. */
-  async advance(): Promise<PromiseSettledResult<Answer> | undefined> {
+  async advance(role: "awaited" | "ahead"): Promise<PromiseSettledResult<Answer> | undefined> {
     await new Promise<void>((resolve) => {
       this.onPause = resolve;
-      this.resume();
+      // If every configuration had workers, there would be far more threads than cores.
+      this.resume(role === "awaited");
     });
     return this.ending;
   }
 
-  private pause(runs: number): Promise<void> {
+  private pause(runs: number): Promise<boolean> {
     this.runs = runs;
     this.onPause();
     return new Promise((resolve) => {

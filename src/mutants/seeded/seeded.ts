@@ -12,9 +12,10 @@ import { addedTo, type Checkable, type Model } from "../../define/model.ts";
 import { shrink } from "../../shrink/index.ts";
 import { Deadline } from "../../shrink/shrink.ts";
 import type { SimulationResult } from "../../simulate/results/result.ts";
-import { ROUND, Runner, resolved } from "../../simulate/runner.ts";
+import { ROUND, Runner } from "../../simulate/runner.ts";
 import { DEFAULT_RUNS, simulate } from "../../simulate/simulate.ts";
 import { PORTFOLIO } from "../../simulate/strategies.ts";
+import { resolved } from "../../walk/resolved.ts";
 import { type Trial, trialOf } from "./added.ts";
 
 export interface Mutant {

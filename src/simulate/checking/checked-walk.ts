@@ -30,10 +30,10 @@ export type Subject<State> = Pick<Checkable<State>, "system" | "properties" | "r
 export type RunEnd = "finished" | "cut" | "violated" | "left";
 
 /**
- * The checks of a run that are only sampled. Beside the simulator, which has its own, `recovers` gets far fewer
- * fault-free steps. An `unaudited` run also leaves the audit to others.
+ * How much a run gets of the checks that are only sampled. `reduced` gives `recovers` far fewer fault-free steps, since
+ * the simulator has its own. `unaudited` does that too, and leaves the audit to other runs.
  */
-export type Checks = "usual" | "beside the simulator" | "unaudited";
+export type Checks = "usual" | "reduced" | "unaudited";
 
 /** A checked state from which a run can continue. */
 export interface Checkpoint extends Position {
@@ -82,7 +82,7 @@ export class CheckedWalk<State> {
   /** For each `recovers` property, the first run that has left it undecided. */
   readonly undecided = new Map<Evaluable<State>, Schedule>();
   private sampler = new RecoverySampler(0);
-  private readonly audit: WalkAudit<State> | undefined;
+  readonly audit: WalkAudit<State> | undefined;
   private readonly since: number;
   private readonly watchers: Watchers<State>;
 
@@ -264,16 +264,17 @@ export class CheckedWalk<State> {
   /** Returns warnings about likely mistakes in the model that the runs have revealed. */
   warnings(): readonly string[] {
     const { audit, walk, evaluator } = this;
-    if (!audit?.hasSampled) return [];
+    if (audit === undefined) return [];
     const { system } = walk;
+    const ofAudit = audit.hasSampled ? [...audit.warnings(), ...(system.warnings?.(audit.valuesHad, false) ?? [])] : [];
+    if (!walk.hasStarted) return [...new Set(ofAudit)];
     const undecided = evaluator.properties.filter(({ isDecided }) => !isDecided);
     const properties = [...undecided, ...this.progress.monitors].map(({ property }) => property);
     const stops = properties.flatMap((property) => unacceptedStops(system, property));
     const sample = [{ span: WHOLE, ends: [valuesOf(walk.cells)] }];
     const sampled = properties.map((property) => ({ property, sample }));
     const all = [
-      ...audit.warnings(),
-      ...(system.warnings?.(audit.valuesHad, false) ?? []),
+      ...ofAudit,
       ...doubtsAbout(sampled, { system }),
       ...withheldWarnings(undecided),
       ...undecided.flatMap(({ continuations }) => [...continuations.warnings]),

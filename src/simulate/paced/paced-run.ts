@@ -1,12 +1,12 @@
 /** Takes the steps of a paced run on the checked walk. */
 
 import type { Random } from "../../walk/random.ts";
-import { drawnFrom } from "../../walk/step.ts";
+import { drawnFrom, type Step } from "../../walk/step.ts";
 import type { CheckedWalk, RunEnd } from "../checking/checked-walk.ts";
 import type { Heuristics } from "../heuristics.ts";
 import type { Choose } from "./choose.ts";
 import { withLastingFaults } from "./lasting-faults.ts";
-import { withPacing } from "./pacing.ts";
+import { Pace } from "./pacing.ts";
 import { PendingEvents } from "./pending-events.ts";
 import { withSavedCrashes } from "./saved-crashes.ts";
 
@@ -21,8 +21,8 @@ export class PacedRuns<State> {
     this.pending = new PendingEvents(checked.walk);
   }
 
-  /** Continues from the walk's state until the run ends, or has `depth` steps in all. */
-  continue(kind: "paced" | "uniform", random: Random, depth: number): RunEnd {
+  /** Continues from the walk's state until the run ends, has `depth` steps in all, or may not take its next step. */
+  continue(kind: "paced" | "uniform", random: Random, depth: number, mayTake?: (step: Step) => boolean): RunEnd {
     const { checked, pending } = this;
     const { walk } = checked;
     const choose = this.chooserOf(kind, random);
@@ -34,15 +34,17 @@ export class PacedRuns<State> {
       const position = pending.draw(chooseNext);
       if (position < 0) return "finished";
       const [group, index] = [pending.groups[position]!, pending.indices[position]!];
-      checked.take(group, index, drawnFrom(walk.stepAt(group, index)!, random));
+      const step = drawnFrom(walk.stepAt(group, index)!, random);
+      if (mayTake?.(step) === false) return "cut";
+      checked.take(group, index, step);
     }
     return checked.end;
   }
 
   private chooserOf(kind: "paced" | "uniform", random: Random): Choose {
     const { checked, heuristics } = this;
-    const uniform: Choose = ({ events }) => random.below(events.length);
-    const plain = kind === "paced" ? withPacing(uniform, random) : uniform;
+    const pace = kind === "paced" ? new Pace(random) : undefined;
+    const plain: Choose = (view) => pace?.choose(view) ?? random.below(view.events.length);
     const lasting = heuristics.lastingFaults ? withLastingFaults(plain, checked, random) : plain;
     return heuristics.savedCrashes ? withSavedCrashes(lasting, checked.walk, random) : lasting;
   }

@@ -12,7 +12,7 @@
 
 import type { InternedEvent } from "../../walk/interned-event.ts";
 import type { Random } from "../../walk/random.ts";
-import { type Choose, chosenAmong, isAnswer, type RunView } from "./choose.ts";
+import { isAnswer, type RunView } from "./choose.ts";
 
 /** The share of the runs that are eager. */
 const EAGER = 3 / 5;
@@ -25,12 +25,6 @@ const AIMING = 3 / 4;
 /** The base-2 logarithm of the most reactions before an aimed crash. */
 const BEFORE_CRASH = 4;
 
-/** Returns a function that paces one run, and otherwise chooses as the given one does. */
-export function withPacing(choose: Choose, random: Random): Choose {
-  const pace = new Pace(random);
-  return (view) => pace.choose(view, choose);
-}
-
 type Test = (move: InternedEvent) => boolean;
 
 const isCrash: Test = ({ traits }) => traits.fault === "crash";
@@ -39,7 +33,8 @@ const isLoss: Test = ({ event }) => event.kind === "lose";
 const isAlike = (one: InternedEvent, other: InternedEvent) =>
   isLoss(one) ? isLoss(other) : one.typeHash === other.typeHash;
 
-class Pace {
+/** The pacing of one run. */
+export class Pace {
   private readonly random: Random;
   private readonly interval: number;
   private readonly isEager: boolean;
@@ -60,8 +55,7 @@ class Pace {
     this.reactionsBeforeCrash = random.magnitude(BEFORE_CRASH);
   }
 
-  choose(view: RunView, choose: Choose): number {
-    const { events, last, depth } = view;
+  choose({ events, last, depth }: RunView): number {
     const isOffered: Test = (move) => isAnswer(move) || this.isEagerFor(move);
     if (depth > this.depth) {
       this.depth = depth;
@@ -71,7 +65,7 @@ class Pace {
     }
     if (this.coincidence !== undefined && events.some(this.coincidence)) return this.anyOf(events, this.coincidence);
     const position = this.isSpontaneous || !events.some(isOffered) ? this.spontaneousAmong(events) : undefined;
-    return position ?? chosenAmong(view, choose, isOffered);
+    return position ?? this.anyOf(events, events.some(isOffered) ? isOffered : () => true);
   }
 
   /** Returns whether a spontaneous event is picked like a delivery. */

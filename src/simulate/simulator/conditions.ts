@@ -113,10 +113,10 @@ export function conditionTexts(conditions: Conditions, model: { hasBudget(kind: 
   const share = (chance: number, what: string) => chance > 0 && `${Math.round(100 * chance)}% ${what}`;
   return [
     `faults from about step ${onset}, for ${timeouts(duration)}`,
-    `${hasTakeovers ? "a takeover" : "a split"} about every ${timeouts(period)}`,
+    `${hasTakeovers ? "a takeover" : "a delay between two sides"} about every ${timeouts(period)}`,
     model.hasBudget("restart") && share(restart, "of them with a crash"),
     model.hasBudget("partition") && share(partition, "of them with a partition"),
-    share(loss, "of the messages missing"),
+    share(loss, `of the messages ${model.hasBudget("lose") ? "lost or " : ""}held back`),
     share(lateness, "of the messages late"),
     model.hasBudget("duplicate") && share(duplication, "of the messages duplicated"),
   ].filter((each) => each !== false);

@@ -1,9 +1,13 @@
-/** Decides which systems the simulator can run. */
+/** Decides which systems the simulator can run, and which of their crashes. */
 
+import type { Unsynced } from "../../actors/disk.ts";
+import type { NodeSteps } from "../../actors/node-steps.ts";
 import { actorsOf } from "../../actors/shortcuts.ts";
 import { hasNodes, type System } from "../../define/system.ts";
 import { isRecord } from "../../define/views.ts";
 import { sameValue } from "../../values/value.ts";
+import { applied, type Step } from "../../walk/step.ts";
+import type { Walk } from "../../walk/walk.ts";
 
 /** Returns why the simulator cannot run a system, or undefined if it can. */
 export function obstacleIn(system: System<unknown>): string | undefined {
@@ -22,7 +26,17 @@ export function obstacleIn(system: System<unknown>): string | undefined {
   return components.every(isIntact) ? undefined : "it cannot start with cut links or ended connections";
 }
 
-/** Returns whether the outcomes of a crash double with each unsynced write. */
-export function losesSubsets(system: System<unknown>): boolean {
-  return actorsOf(system)?.steps.some(({ node }) => node.definition.unsynced === "subset") === true;
+const MOST_UNSYNCED = 6;
+
+/** With `"subset"`, the outcomes of a crash double with each unsynced write. The simulator leaves such a crash out. */
+export function hasTooManyOutcomes({ node }: NodeSteps, unsynced: Unsynced): boolean {
+  return node.definition.unsynced === "subset" && unsynced.length > MOST_UNSYNCED;
+}
+
+/** Returns whether a step on the walk leads to a state with such a crash. */
+export function leadsToTooManyOutcomes({ system, cells }: Walk<unknown>, step: Step): boolean {
+  const risky = actorsOf(system)!.steps.filter(({ node, disk }) => node.definition.unsynced === "subset" && disk);
+  if (risky.length === 0) return false;
+  const after = applied(step, cells);
+  return risky.some((steps) => hasTooManyOutcomes(steps, after[steps.disk!]!.value as Unsynced));
 }

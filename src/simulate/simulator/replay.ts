@@ -7,21 +7,31 @@ import type { Walk } from "../../walk/walk.ts";
 import type { CheckedWalk } from "../checking/checked-walk.ts";
 import type { History, Outcome } from "./live-system.ts";
 
+export interface Following {
+  /** Returns whether to take a step, given its position in the history. */
+  readonly mayTake?: (step: Step, at: number) => boolean;
+  /** Called before each step is looked up, which is when the walk may discard what it has memoised. */
+  readonly beforeStep?: () => void;
+}
+
 /**
- * Takes the steps of a history for as long as `goesOn` allows, and skips those without an effect. A limit waits until
+ * Takes the steps of a history for as long as `mayTake` allows, and skips those without an effect. A limit waits until
  * that is done, so that it cannot lose a failure.
  */
 export function replayOn<State>(
   checked: CheckedWalk<State>,
   history: History,
-  goesOn = (_taken: number) => true,
+  { mayTake, beforeStep }: Following = {},
 ): void {
   let isOver = false;
   checked.start(history.initial);
   for (const [at, event] of history.events.entries()) {
-    if (checked.end !== undefined || !goesOn(at)) break;
+    if (checked.end !== undefined) break;
+    beforeStep?.();
     const place = placeOf(checked.walk, event, history.outcomes.get(at));
-    if (place !== undefined) checked.take(...place);
+    if (place === undefined) continue;
+    if (mayTake?.(place[2], at) === false) break;
+    checked.take(...place);
     if (checked.end !== "left") continue;
     checked.end = undefined;
     isOver = true;

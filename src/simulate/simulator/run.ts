@@ -10,6 +10,7 @@ import type { Always, Evaluable, Outlook, Recovery, Sometimes } from "../../defi
 import type { Read } from "../../define/system.ts";
 import { type Values, viewsOf } from "../../trace/interpret.ts";
 import { Random, SEEDS } from "../../walk/random.ts";
+import type { RunProperty } from "../checking/liveness.ts";
 import { copy } from "./copy.ts";
 import type { LiveNode } from "./live-node.ts";
 import type { History, LiveSystem } from "./live-system.ts";
@@ -35,6 +36,8 @@ export interface RunSettings<State> {
   readonly safety: readonly Evaluable<State>[];
   readonly recoveries: readonly Always<State>[];
   readonly witnesses: readonly Sometimes<State>[];
+  /** The properties that only the walk can check, but whose goals show which runs deserve that. */
+  readonly ofWholeRuns: readonly RunProperty<State>[];
   /** The `recovers` properties that may be evaluated for each reason. */
   readonly affordable: Readonly<Record<Reason, readonly Always<State>[]>>;
 }
@@ -51,6 +54,8 @@ export class SimulatedRun<State> {
   suspicion: Suspicion<State> | undefined;
   /** It is "left" if a limit has ended it. */
   end: "finished" | "cut" | "left" = "finished";
+  /** Whether it ends without the goal of a property of whole runs, and if so whether any node could still act. */
+  unmetGoal: "while idle" | "while active" | undefined;
   /** The witnesses that it seems to reach, with the number of steps. */
   readonly reached = new Map<Sometimes<State>, number>();
   /** Where the real `recovers` has been tried, and with how many fault-free steps. */
@@ -105,6 +110,18 @@ export class SimulatedRun<State> {
     for (const each of settings.affordable.sample) if (this.isOpen) this.tryToRecover(each, "sample");
     if (this.isOpen) this.playCalm(timeline, recovery);
     if (this.suspicion === undefined) this.sample(undefined);
+    if (this.isOpen && settings.ofWholeRuns.some((each) => this.lacksGoalOf(each)))
+      this.unmetGoal = live.nodes.some(({ own }) => own.some((each) => each.isEnabled)) ? "while active" : "while idle";
+  }
+
+  private lacksGoalOf({ name, goal, unless }: RunProperty<State>): boolean {
+    const view = this.viewOf(this.live.readPresent());
+    try {
+      return during(labelOf(name), () => !goal(view) && !unless(view));
+    } catch {
+      // The walk reports the exception, if it is a real one.
+      return true;
+    }
   }
 
   /** Draws the property whose goal the run pursues. That of a lemma would end it before the real work is done. */

@@ -54,7 +54,7 @@ export class Sides {
   }
 
   /** Returns whether two nodes are on the same side. An outsider is on neither. */
-  join(a: LiveNode, b: LiveNode): boolean {
+  areTogether(a: LiveNode, b: LiveNode): boolean {
     return this.sides[a.number]! * this.sides[b.number]! > 0;
   }
 

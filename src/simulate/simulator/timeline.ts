@@ -351,7 +351,7 @@ export class Timeline {
     const { live, sides, random } = this;
     const possible = live.possiblePartitions();
     if (possible.length === 0) return false;
-    const fitting = possible.filter(({ pairs }) => pairs.every(([from, to]) => !sides.join(from, to)));
+    const fitting = possible.filter(({ pairs }) => pairs.every(([from, to]) => !sides.areTogether(from, to)));
     live.partition(random.pick(fitting.length > 0 ? fitting : possible));
     return true;
   }

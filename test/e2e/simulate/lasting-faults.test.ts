@@ -14,8 +14,9 @@ import {
   violation,
 } from "synod";
 import { describe, expect, test } from "vitest";
-import { Runner, resolved } from "../../../src/simulate/runner.ts";
+import { Runner } from "../../../src/simulate/runner.ts";
 import { replay } from "../../../src/trace/replay.ts";
+import { resolved } from "../../../src/walk/resolved.ts";
 import { valuesOf } from "../../../src/walk/step.ts";
 import { expectSchedulesToFind } from "../../simulate/default-schedules.ts";
 import { modelOf } from "../../simulate/faulty-models.ts";

@@ -7,6 +7,7 @@ import {
   bag,
   check,
   defineNode,
+  endsOnlyWhen,
   fifo,
   type Property,
   schedules,
@@ -212,11 +213,17 @@ test("Paxos takes the same steps", () => {
 
 test("a pass counts its runs too, and they leave the other runs as they are", async () => {
   const result = await simulate(large(), { seed: 1, runs: 6 });
-  const without = new Runner(large(), { seed: 1, heuristics: heuristicsWithout("simulator") });
-  for (let run = 0; run < 6; run++) without.play(run);
-  const { runs = 0, steps = 0 } = result.inPlace ?? {};
-  expect(without.simulatorTotals.extent.runs).toBe(0);
-  expect(result.steps - steps).toBe(without.checked.steps);
+  const [usual, without] = ["", "simulator"].map((list) => {
+    const runner = new Runner(large(), { seed: 1, heuristics: heuristicsWithout(list) });
+    // The first run also repeats a simulated one.
+    runner.play(0);
+    const before = runner.checked.steps;
+    for (let run = 1; run < 6; run++) runner.play(run);
+    return { steps: runner.checked.steps - before, simulated: runner.simulatorTotals.extent.runs };
+  });
+  const { runs = 0 } = result.inPlace ?? {};
+  expect(without).toEqual({ steps: usual?.steps, simulated: 0 });
+  expect(runs).toBeGreaterThan(0);
   expect(accountOf(result).words).toBe(`no failure in ${6 + runs} runs`);
   expect(simulatorText(result)).toBe(`6 runs checked in every step, and ${runs} sampled in the simulator`);
 });
@@ -474,4 +481,7 @@ test("a run with many unsynced writes does not overwhelm the walk", async () => 
   const system = actorSystem({ nodes: { cache: [node] }, network: bag({ noop: "consume" }), faults: { restart: 99 } });
   const runs = new IndependentRuns({ system, properties: [] }, { strategy: "in-place", audit: "none" });
   for (const seed of [1, 2, 3]) expect(() => runs.play(seed)).not.toThrow();
+  // Looking for the end of a run tries every step.
+  const ending = new Runner({ system, properties: [endsOnlyWhen("ends", () => true)], runs: 2 }, { audit: "none" });
+  expect(ending.play(0)).toBe("cut");
 });
