@@ -19,7 +19,7 @@ export function Rules({ picture, at, select }: Rules) {
   const checked = judgements.filter(({ kind }) => kind !== "sometimes");
   const broken = brokenIn(picture);
   const rest = checked.filter((each) => !broken.includes(each));
-  const isSampled = rest.some(({ marks }) => marks.includes("a") && marks.includes("h"));
+  const isSampled = rest.some(({ kind, marks }) => marks.includes("a") && (marks.includes("h") || kind === "always"));
   const witnesses = judgements.filter(({ kind }) => kind === "sometimes");
   return (
     <section aria-labelledby="rules">
@@ -39,13 +39,13 @@ export function Rules({ picture, at, select }: Rules) {
               `${witnesses.filter(({ marks }) => marks.includes("r")).length} of ${witnesses.length} witnesses reached`}
           </summary>
           <ul class="others">
-            {rest.map(({ name, about, marks }) => (
+            {rest.map(({ name, kind, about, marks }) => (
               <li key={name}>
                 {marks.includes("a") ? "?" : "✓"}{" "}
                 <b>
                   <Brief text={name} limit={120} />
                 </b>{" "}
-                {marks.includes("a") ? uncheckedText(marks) : <Text text={about} />}
+                {marks.includes("a") ? uncheckedText(kind, marks) : <Text text={about} />}
               </li>
             ))}
             {witnesses.map(({ name, marks }) => {
@@ -73,9 +73,10 @@ export function Rules({ picture, at, select }: Rules) {
   );
 }
 
-function uncheckedText(marks: string): string {
+function uncheckedText(kind: Evaluation["kind"], marks: string): string {
   const checked = marks.replaceAll("a", "").length;
-  return checked === 0 ? "cannot be checked on a single run" : `was checked in ${checked} of ${marks.length} states`;
+  if (checked === 0 && kind !== "always") return "cannot be checked on a single run";
+  return `was checked in ${checked} of ${marks.length} states`;
 }
 
 interface RuleOf extends Pick<Rules, "at" | "select"> {

@@ -63,7 +63,7 @@ export function explanationOf<State>(
 
 /** Returns the other properties that are violated before the end of a run, in the order of their first violations. */
 function earlierBreaksIn<State>(model: Checkable<State>, { states, steps, loop }: Replay, property: string) {
-  return evaluationsOf(model, states)
+  return evaluationsOf(model, states, property)
     .map(({ name, statuses, findings }) => ({ name, statuses, findings, step: statuses.findIndex(isBroken) }))
     .filter(({ name, step }) => name !== property && step >= 0 && (step < steps.length || loop !== undefined))
     .sort((a, b) => a.step - b.step);
@@ -170,7 +170,7 @@ function causeOf<State>(
     const step = steps[found?.at ?? -1];
     if (found === undefined || step === undefined) {
       // The correct model allows this run too. If the run also fails there, the bug is not the cause.
-      const own = right && evaluationsOf(right, states).find(({ name }) => name === property);
+      const own = right && evaluationsOf(right, states, property).find(({ name }) => name === property);
       if (isBroken(own?.statuses.at(-1))) return undefined;
       const ofStall = subject && isRecovery(subject) ? causeInRecovery(versions, subject, run) : undefined;
       return ofStall ?? causeAmong(nearestSteps(system, sound, states.at(-1) as Values), versions, run);

@@ -15,6 +15,7 @@ import {
 } from "synod";
 import { describe, expect, test } from "vitest";
 import { resultOfSaved, withSaved } from "../../src/analysis/conclusion.ts";
+import { evaluationsOf } from "../../src/report/page/evaluations.ts";
 import { merged, withSavedRuns } from "../../src/simulate/results/conclusion.ts";
 import { retry } from "../../src/trace/saved.ts";
 import { modelOf } from "../model-of.ts";
@@ -145,4 +146,15 @@ test("an added property reads the model's view", async () => {
   };
   expect(await checked(service())).toMatchObject({ verdict: "violated" });
   expect(await checked(service({ resends: "on a timer" }))).toMatchObject({ verdict: "held", warnings: [] });
+});
+
+test.each([
+  ["the one that a report is about", "progress", 40, 40],
+  ["another one in a short run", "other", 30, 30],
+  ["another one in a long run", "other", 40, 0],
+])("a report evaluates %s in as many states as it is worth", (_, subject, length, evaluated) => {
+  const model = sound();
+  const states = new Array(length).fill(model.system.initial[0]);
+  const [evaluation] = evaluationsOf(model, states, subject);
+  expect(evaluation?.statuses.filter((status) => status === "holds")).toHaveLength(evaluated);
 });

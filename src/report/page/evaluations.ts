@@ -39,11 +39,20 @@ const MARKS: Readonly<Record<Status, string>> = {
 
 export const isBroken = (status: Status | undefined): boolean => status === "violated" || status === "threw";
 
-export function evaluationsOf<State>(model: Checkable<State>, states: readonly Values[]): RunEvaluation[] {
+/** In a longer run, the fault-free runs of a property that the report is not about would take longer than all else. */
+const LONG_RUN = 30;
+
+/** In a long run, a `recovers` property other than `subject` is not evaluated. */
+export function evaluationsOf<State>(
+  model: Checkable<State>,
+  states: readonly Values[],
+  subject?: string,
+): RunEvaluation[] {
   const verdicts = states.map((state, at) => verdictsAt(model, states[at - 1], state));
   return model.properties.map((property, number) => {
     const { name, kind, about } = property;
-    const verdictAt = (at: number) => verdicts[at]?.[number]?.() ?? NOT_EVALUATED;
+    const isSkipped = isRecovery(property) && states.length > LONG_RUN && (subject ?? name) !== name;
+    const verdictAt = (at: number) => (isSkipped ? undefined : verdicts[at]?.[number]?.()) ?? NOT_EVALUATED;
     const all = isRecovery(property) ? sampled(states.length, verdictAt) : states.map((_, at) => verdictAt(at));
     const statuses = all.map(({ status }) => status);
     // Once a witness has been reached, it stays reached.
