@@ -7,6 +7,7 @@ import { ALL_SYNCED } from "../actors/disk.ts";
 import { memoised } from "../base/memo.ts";
 import type { Address, Event } from "../define/event.ts";
 import type { Effect, InPlace, Reacted } from "../define/system.ts";
+import { ambientCalls } from "../values/purity/ambient.ts";
 import { withFullAudits } from "../values/purity/sampling.ts";
 import type { Value } from "../values/value.ts";
 import { ChoosingStep, stepFrom } from "./choosing-step.ts";
@@ -84,13 +85,14 @@ export class Reactions implements Reader<Field | number> {
     const { copy, trees } = this;
     const known = this.memoisedTo(move, cells);
     if (known !== undefined) return known;
+    const calls = ambientCalls();
     copy.reset();
     let step = this.computedInPlace(move);
     if (step === undefined) {
       copy.readAll();
       step = this.computedBySystem(move, cells);
     }
-    if (this.passesAudit(move, cells, step)) {
+    if (this.passesAudit(move, cells, step, ambientCalls() > calls)) {
       memoised(trees, move, () => new ReadTree()).add(this.reads(), step, this.tables);
       return step;
     }
@@ -205,13 +207,14 @@ export class Reactions implements Reader<Field | number> {
   }
 
   /** Steps that differ in these counts come from different paths through the reducer, and each path is sampled. */
-  private passesAudit(move: InternedEvent, cells: Cells, step: Step | null): boolean {
+  private passesAudit(move: InternedEvent, cells: Cells, step: Step | null, hasAmbientCall: boolean): boolean {
     const { audit, moves } = this.tables;
     // A step that chooses audits its outcomes as it computes them.
     if (audit === undefined || step instanceof ChoosingStep) return true;
     const changes = step && Math.min(step.changes.length, MANY_CHANGES);
+    const kind = `${move.eventType} ${this.copy.reads.length} ${changes} ${hasAmbientCall}`;
     // After one difference, every step is audited. Otherwise an impure reducer would pass at the second attempt.
-    if (this.worksInPlace && !audit.samples(`${move.eventType} ${this.copy.reads.length} ${changes}`)) return true;
+    if (this.worksInPlace && !audit.samples(kind)) return true;
     const audited = this.stepOf(move, audit.expand(this.group, this.valuesFor(move), askingOnlyFor(move, moves)));
     if (step === null || audited === null) return step === audited;
     const [outcomes, others] = [outcomesOf(step), outcomesOf(audited)];
