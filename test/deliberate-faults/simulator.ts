@@ -127,8 +127,8 @@ export const simulatorFaults: readonly CaughtByTest[] = [
   {
     what: "the simulator never spent a partition budget",
     file: "src/simulate/simulator/timeline.ts",
-    right: 'if (live.hasBudget("partition"))',
-    wrong: "if (false)",
+    right: "if (conditions.partition > 0) {",
+    wrong: "if (false) {",
     test: "test/simulate/whole-runs.test.ts",
     name: "spends a partition budget",
   },

@@ -52,7 +52,7 @@ test("a seed gives the same runs with each strategy", async () => {
   expect(counts).toMatchInlineSnapshot(`
     {
       "guided": "4441 steps, 3006 states",
-      "in-place": "6497 steps, 196 states",
+      "in-place": "6143 steps, 194 states",
       "paced": "129 steps, 113 states",
       "portfolio": "301 steps, 258 states",
       "uniform": "133 steps, 117 states",
@@ -72,11 +72,11 @@ test("a seed gives the same report of a pass", async () => {
           goal reached after 9 steps (median), 12 (90%), 18 at most; 5 still pending when the run ended
         not checked: the-first-can-get-in (\`possible\` needs a search)
 
-        coverage: 8,350 new states per 1,000 runs at the end, 1.0 % of the states in a run are new,
-        at least 182 states are reachable by such runs
+        coverage: 8,350 new states per 1,000 runs at the end, 0.9 % of the states in a run are new,
+        at least 177 states are reachable by such runs
         states by number of runs: 20: 167
         ask     guest 3.10k, porter 3.41k
-        return  guest 2.79k, porter 2.90k
+        return  guest 2.78k, porter 2.90k
         take    guest 3.07k
     "
   `);

@@ -62,12 +62,15 @@ export interface Conditions {
   readonly slowness: number;
 }
 
+interface Model {
+  readonly nodes: readonly LiveNode[];
+  readonly network: Network;
+  hasBudget(kind: Budget["kind"]): boolean;
+}
+
 /** The nodes must be in their initial states. */
-export function drawConditions(
-  random: Random,
-  { nodes, network }: { readonly nodes: readonly LiveNode[]; readonly network: Network },
-  timeouts: number,
-): Conditions {
+export function drawConditions(random: Random, model: Model, timeouts: number): Conditions {
+  const { nodes, network } = model;
   const rarity = network.kind === "fifo" ? ON_FIFO : 1;
   const roles = drawRoles(random, nodes);
   const hasTakeovers = isTight(timeouts) || random.oneIn(2);
@@ -97,7 +100,7 @@ export function drawConditions(
     comeback: random.pick([0, 0.2, 1]),
     restart: random.pick([0, 0, 0.3, 1]),
     destroy: 0.1 / length,
-    partition: random.pick([0, 0.3, 1]),
+    partition: model.hasBudget("partition") ? random.pick([0, 0.3, 1]) : 0,
     aftermath: random.pick([0.2, 0.7]),
     isolatesSenders: random.oneIn(2),
     slowness: hasTakeovers ? random.pick([1, 6, 6]) : 1,
@@ -107,7 +110,7 @@ export function drawConditions(
 }
 
 /** Describes the conditions for people, without the faults for which the model has no budget. */
-export function conditionTexts(conditions: Conditions, model: { hasBudget(kind: Budget["kind"]): boolean }): string[] {
+export function conditionTexts(conditions: Conditions, model: Model): string[] {
   const { onset, duration, period, hasTakeovers, loss, lateness, duplication, restart, partition } = conditions;
   const timeouts = (time: number) => `${(time / TIMEOUT).toFixed(1)} timeouts`;
   const share = (chance: number, what: string) => chance > 0 && `${Math.round(100 * chance)}% ${what}`;
@@ -115,7 +118,7 @@ export function conditionTexts(conditions: Conditions, model: { hasBudget(kind: 
     `faults from about step ${onset}, for ${timeouts(duration)}`,
     `${hasTakeovers ? "a takeover" : "a delay between two sides"} about every ${timeouts(period)}`,
     model.hasBudget("restart") && share(restart, "of them with a crash"),
-    model.hasBudget("partition") && share(partition, "of them with a partition"),
+    share(partition, "of them with a partition"),
     share(loss, `of the messages ${model.hasBudget("lose") ? "lost or " : ""}held back`),
     share(lateness, "of the messages late"),
     model.hasBudget("duplicate") && share(duplication, "of the messages duplicated"),

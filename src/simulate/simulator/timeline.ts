@@ -148,7 +148,7 @@ export class Timeline {
     this.calmSince = agenda.now;
     this.deadline = agenda.now + within * TIMEOUT;
     this.sides.heal();
-    agenda.add(0, "heal");
+    if (this.conditions.partition > 0) agenda.add(0, "heal");
     this.doomed.clear();
     // On a FIFO network, a message that never arrives would block its link.
     if (dropsMessages && live.network.kind !== "fifo") this.droppedUpTo = live.history.events.length;
@@ -337,7 +337,7 @@ export class Timeline {
     this.agenda.add(2 * conditions.period * random.fraction(), "disturbance");
     if (conditions.hasTakeovers) this.takeOver();
     else this.sides.split();
-    if (live.hasBudget("partition")) {
+    if (conditions.partition > 0) {
       if (random.oneIn(2)) this.agenda.add(0, "heal");
       if (random.chance(conditions.partition)) this.agenda.add(random.below(LATENCY) + 1, "partition");
     }
