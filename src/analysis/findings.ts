@@ -199,7 +199,8 @@ function propertyResults<State>(search: Search<State>, progress: ProgressCheck<S
 
 /** Returns the optional fields of a result that depend only on the definition of its property. */
 export function kindOf<State>(property: Property<State>) {
-  return { ...(property.role && { role: property.role }), ...fieldsOfKind(property) };
+  const { role, isOutOfReach } = property;
+  return { ...(role && { role }), ...(isOutOfReach && { isOutOfReach }), ...fieldsOfKind(property) };
 }
 
 function fieldsOfKind<State>(

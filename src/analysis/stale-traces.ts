@@ -1,7 +1,8 @@
 /** Tells fixed saved failures from those that would pass even if their bugs were still there. */
 import { warning } from "../base/warning.ts";
-import { triaged, type Warned, warningsIn } from "../define/accepted-warnings.ts";
+import { type Warned, withMoreWarnings } from "../define/accepted-warnings.ts";
 import type { Checkable } from "../define/model.ts";
+import { keptName } from "../trace/kept.ts";
 import { faultsWithoutBudget, namesOnlyIn } from "../trace/renamed.ts";
 import { guardsNothing, type Retried, type SavedFailure } from "../trace/saved.ts";
 import { isPartial } from "./conclusion.ts";
@@ -52,12 +53,9 @@ export function withStaleTraces<Of extends Result>(
   if (result.verdict === "violated") return result;
   const own = saved.filter((each) => belongsTo(result, each)).map(({ path }) => path);
   const stale = uncovered.filter((each) => guardsNothing(each) && own.includes(each.path));
-  if (stale.length === 0) return result;
   const name = model === undefined ? "trace-without-model" : "stale-trace";
-  const added = stale.map((each) => warning(name, [each.path.replaceAll("\\", "/")], sentenceOn(each)));
-  const warned = triaged([...warningsIn(result), ...added], model?.acceptWarnings);
-  const acceptedWarnings = [...(result.acceptedWarnings ?? []), ...(warned.acceptedWarnings ?? [])];
-  return { ...result, ...warned, ...(acceptedWarnings.length > 0 && { acceptedWarnings }) };
+  const added = stale.map((each) => warning(name, [keptName(each.path)], sentenceOn(each)));
+  return withMoreWarnings(result, added, model?.acceptWarnings);
 }
 
 /** A trace is also tried with every value of a newer parameter, but it need not fit any except the default. */

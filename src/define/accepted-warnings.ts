@@ -89,11 +89,29 @@ export function howToAccept({ namedWarnings = [] }: Warned): string | undefined 
   return `Fix the cause. Only if it is harmless, return from build: ${entry}`;
 }
 
-/** Throws SYN007 if there are warnings. Call it for a check that would otherwise pass in strict mode. */
-export function requireNoWarnings(warned: Warned): void {
+/** Adds warnings to a result, each as an open or an accepted one. */
+export function withMoreWarnings<Result extends Warned>(
+  result: Result,
+  more: readonly string[],
+  acceptances: Acceptances | undefined,
+): Result {
+  if (more.length === 0) return result;
+  const warned = triaged([...warningsIn(result), ...more], acceptances);
+  const acceptedWarnings = [...(result.acceptedWarnings ?? []), ...(warned.acceptedWarnings ?? [])];
+  return { ...result, ...warned, ...(acceptedWarnings.length > 0 && { acceptedWarnings }) };
+}
+
+/** Returns SYN007 if there are warnings. */
+export function strictError(warned: Warned): SynodError | undefined {
   const [first, ...others] = warningsIn(warned);
-  if (first === undefined) return;
+  if (first === undefined) return undefined;
   const advice = howToAccept(warned) ?? [];
   const more = others.length === 0 ? [] : `The other warnings: ${others.join("; ")}`;
-  throw new SynodError("strict", first, { hint: ["Strict mode allows no warning.", advice, more].flat().join(" ") });
+  return new SynodError("strict", first, { hint: ["Strict mode allows no warning.", advice, more].flat().join(" ") });
+}
+
+/** Throws SYN007 if there are warnings. Call it for a check that would otherwise pass in strict mode. */
+export function requireNoWarnings(warned: Warned): void {
+  const error = strictError(warned);
+  if (error !== undefined) throw error;
 }

@@ -1,8 +1,8 @@
 /** Sets aside the properties that do not apply with a model's parameters, or to a search. */
+import { warning } from "../base/warning.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { whatIs } from "../values/value.ts";
-import type { Home } from "./evidence.ts";
-import { suggestion } from "./names.ts";
+import { nearest, suggestion } from "./names.ts";
 import type { Settings } from "./parameters.ts";
 import { isEvaluable, isRecovery, type Property } from "./property.ts";
 import type { SkippedProperty } from "./unchecked.ts";
@@ -23,7 +23,8 @@ export interface Restrictions {
 
 export interface Circumstances extends Restrictions {
   readonly parameters?: Settings | undefined;
-  readonly homeOf?: (property: string, nth: number) => Home | undefined;
+  /** Set while a model is built, as opposed to a copy of it that is about to be checked. */
+  readonly isOfDefinition?: boolean;
 }
 
 interface Listing<State> {
@@ -43,20 +44,29 @@ export function withApplicable<State, Model extends Listing<State>>(
     const nth = counts.get(given.name) ?? 0;
     counts.set(given.name, nth + 1);
     const why = whySkipped(given, circumstances);
-    const { where, home = () => circumstances.homeOf?.(given.name, nth), ...fields } = given;
-    const property = why || where || (given.simulateOnly && !given.home) ? { ...fields, home } : given;
+    const { where, origin = circumstances.isOfDefinition ? "definition" : undefined, ...fields } = given;
+    const mayBeSkipped = why || where || (given.simulateOnly && origin !== given.origin);
+    const property = mayBeSkipped ? { ...fields, ...(origin && { origin }) } : given;
     if (why === undefined) properties.push(property);
-    else skipped.push({ property, nth, ...why });
+    else skipped.push({ ...skipping({ ...property, ...(where && { where }) }, why), nth });
   }
   const isSame = model.properties.every((each, at) => each === properties[at]);
   return isSame ? model : { ...model, properties, skipped };
 }
 
+type Why = Pick<SkippedProperty, "reason" | "detail" | "reads">;
+
+export function skipping(property: Property<never>, why: Why): SkippedProperty {
+  const { origin = "copy" } = property;
+  return { property, ...why, ...(origin !== "definition" && { origin }) };
+}
+
 function whySkipped(
   property: Property<never>,
   { parameters = {}, cannotProgress, idealises }: Circumstances,
-): Omit<SkippedProperty, "property"> | undefined {
-  if (!appliesWith(parameters, property)) return { reason: "does-not-apply" };
+): Why | undefined {
+  const reads = new Set<string>();
+  if (!appliesWith(parameters, property, reads)) return { reason: "does-not-apply", reads: [...reads] };
   if (cannotProgress && isOfProgress(property)) return { reason: "no-progress", detail: cannotProgress };
   if (!idealises || property.independentOf === idealises) return undefined;
   return { reason: "idealised", detail: idealises };
@@ -64,12 +74,16 @@ function whySkipped(
 
 const isOfProgress = (property: Property<never>): boolean => !isEvaluable(property) || isRecovery(property);
 
-/** Throws SYN006 if `where` misbehaves. A misspelt parameter would be undefined, and silently skip the property. */
-function appliesWith(parameters: Settings, { name, where }: Property<never>): boolean {
+/**
+ * Evaluates `where`, and adds the parameters that it reads to `reads`. Throws SYN006 if it misbehaves. A misspelt
+ * parameter would be undefined, and silently skip the property.
+ */
+export function appliesWith(parameters: Settings, { name, where }: Property<never>, reads?: Set<string>): boolean {
   if (where === undefined) return true;
   const refusal = (problem: string, more: { hint?: string; cause?: unknown }) =>
     new SynodError("badDefinition", `\`where\` of property ${name} ${problem}`, more);
   function get(_: Settings, key: string | symbol): unknown {
+    if (typeof key === "string") reads?.add(key);
     if (typeof key === "symbol" || key in parameters || key === "toJSON") return Reflect.get(parameters, key);
     throw refusal(`reads ${key}, which is not a parameter`, { hint: suggestion(key, Object.keys(parameters)) });
   }
@@ -85,6 +99,18 @@ function appliesWith(parameters: Settings, { name, where }: Property<never>): bo
   });
 }
 
+/** Warns about each property that is skipped because its `independentOf` names a part that nothing idealises. */
+export function unknownPartsIn({ skipped = [] }: Listing<never>, idealisedParts: () => readonly string[]): string[] {
+  return skipped.flatMap(({ property: { name, independentOf }, reason, detail = "", origin }) => {
+    if (reason !== "idealised" || independentOf === undefined || origin === "wrapped model") return [];
+    if (idealisedParts().includes(independentOf)) return [];
+    const isMisspelt = nearest(independentOf.toLowerCase(), [detail.toLowerCase()]) !== undefined;
+    const problem = `${name} is independent of ${independentOf}, which no configuration idealises`;
+    const advice = isMisspelt ? `did you mean ${detail}?` : `it is skipped where ${detail} is idealised`;
+    return warning("unchecked-property", [name], `${problem}; ${advice}`);
+  });
+}
+
 /** Sets aside the properties that are left to random runs. */
 export function withoutSimulateOnly<State, Model extends Listing<State>>(model: Model & Listing<State>): Model {
   const left = model.properties.filter(({ simulateOnly }) => simulateOnly === true);
@@ -92,7 +118,7 @@ export function withoutSimulateOnly<State, Model extends Listing<State>>(model: 
   return {
     ...model,
     properties: model.properties.filter((each) => !left.includes(each)),
-    skipped: [...(model.skipped ?? []), ...left.map((property) => ({ property, reason: "simulate-only" }))],
+    skipped: [...(model.skipped ?? []), ...left.map((property) => skipping(property, { reason: "simulate-only" }))],
   };
 }
 

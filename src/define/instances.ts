@@ -11,7 +11,7 @@ import { withFinalProperties } from "./property-list.ts";
  * or a property, since those belong to one combination.
  */
 export function instanceOf<State>(model: Checkable<State>, values: Settings | undefined): Checkable<State> {
-  const { draws, properties, ...fields } = model;
+  const { draws, properties, skipped = [], ...fields } = model;
   if (draws === undefined) return model;
   const { example } = draws;
   const removed = example.properties.filter((each) => !properties.includes(each)).map(({ name }) => name);
@@ -30,6 +30,7 @@ export function instanceOf<State>(model: Checkable<State>, values: Settings | un
     ...Object.fromEntries(changes),
     ...(model.expect && { expect: model.expect }),
     properties: [...built.properties.filter(({ name }) => !removed.includes(name)), ...added],
+    skipped: [...(built.skipped ?? []), ...skipped.filter((each) => !example.skipped?.includes(each))],
     warnings: [...(built.warnings ?? []), ...warnings],
   });
 }

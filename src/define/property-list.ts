@@ -45,12 +45,13 @@ function withCompanions<State, Model extends Listing<State>>(model: Model & List
     isPrepared: startsFrom !== undefined || !!system.isContinued,
   };
   const properties = model.properties.flatMap((property) => {
-    const { name, isAdded, simulateOnly, home, independentOf } = property;
+    const { name, isAdded, simulateOnly, origin, independentOf } = property;
     const inherited = {
       companionOf: name,
       ...(isAdded && { isAdded }),
       ...(independentOf && { independentOf }),
-      ...(simulateOnly && home && { simulateOnly, home }),
+      ...(simulateOnly && { simulateOnly }),
+      ...(origin && { origin }),
     };
     const companions = property.kind === "step" ? (property.companionsFor?.({ ...start, name }) ?? []) : [];
     return [property, ...companions.map((each) => ({ ...each, ...inherited }))];

@@ -1,18 +1,38 @@
-/** The properties that a check does not examine, so that a pass can name them. */
+/** The properties that a check does not examine. Every option that leaves one out ends up as such a *skip*. */
 import type { Property } from "./property.ts";
 
 export interface UncheckedProperty {
   readonly name: string;
-  readonly reason: "turned-off" | "needs-search" | "simulate-only" | "does-not-apply" | "no-progress" | "idealised";
+  readonly reason:
+    | "turned-off"
+    | "not-selected"
+    | "removed-by-set"
+    | "needs-search"
+    | "simulate-only"
+    | "does-not-apply"
+    | "not-drawn"
+    | "no-progress"
+    | "idealised";
   /** The model's own words for the last two reasons. */
   readonly detail?: string;
 }
 
-/** A property that a model has, but not with its present parameters. */
-export interface SkippedProperty extends Omit<UncheckedProperty, "name"> {
-  readonly property: Property<never>;
-  /** Its position among the properties of that name. */
+/** A property that a check has left out, as plain data, with what it takes to tell whether the user meant that. */
+export interface Skip extends UncheckedProperty {
+  /** Its position among the properties of that name. The default is 0. */
   readonly nth?: number;
+  /** The parameters that its `where` has read. */
+  readonly reads?: readonly string[];
+  /**
+   * Set unless the model's definition lists it. It may come from `--with`, from a copy such as
+   * `{ ...model(), properties }`, or from a wrapped model, which has skipped it with the values that it was given.
+   */
+  readonly origin?: "--with" | "copy" | "wrapped model";
+}
+
+/** A property that a model has, but not with its present parameters. */
+export interface SkippedProperty extends Omit<Skip, "name"> {
+  readonly property: Property<never>;
 }
 
 interface Listing {
@@ -20,22 +40,34 @@ interface Listing {
   readonly skipped?: readonly SkippedProperty[];
 }
 
-/** Returns the properties that are turned off or skipped, unless the model has others under the same names. */
-export function uncheckedIn({ properties, skipped = [] }: Listing): UncheckedProperty[] {
+export function skipsIn({ properties, skipped = [] }: Listing): Skip[] {
+  const turnedOff = new Set(properties.flatMap(({ turnedOff = [] }) => turnedOff));
+  return [
+    ...[...turnedOff].map((name): Skip => ({ name, reason: "turned-off" })),
+    ...skipped.map(({ property, ...why }) => ({ name: property.name, ...why })),
+  ];
+}
+
+/** Returns one entry for each name that is skipped, unless another property of that name is checked. */
+export function uncheckedAmong(
+  skips: readonly Skip[],
+  checked: readonly { readonly name: string }[],
+): UncheckedProperty[] {
   const all = new Map<string, UncheckedProperty>();
-  for (const name of properties.flatMap(({ turnedOff = [] }) => turnedOff))
-    all.set(name, { name, reason: "turned-off" });
-  for (const { property, nth: _, ...why } of skipped) all.set(property.name, { name: property.name, ...why });
-  for (const { name } of properties) all.delete(name);
+  for (const { name, reason, detail } of skips) all.set(name, { name, reason, ...(detail && { detail }) });
+  for (const { name } of checked) all.delete(name);
   return [...all.values()];
 }
 
 export function reasonText({ reason, detail }: Omit<UncheckedProperty, "name">): string {
   const texts = {
     "turned-off": "turned off by `without`",
+    "not-selected": "other properties were selected",
+    "removed-by-set": "absent with the values that are set",
     "needs-search": "`possible` needs a search",
     "simulate-only": "left to random runs by `simulateOnly`",
     "does-not-apply": "excluded by `where`",
+    "not-drawn": "`where` excludes the values that were drawn; make more runs",
     "no-progress": `these bounds prevent progress: ${detail}`,
     idealised: `${detail} is idealised here; a property that does not rely on it can say independentOf: "${detail}"`,
   };

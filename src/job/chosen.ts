@@ -24,7 +24,7 @@ export interface Chosen {
    * Metadata that is available without rebuilding the model. Absent if the definition throws; the search reports that
    * error.
    */
-  readonly outline?: Pick<Checkable, "name" | "parameters" | "definedAt" | "addedAt" | "draws">;
+  readonly outline?: Pick<Checkable, "name" | "parameters" | "definedAt" | "addedAt" | "draws" | "searchLimit">;
   /** The model's file, if it was given on the command line. */
   readonly file: string | undefined;
   /** The files whose properties were added with `--with`, if any. */
@@ -85,10 +85,38 @@ function buildDrawing(entry: Entry, set: Settings, draw: JobOptions["draw"]): Ch
   return drawing(nameOf(entry), entry.model.parameters, configuration, set, (values) => build(entry, values));
 }
 
+/** Notes the properties that `build` lists without the settings, but not with them, so that a pass can name them. */
+function withRemoved(model: Checkable, entry: Entry, set: Settings): Checkable {
+  if (Object.keys(set).length === 0) return model;
+  const { properties, skipped = [] } = model;
+  const known = [...properties, ...skipped.map(({ property }) => property)].map(({ name }) => name);
+  const removed = propertiesWithoutSettings(entry).filter(
+    ({ name, kind }) => kind !== "sometimes" && !known.includes(name),
+  );
+  if (removed.length === 0) return model;
+  return {
+    ...model,
+    skipped: [...skipped, ...removed.map((property) => ({ property, reason: "removed-by-set" as const }))],
+  };
+}
+
+function propertiesWithoutSettings(entry: Entry): Checkable["properties"] {
+  try {
+    return build(entry, {}).properties;
+  } catch (thrown) {
+    // The settings may be what makes the model valid.
+    if (thrown instanceof SynodError) return [];
+    throw thrown;
+  }
+}
+
 export const configurationOf = ({ model, configuration }: Entry) =>
   model.configurations.find(({ name }) => name === configuration);
 
 export const hasRuns = ({ runs }: Chosen): boolean => runs !== undefined;
+
+/** Returns the files of the models that were given on the command line. */
+export const filesOf = (all: readonly Chosen[]): string[] => [...new Set(all.flatMap(({ file }) => file ?? []))];
 
 export const drawText = (draw: JobOptions["draw"]): string =>
   Object.entries(draw)
@@ -131,14 +159,14 @@ export function chosenFrom(entry: Entry, name: string, options: JobOptions, impl
       return values && (() => buildWith(values));
     },
     build() {
-      const built = { ...buildDrawing(entry, set, draw), name };
+      const built = withRemoved({ ...buildDrawing(entry, set, draw), name }, entry, set);
       return withWarnings(built, ineffectiveAmong({ ...options.set, ...draw }, model.parameters, built));
     },
   };
   try {
     const built = chosen.build();
-    const { parameters, definedAt, addedAt, draws } = built;
-    const outline = { name, parameters, definedAt, addedAt, ...(draws && { draws }) };
+    const { parameters, definedAt, addedAt, draws, searchLimit } = built;
+    const outline = { name, parameters, definedAt, addedAt, searchLimit, ...(draws && { draws }) };
     return { ...chosen, outline, drawn: drawnOriginOf(model, built, draw) };
   } catch (failure) {
     if (failure instanceof SynodError && (failure.kind === "badParameter" || failure.kind === "unknownOption"))

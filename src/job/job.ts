@@ -5,6 +5,7 @@
 
 import type { Configuration } from "../define/configuration.ts";
 import { valuesToDraw } from "../define/draws.ts";
+import { isPinned } from "../define/job-part.ts";
 import type { Model } from "../define/model.ts";
 import { hasEffect, needsIn } from "../define/needs.ts";
 import { resolveParameters, type Settings } from "../define/parameters.ts";
@@ -89,11 +90,21 @@ export function keepsJob(model: Model, options: JobOptions, purpose: Purpose): b
 export const declaresRuns = ({ configurations }: Model): boolean =>
   configurations.some(({ runs }) => runs !== undefined);
 
-/** Returns the names of the given parameters that some configuration sets or draws, other than a seeded bug. */
+/**
+ * Returns the names of the given parameters that some configuration sets or draws. A seeded bug does not count, and
+ * neither does a configuration that only gives a name to the variant that is asked for.
+ */
 export function configuredAmong(given: Settings, { configurations }: Model): string[] {
+  // A number is a bound, which the other configurations have chosen with care.
+  const isOfVariant = ([name, value]: [string, unknown]) =>
+    typeof value !== "number" && Object.hasOwn(given, name) && String(given[name]) === String(value);
   const all = configurations
     .filter(({ expect }) => expect === undefined)
-    .flatMap(({ set, draw, stages = [] }) => [set, draw, ...stages.map((stage) => stage.set)]);
+    .flatMap(({ set = {}, draw, stages = [] }) => [
+      Object.entries(set).every(isOfVariant) ? {} : set,
+      draw,
+      ...stages.map((stage) => stage.set),
+    ]);
   return Object.keys(given).filter((name) => all.some((values) => values?.[name] !== undefined));
 }
 
@@ -141,9 +152,7 @@ export const asksForSearch = ({ limits, external }: JobOptions): boolean => (lim
 /** A configuration whose draws are all pinned with `--set` is searched, unless an option is about its runs. */
 export function runsOf(entry: Entry, { set, limits }: JobOptions): number | undefined {
   const { runs, draw = {} } = configurationOf(entry) ?? {};
-  const drawn = Object.keys(draw);
-  const isPinned = drawn.length > 0 && drawn.every((name) => Object.hasOwn(set, name));
-  const isSearched = isPinned && (limits.runs ?? limits.seed ?? limits.depth) === undefined;
+  const isSearched = isPinned({ draw }, set) && (limits.runs ?? limits.seed ?? limits.depth) === undefined;
   return runs === undefined || isSearched ? undefined : (limits.runs ?? runs);
 }
 

@@ -46,9 +46,7 @@ export function propertiesOf(model: Checkable): Checkable["properties"] {
 export function skipHint([first]: readonly Chosen[], isWanted: (property: Named) => boolean): string | undefined {
   const skip = first && withoutSimulateOnly(first.build()).skipped?.find(({ property }) => isWanted(property));
   if (first === undefined || skip === undefined) return undefined;
-  const home = skip.property.home?.();
-  const elsewhere = home === undefined ? "No configuration checks it." : `It is checked by ${home.name}.`;
-  return `${first.name} skips ${skip.property.name} (${reasonText(skip)}). ${elsewhere}`;
+  return `${first.name} skips ${skip.property.name} (${reasonText(skip)}). Select a configuration in which it applies.`;
 }
 
 /** Tries only the first configuration, because a model is built once for each value of each parameter. */
@@ -69,7 +67,14 @@ export function narrowed({ expect, ...model }: Checkable, names: readonly string
       build: (values: Settings) => narrowed(draws.build(values), names),
     },
   };
-  const skipped = model.skipped?.filter(({ property }) => names.includes(property.name)) ?? [];
+  const { skipped: before = [] } = model;
+  const others = [...model.properties, ...before.map(({ property }) => property)].filter(
+    ({ name, kind }) => !names.includes(name) && kind !== "sometimes",
+  );
+  const skipped = [
+    ...before.filter(({ property }) => names.includes(property.name)),
+    ...others.map((property) => ({ property, reason: "not-selected" as const })),
+  ];
   const narrow = { ...model, properties, skipped, ...(expect && names.includes(expect.violates) && { expect }) };
   return ofDraws ? { ...narrow, ...ofDraws } : searching(names, narrow);
 }

@@ -33,6 +33,8 @@ import { runsMade } from "./shortcuts.ts";
 export interface Ending extends Pick<CommandRun, "command" | "exitCode" | "seconds" | "outcomes"> {
   /** The number of configurations skipped because of an interruption. */
   readonly left: number;
+  /** Whether other shards have the rest of the job, so that nothing has passed yet. */
+  readonly isOfShard?: boolean;
   /** Whether the output was an overview, with one line per model and only a count of its bugs. */
   readonly isOverview?: boolean;
   /** The values that were set for all configurations, unless their results show them. */
@@ -99,10 +101,15 @@ const OUTCOMES = [
   ["ERROR", "red"],
 ] as const;
 
+function wordFor({ exitCode, isOfShard }: Ending) {
+  if (exitCode === 0 && isOfShard) return ["SHARD DONE", "reset"] as const;
+  return OUTCOMES[exitCode] ?? ([isInterrupted(exitCode) ? "INTERRUPTED" : "INCONCLUSIVE", "yellow"] as const);
+}
+
 /** Formats the last line. If it is too long, it loses its figures, and then the names move above it. */
 export function outcomeText(ending: Ending, { style, width }: Layout): string {
-  const { exitCode, outcomes } = ending;
-  const [word, colour] = OUTCOMES[exitCode] ?? [isInterrupted(exitCode) ? "INTERRUPTED" : "INCONCLUSIVE", "yellow"];
+  const { outcomes } = ending;
+  const [word, colour] = wordFor(ending);
   const troubled = tallyOf(outcomes).troubled.toReversed();
   const counts = countsOf(ending);
   const troubles = troubled.map(({ label, names }) => `${count(names.length)} ${label}`);

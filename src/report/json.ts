@@ -2,10 +2,12 @@
 import type { CheckResult, Counterexample, PropertyResult } from "../analysis/result.ts";
 import { placeless } from "../base/site.ts";
 import type { Evidence } from "../define/evidence.ts";
+import type { Skip } from "../define/unchecked.ts";
 import { reasonOf } from "../errors.ts";
 import type { Shrunk } from "../shrink/shrink.ts";
 import { type SimulatedProperty, typicalOf } from "../simulate/results/result.ts";
 import { decoded, replacer, withTypes } from "../trace/encoding.ts";
+import type { CheckRecord, RunCounts } from "../verdict/records.ts";
 import { coveredText } from "./external.ts";
 import type { Replayed } from "./parts/failure.ts";
 import type { AnyOutcome, CommandRun, Report, Setting, ShownResult, ShrunkFailure } from "./run.ts";
@@ -13,6 +15,7 @@ import {
   goneIn,
   isFound,
   isOfRuns,
+  ledgerOf,
   placeIn,
   resultsIn,
   statusOf,
@@ -55,6 +58,7 @@ type OwnFields = Partial<Pick<CheckResult, "stages" | "external"> & Pick<ShownRe
 /** Result fields that the document omits or represents differently. */
 const LEFT_OUT = [
   "definedAt",
+  "basis",
   "changed",
   "needs",
   "covered",
@@ -79,7 +83,7 @@ function resultData(outcome: AnyOutcome): object {
   return {
     ...Object.fromEntries(names.flatMap((name) => (Number.isNaN(result[name]) ? [] : [[name, result[name]]]))),
     properties: (properties as readonly (PropertyResult & SimulatedProperty)[]).map((each) => {
-      const { counterexample, undecidedRun, goalTimes, role: _, ...property } = placeless(each);
+      const { counterexample, undecidedRun, goalTimes, role: _, examined: __, ...property } = placeless(each);
       return {
         ...property,
         ...(counterexample && {
@@ -91,6 +95,7 @@ function resultData(outcome: AnyOutcome): object {
       };
     }),
     witnesses: (witnesses as CheckResult["witnesses"]).map(placeless),
+    records: ledgerOf(outcome).records.map(recordData),
     failures: failures?.map(({ counterexample, run, strategy, shrunk }) => {
       const { property } = counterexample;
       const original = runData(counterexample, traces.get(property));
@@ -103,6 +108,12 @@ function resultData(outcome: AnyOutcome): object {
     savedFailures: gone.length > 0 ? gone : undefined,
     timings: { seconds, [isOfRuns(result) ? "stepsPerSecond" : "statesPerSecond"]: Math.round(rate) },
   };
+}
+
+/** Leaves out the fields that only the verdict needs. */
+function recordData(record: CheckRecord): object {
+  const { name, of, status, runs, sampledRuns, reason, detail } = record as CheckRecord & Partial<RunCounts & Skip>;
+  return { name, of, status, runs, sampledRuns, reason, detail };
 }
 
 function runData({ parameters, start, steps, loop, evidence }: Counterexample, trace: string | undefined): object {

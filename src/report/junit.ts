@@ -6,6 +6,7 @@
 import { ifKnown } from "../base/numbers.ts";
 import { acceptedIn, warningsIn } from "../define/accepted-warnings.ts";
 import { digestOf } from "../trace/encoding.ts";
+import { UNEXERCISED } from "../verdict/records.ts";
 import { accountOf, assumptionsText, passText, reducedText } from "./account.ts";
 import { coveredText } from "./external.ts";
 import { SIMULATE_ONLY } from "./page/survey.ts";
@@ -87,7 +88,7 @@ function suiteOf(outcome: AnyOutcome): Suite {
     const extent = hasHeld && from !== "" && about.length === 0 ? `held${from}` : undefined;
     const text = failure ? failureText({ result, traces, replays, explanations }, failure, PAGE) : extent;
     const message = about.flatMap((each) => each.messages).join("; ");
-    const open = { "?": `undecided: ${undecided}`, "◇": "not reached so far" }[mark];
+    const open = { "?": `undecided: ${undecided}`, "◇": "not reached so far", "○": UNEXERCISED }[mark];
     const outcome = about.length > 0 ? "failure" : open === undefined ? "passed" : "skipped";
     return { name, text, outcome, type: about[0]?.kind, message: message || open };
   };

@@ -1,14 +1,16 @@
 /** Says what the passes of a model have checked together, and what they leave open. */
 
+import { groupedBy } from "../base/grouped.ts";
 import { memoised } from "../base/memo.ts";
 import { count } from "../base/numbers.ts";
+import { type CheckRecord, isExamined } from "../verdict/records.ts";
 import { accountOf, assumptionsText, downTexts, reducedText } from "./account.ts";
 import { drawnText, unsearchedValues, untriedTexts } from "./draws.ts";
 import { furthestText } from "./furthest.ts";
 import { effectiveIn } from "./parts/effective.ts";
 import { flowed, type Layout, present, printable, wrapped } from "./parts/layout.ts";
 import type { Mark } from "./parts/trace-text.ts";
-import { isOfRuns, type Result, replayIn } from "./run.ts";
+import { isOfRuns, ledgerOf, type Result, replayIn } from "./run.ts";
 import { uncheckedTexts } from "./unchecked.ts";
 
 /** The width of the labels. */
@@ -49,36 +51,50 @@ export function passesText(results: readonly Result[], { style, width, verbose =
 
 type Checked = ReturnType<typeof propertiesIn>[number];
 
+const LEGENDS = { "·": "(· random runs only)", "○": "(○ not exercised)" };
+
+/** The properties whose mark needs a legend come last. */
 function textsOf(properties: readonly Checked[]): string[] {
-  const sampled = properties.filter(({ mark }) => mark === "·");
-  const texts = [...properties.filter((each) => !sampled.includes(each)), ...sampled].map(
-    ({ mark, text }) => `${mark} ${text}`,
-  );
-  return sampled.length === 0 ? texts : [...texts, "(· random runs only)"];
+  const textOf = ({ mark, text }: Checked) => `${mark} ${text}`;
+  const weaker = Object.entries(LEGENDS).flatMap(([wanted, legend]) => {
+    const texts = properties.filter(({ mark }) => mark === wanted).map(textOf);
+    return texts.length === 0 ? [] : [...texts, legend];
+  });
+  return [...properties.filter(({ mark }) => !(mark in LEGENDS)).map(textOf), ...weaker];
 }
 
 const isIdealised = ({ unchecked = [] }: Result) => unchecked.some(({ reason }) => reason === "idealised");
 
-/** A property gets a check mark only from a search, and a count unless all searches of the whole protocol give one. */
+/**
+ * A property gets a check mark only from a search that could have failed it, and a count unless all searches of the
+ * whole protocol give one.
+ */
 function propertiesIn(results: readonly Result[]) {
   const searches = results.filter((each) => !isOfRuns(each) && !isIdealised(each));
-  const pointsOf = (result: Result) => {
-    const { points } = accountOf(result);
-    return result.properties.map(({ name, role }, at) => ({ result, name, role, mark: points[at]?.mark }));
-  };
-  const points = results.filter(({ asExpected }) => asExpected).flatMap(pointsOf);
-  return distinct(points.map(({ name }) => name)).map((name) => {
-    const own = points.filter((each) => each.name === name);
-    const held = own.filter(({ mark }) => mark === "✓").length;
-    const mark: Mark = held > 0 ? "✓" : own.some((each) => each.mark === "·") ? "·" : "?";
-    const isInAll = searches.every((search) => own.some(({ result, mark }) => result === search && mark === "✓"));
+  const recordsOf = (result: Result) =>
+    ledgerOf({ result })
+      .records.filter(({ of, status }) => of === "property" && status !== "skipped")
+      .map((record) => ({ ...record, result, role: result.properties.find(({ name }) => name === record.name)?.role }));
+  const records = results.filter(({ asExpected }) => asExpected).flatMap(recordsOf);
+  return groupedBy(records, ({ name }) => name).map((own) => {
+    const { name = "", role } = own[0] ?? {};
+    const deciding = own.filter(({ status }) => status === "decided").map(({ result }) => result);
+    const isInAll = searches.every((search) => deciding.includes(search));
+    const held = deciding.length;
     const remark = held > 0 && !isInAll ? ` (${count(held)} ${held === 1 ? "search" : "searches"})` : "";
-    return { mark, role: own[0]?.role, text: printable(name, 60) + remark };
+    return { mark: markFor(own), role, text: printable(name, 60) + remark };
   });
 }
 
+function markFor(records: readonly CheckRecord[]): Mark {
+  if (records.some(({ status }) => status === "decided")) return "✓";
+  if (records.some(isExamined)) return "·";
+  return records.every(({ status }) => status === "unexercised") ? "○" : "?";
+}
+
 function countsOf(properties: readonly Checked[]): string[] {
-  return Object.entries({ "✓": "auxiliary", "·": "in random runs only", "?": "undecided" }).flatMap(([mark, words]) => {
+  const labels = { "✓": "auxiliary", "·": "in random runs only", "○": "not exercised", "?": "undecided" };
+  return Object.entries(labels).flatMap(([mark, words]) => {
     const { length } = properties.filter((each) => each.mark === mark);
     return length === 0 ? [] : `${mark} ${count(length)} ${words}`;
   });

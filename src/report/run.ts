@@ -5,13 +5,16 @@
 import { relative } from "node:path";
 import manifest from "../../package.json" with { type: "json" };
 import { isPartial } from "../analysis/conclusion.ts";
+import { ledgerOfSearch } from "../analysis/records.ts";
 import type { CheckResult, Counterexample } from "../analysis/result.ts";
 import type { Site } from "../base/site.ts";
 import { SynodError } from "../errors.ts";
 import type { Shrunk } from "../shrink/shrink.ts";
+import { ledgerOfRuns } from "../simulate/results/records.ts";
 import type { RunFailure, SimulationResult } from "../simulate/results/result.ts";
 import { type ExceptionRun, ModelError } from "../trace/exception.ts";
 import type { Retried } from "../trace/saved.ts";
+import type { Ledger } from "../verdict/records.ts";
 import type { Explanation } from "./page/picture.ts";
 import type { Status } from "./page/survey.ts";
 
@@ -183,9 +186,14 @@ export const externalIn = (result: Result) => (isOfRuns(result) ? undefined : re
 export const replayIn = (result: Result): string | undefined => (isOfRuns(result) ? undefined : result.replayOf);
 
 /** Returns whether a result lacks only something that the runs of another shard may have reached. */
-export function isLeftToMerge(result: Result): boolean {
-  const kind = result.inconclusive?.kind;
-  return isOfRuns(result) && result.shard.of > 1 && (kind === "vacuous" || kind === "missed");
+export const isLeftToMerge = (result: Result): boolean => ledgerOf({ result }).outcome === "left to merge";
+
+/** Returns the account of the engine that has produced a result. */
+export function ledgerOf(
+  answer: Pick<Found, "result"> & Partial<Record<"gone" | "retried", readonly Retried[]>>,
+): Ledger {
+  const { result, gone, retried = gone } = answer;
+  return isOfRuns(result) ? ledgerOfRuns(result, retried) : ledgerOfSearch(result, retried);
 }
 
 export function statusOf(result: Result): Status {

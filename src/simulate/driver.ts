@@ -46,6 +46,8 @@ export interface StretchesInput {
   /** Identifies the model. */
   readonly model: unknown;
   readonly plan: Plan;
+  /** The names of the properties to check. */
+  readonly properties: readonly string[];
   /** The end of the time limit, as a Unix timestamp in milliseconds. */
   readonly deadline: number;
 }
@@ -57,6 +59,7 @@ export class Driver<State> {
   /** Whether a worker's heap has been nearly full. */
   isOutOfMemory = false;
   private readonly plan: Plan;
+  private readonly properties: readonly string[];
   private readonly count: number;
   private readonly begin: (nth: number) => Executor<State>;
   /** The current stretch, which is the first that the caller has not taken, and how many of its runs it has taken. */
@@ -76,6 +79,7 @@ export class Driver<State> {
   /** This thread abandons its run when `isOver` returns true. */
   constructor(subject: Subject<State>, plan: Plan, isOver: () => boolean) {
     this.plan = plan;
+    this.properties = subject.properties.map(({ name }) => name);
     const { count, begin } = prepareStretches(subject, plan, isOver);
     this.count = count;
     this.begin = begin;
@@ -149,7 +153,12 @@ export class Driver<State> {
   startWorkers(workers: WorkerOptions, secondsLeft: number): void {
     if (this.pool !== undefined) return;
     this.deadline = Date.now() + 1000 * secondsLeft;
-    const data: StretchesInput = { model: workers.data, plan: this.plan, deadline: this.deadline };
+    const data: StretchesInput = {
+      model: workers.data,
+      plan: this.plan,
+      properties: this.properties,
+      deadline: this.deadline,
+    };
     const receive = (nth: number, report: Report) => {
       this.stretches.set(nth, report);
       this.isOutOfMemory ||= report.isHeapFull;
@@ -215,8 +224,10 @@ function playSlice<State>(executor: Executor<State>): void {
 
 /** The worker entry point. Executes stretches for the driver that started the worker, and reports their progress. */
 export async function joinStretches(find: (model: unknown) => Promise<Checkable>): Promise<void> {
-  const { model: given, plan, deadline } = givenData() as StretchesInput;
-  const model = await find(given);
+  const { model: given, plan, properties, deadline } = givenData() as StretchesInput;
+  const whole = await find(given);
+  // A search leaves some of the model's properties to others.
+  const model = { ...whole, properties: whole.properties.filter(({ name }) => properties.includes(name)) };
   lookingAt(model.name, (deadline - Date.now()) / 1000);
   const { begin } = prepareStretches(model, plan, () => isAskedToEnd() || Date.now() > deadline);
   joinPool<Report, Report>(async (nth, report, signal) => {

@@ -7,15 +7,16 @@ import { memoised } from "../base/memo.ts";
 import { sum } from "../base/numbers.ts";
 import type { DrawsResult } from "../define/draws.ts";
 import type { SetTo } from "../define/parameters.ts";
-import { isLiveness } from "../define/property.ts";
+import { isEvaluable, isLiveness, type Property } from "../define/property.ts";
 import { ignoringCutOffs } from "../define/undecided.ts";
 import { resolved } from "../walk/resolved.ts";
 import type { RunEnd, Subject } from "./checking/checked-walk.ts";
 import { WaitTally } from "./checking/waits.ts";
 import type { RoundCoverage } from "./results/coverage.ts";
 import { CoverageRecorder } from "./results/coverage-recorder.ts";
-import type { Inventory } from "./results/inventory.ts";
+import { type Inventory, needsSearch } from "./results/inventory.ts";
 import type { ThreadPart, UndecidedRun } from "./results/part.ts";
+import type { Examined } from "./results/result.ts";
 import { Runner, type RunnerOptions } from "./runner.ts";
 import type { StretchPlace } from "./stretches.ts";
 
@@ -42,6 +43,9 @@ export class Recorder<State> implements Recording<State> {
   readonly runner: Runner<State>;
   private readonly coverage: CoverageRecorder<unknown>;
   private readonly waits: ReadonlyMap<string, WaitTally>;
+  /** The properties that the runs are meant to check, and the number of runs in which the walk has had each. */
+  private readonly wanted: readonly Property<State>[];
+  private readonly checkedRuns = new Map<string, number>();
   private readonly reached = new Map<string, number>();
   private readonly timesReached = new Map<string, number>();
   private readonly enabled = new Map<string, number>();
@@ -51,6 +55,7 @@ export class Recorder<State> implements Recording<State> {
   /** `drawn` has the parameters of the subject, if they were drawn. */
   constructor(subject: Subject<State>, options: RunnerOptions, drawn?: SetTo) {
     this.drawn = drawn;
+    this.wanted = subject.properties.filter((each) => each.kind !== "sometimes" && !needsSearch(each));
     this.runner = new Runner(subject, { ...options, watch: (walk) => this.coverage.note(walk) });
     this.coverage = new CoverageRecorder<unknown>(subject.system);
     this.waits = new Map(subject.properties.filter(isLiveness).map(({ name }) => [name, new WaitTally()]));
@@ -73,6 +78,9 @@ export class Recorder<State> implements Recording<State> {
           run: run + 1,
         };
       });
+    const onWalk = chooserOnWalk === undefined ? [] : [...checked.evaluator.properties, ...checked.progress.monitors];
+    for (const { property } of onWalk)
+      this.checkedRuns.set(property.name, (this.checkedRuns.get(property.name) ?? 0) + 1);
     // A guided run skips from one state to another, so its waits would say nothing about typical runs.
     const isWhole = chooserOnWalk !== undefined && chooserOnWalk !== "guided";
     for (const { property, met, wait } of isWhole ? checked.progress.monitors : [])
@@ -91,6 +99,13 @@ export class Recorder<State> implements Recording<State> {
     return { coverage: this.coverage.take(), warnings: nth === 0 ? checked.warnings() : [], thread: threadId, part };
   }
 
+  private examinationOf(property: Property<State>): Examined {
+    const { simulatorTotals } = this.runner;
+    const sampledRuns = simulatorTotals.sampledRuns.get(property.name) ?? 0;
+    const isAbandoned = isEvaluable(property) && sampledRuns < simulatorTotals.runs;
+    return { runs: this.checkedRuns.get(property.name) ?? 0, sampledRuns, ...(isAbandoned && { isAbandoned }) };
+  }
+
   private get part(): ThreadPart {
     const { properties, recoveries } = this.runner.checked.evaluator;
     const { monitors } = this.runner.checked.progress;
@@ -99,6 +114,7 @@ export class Recorder<State> implements Recording<State> {
       evaluations.set(property.name, sum(evaluator.properties.map((each) => each.evaluations)));
     return {
       evaluations,
+      examined: new Map(this.wanted.map((property) => [property.name, this.examinationOf(property)])),
       goalTimes: new Map([...this.waits].map(([name, { waited }]) => [name, waited])),
       empty: namesOf(properties.filter(({ isEmpty }) => isEmpty)),
       losing: namesOf(properties.filter(losesEvidence)),

@@ -1,5 +1,6 @@
 /** Integration with the test that a matcher runs in: its timeout, its attachments and its unawaited promises. */
 
+import { definingSites, isOwnFile, type Sites } from "../base/site.ts";
 import { SynodError } from "../errors.ts";
 
 /** The subset of Vitest's task type that Synod uses. The fields are optional because they vary between versions. */
@@ -48,6 +49,15 @@ export function secondsFor({ timeout = 0, result }: RunningTest, now: number): n
   const elapsed = now - (result?.startTime ?? now);
   const left = (timeout - elapsed) / 1000;
   return Math.max(SHORTEST, left - Math.max(RESERVED, RESERVED_SHARE * left));
+}
+
+/** Returns the files by which the project of a test is known, since Vitest's working folder may be any. */
+export function projectFilesOf(
+  model: { readonly definedAt?: Sites | undefined },
+  { file }: RunningTest = {},
+): string[] {
+  const own = definingSites(model.definedAt).find((site) => isOwnFile(site.file));
+  return [own?.file, file?.filepath].filter((each) => each !== undefined);
 }
 
 /** Attaches a file to the test, if this version of Vitest supports attachments. */

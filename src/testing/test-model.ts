@@ -3,10 +3,10 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import * as vitest from "vitest";
 import { printable } from "../base/printable.ts";
-import { isOwnDefinition } from "../base/site.ts";
+import { isOwnDefinition, sitesIn } from "../base/site.ts";
 import { requireNoWarnings } from "../define/accepted-warnings.ts";
 import { combinationText } from "../define/draws.ts";
-import { listenToWarnings } from "../define/fields.ts";
+import { emitWarnings, listenToWarnings } from "../define/fields.ts";
 import { type Checkable, isModel, type Model } from "../define/model.ts";
 import { requireExtent } from "../define/model-validation.ts";
 import type { Parameters, Settings, Values } from "../define/parameters.ts";
@@ -18,12 +18,14 @@ import { type JobOptions, PLAIN } from "../job/options.ts";
 import { replaysFor, savedOf } from "../job/saved-failures.ts";
 import { accountOf } from "../report/account.ts";
 import { SIMULATE_ONLY } from "../report/page/survey.ts";
-import { baseOf, KEPT, type SavedFailure, savedIn } from "../trace/saved.ts";
+import { baseOf, type SavedFailure, savedIn } from "../trace/saved.ts";
 import { requireKind } from "../values/value.ts";
+import type { Ledger } from "../verdict/records.ts";
+import { openWarningsOf, verdictOf } from "../verdict/verdict.ts";
 import { requireSeed } from "../walk/random.ts";
 import { checkForTest, type TestRequest } from "./job-for-test.ts";
 import { requireNames } from "./matchers.ts";
-import { annotate, errorAt, type RunningTest, thrownAt } from "./running-test.ts";
+import { annotate, errorAt, projectFilesOf, type RunningTest, thrownAt } from "./running-test.ts";
 import { matcherResult, reportOf } from "./search-for-test.ts";
 
 /** The options of `testModel`. Apart from `timeout`, they are those of `synod check`. */
@@ -88,7 +90,9 @@ function defineTests(model: unknown, given: TestModelOptions, called: Error): vo
   const { timeout = TIMEOUT, strict = false } = given;
   const folder = process.cwd();
   const { chosen, skipped } = wholeJobOf(model, options, folder);
-  const readable = savedIn(folder, KEPT, (thrown) => {
+  const [{ file: filepath } = { file: undefined }] = sitesIn(called.stack);
+  const files = projectFilesOf(chosen[0]?.outline ?? {}, filepath === undefined ? {} : { file: { filepath } });
+  const readable = savedIn(folder, files, (thrown) => {
     vitest.test(`${model.modelName}: the saved failures are readable`, () => Promise.reject(thrownAt(called, thrown)));
   });
   const saved = ownAmong(readable, chosen, folder);
@@ -98,11 +102,15 @@ function defineTests(model: unknown, given: TestModelOptions, called: Error): vo
 
   // The checks would share one thread, and count against each other's timeouts.
   const settings = { timeout, concurrent: false };
-  for (const each of [...replays, ...inOrder(chosen)])
+  const all = [...replays, ...inOrder(chosen)];
+  const judge = judgeOf(all.length, strict);
+  for (const each of all)
     vitest.test(`${each.name}${variant}`, settings, async ({ task }) => {
-      const failure = await failureOf(each, model, { ...request, strict }, task as RunningTest).catch((thrown) => {
-        throw thrownAt(called, thrown);
-      });
+      const failure = await failureOf(each, model, { ...request, strict, judge }, task as RunningTest).catch(
+        (thrown) => {
+          throw thrownAt(called, thrown);
+        },
+      );
       if (failure !== undefined) throw errorAt(called, "AssertionError", failure);
     });
   for (const { name, reason } of skipped) vitest.test.skip(`${name}${variant} (${REASONS[reason]})`, () => {});
@@ -155,19 +163,38 @@ function wholeJobOf(model: Model, options: JobOptions, folder: string): Job {
   return job;
 }
 
+/** Takes the account of a test, and returns whether it has passed. Throws if a gap in the job fails that test. */
+type Judge = (ledger: Ledger) => boolean;
+
+/** The last of a model's tests also answers for the job as a whole, provided that none was filtered out. */
+function judgeOf(tests: number, strict: boolean): Judge {
+  const ledgers = new Map<string, Ledger>();
+  return (ledger) => {
+    const own = verdictOf({ models: [[ledger]], extent: "part", strict });
+    if (own.error !== undefined) throw own.error;
+    ledgers.set(ledger.name, ledger);
+    const isLast = ledgers.size === tests;
+    const { error, gaps } = isLast ? verdictOf({ models: [[...ledgers.values()]], extent: "whole", strict }) : own;
+    if (error !== undefined) throw error;
+    for (const gap of gaps) emitWarnings(openWarningsOf(gap).map((each) => `${gap.ledger.name}: ${each}`));
+    return own.outcome === "passed";
+  };
+}
+
 /** Checks a configuration, and returns its report unless it has passed. */
 async function failureOf(
   chosen: Chosen,
   whole: Model,
-  { strict, ...request }: TestRequest & { readonly strict: boolean },
+  { strict, judge, ...request }: TestRequest & { readonly strict: boolean; readonly judge: Judge },
   test: RunningTest,
 ) {
-  const { model, result, warnings } = await withEmittedWarnings(async () => {
+  const { model, result, ledger, warnings } = await withEmittedWarnings(async () => {
     const model = modelOf(chosen, whole);
-    return { model, result: await checkForTest(chosen, request, model, test) };
+    return { model, ...(await checkForTest(chosen, request, model, test)) };
   });
   const sentence = `${printable(result.name)}: ${accountOf(result).words}`;
-  const answer = { isTrue: result.asExpected, sentence, result, model, drawn: chosen.drawn, limits: { strict } };
+  const isTrue = judge(ledger);
+  const answer = { isTrue, sentence, result, model, drawn: chosen.drawn, limits: { strict } };
   const { pass, message } = await matcherResult({ isNot: false, task: test }, answer);
   if (!pass) return message();
   if (strict) requireNoWarnings({ warnings });

@@ -8,7 +8,7 @@
  */
 
 import { readdirSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative, resolve } from "node:path";
 import { withText } from "../base/shell.ts";
 import { cutOffIn } from "../define/continuations.ts";
 import { canDraw } from "../define/draws.ts";
@@ -20,15 +20,13 @@ import { isEvaluable, isLiveness } from "../define/property.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { canonicalText } from "../values/value.ts";
 import { type FailingRun, reevaluate, subjectOf, withCurrentVerdict } from "./exception.ts";
+import { KEPT, type Keeper, keepersFor, rebased } from "./kept.ts";
 import { missingFromSystem, renamedParameters } from "./renamed.ts";
 import type { Replay } from "./replay.ts";
 import { readTrace, type Trace } from "./trace-file.ts";
 
-/** The project folder for failures that are kept as regression tests. */
-export const KEPT = "traces";
-
 export interface SavedFailure {
-  /** The trace's path, relative to the project. */
+  /** The trace's path, relative to the working folder. So are the files that the trace names. */
   readonly path: string;
   readonly trace: Trace;
 }
@@ -61,23 +59,34 @@ const MOST_TRACES = 1000;
 /** The property of a trace in which an implementation departs from its model. Only `conforms` can run such a trace. */
 export const CONFORMS = "conforms-to-model";
 
-/** Reads the failures of models in a folder, if it exists. Calls `onError` for each file that is not a valid trace. */
-export function savedIn(root: string, folder: string, onError: (failure: unknown) => void): SavedFailure[] {
-  return tracesIn(root, folder, onError).filter(({ trace }) => !isDeparture(trace));
+type OnError = (failure: unknown) => void;
+
+/**
+ * Reads the saved failures of the projects to which the working folder and the `files` of some models belong. Calls
+ * `onError` for each file that is not a valid trace.
+ */
+export function savedIn(workingFolder: string, files: readonly string[], onError: OnError): SavedFailure[] {
+  return tracesIn(workingFolder, files, onError).filter(({ trace }) => !isDeparture(trace));
 }
 
-/** Reads the departures of implementations in a folder. */
-export function departuresIn(root: string, folder: string, onError: (failure: unknown) => void): SavedFailure[] {
-  return tracesIn(root, folder, onError).filter(({ trace }) => isDeparture(trace));
+/** Reads the departures of implementations in the same places. */
+export function departuresIn(workingFolder: string, files: readonly string[], onError: OnError): SavedFailure[] {
+  return tracesIn(workingFolder, files, onError).filter(({ trace }) => isDeparture(trace));
 }
 
 export const isDeparture = ({ property, evidence }: Trace): boolean =>
   property === CONFORMS && typeof evidence?.details?.role === "string";
 
-function tracesIn(root: string, folder: string, onError: (failure: unknown) => void): SavedFailure[] {
+function tracesIn(workingFolder: string, files: readonly string[], onError: OnError): SavedFailure[] {
+  const keepers = keepersFor(workingFolder, files);
+  return keepers.flatMap((keeper) => keptBy(keeper, workingFolder, keeper.isUsual ? onError : () => {}));
+}
+
+function keptBy(keeper: Keeper, root: string, onError: OnError): SavedFailure[] {
+  const folder = relative(root, join(keeper.folder, KEPT));
   let names: string[] = [];
   try {
-    names = readdirSync(join(root, folder)).filter((name) => name.endsWith(".json"));
+    names = readdirSync(resolve(root, folder)).filter((name) => name.endsWith(".json"));
   } catch {
     // The folder does not exist.
   }
@@ -91,7 +100,7 @@ function tracesIn(root: string, folder: string, onError: (failure: unknown) => v
     .flatMap((name): SavedFailure[] => {
       const path = join(folder, name);
       try {
-        return [{ path, trace: readTrace(join(root, path)) }];
+        return [{ path, trace: rebased(readTrace(resolve(root, path)), keeper.folder, root) }];
       } catch (failure) {
         onError(failure);
         return [];

@@ -3,6 +3,7 @@ import {
   actorSystem,
   always,
   bag,
+  type Checkable,
   check,
   defineModel,
   defineNode,
@@ -26,12 +27,16 @@ const below = (limit: number, options = {}) =>
 
 const RUNS = { name: "drawn", about: "runs", runs: 20, draw: { most: [4, 5] } };
 
-function counting(...more: object[]) {
+const ONE = { name: "one", about: "" };
+
+const counting = (...more: object[]) => countingIn([ONE, { name: "three", about: "", set: { most: 3 } }, ...more]);
+
+function countingIn(configurations: object[]) {
   return defineModel({
     name: "counting",
     about: "counts",
     parameters: { most: integer({ default: 1, about: "the limit" }) },
-    configurations: [{ name: "one", about: "" }, { name: "three", about: "", set: { most: 3 } }, ...(more as [])],
+    configurations: configurations as [],
     build({ most }) {
       const counter = defineNode<{ count: number }, never>({
         name: "counter",
@@ -59,27 +64,60 @@ test("`where` confines a property, and the other passes name it", async () => {
   expect(await simulate(model.configured("one"), { runs: 2, seed: 1 })).toMatchObject({ asExpected: true, unchecked });
 });
 
-test("a property that applies nowhere is refused by every method, also in a copy", async () => {
-  const model = counting(RUNS).withProperties(below(9, only(7)));
+test("a property that applies nowhere is refused by every method that has the whole job, also in a copy", async () => {
+  const nowhere = below(9, only(7));
+  const model = countingIn([ONE]).withProperties(nowhere);
   const problem = "no configuration checks the property below";
   await expect(check(model())).rejects.toThrow(problem);
-  await expect(simulate(model.configured("drawn"), { seed: 1 })).rejects.toThrow(problem);
+  await expect(simulate(countingIn([RUNS]).withProperties(nowhere).configured("drawn"))).rejects.toThrow(problem);
   expect(() => schedules(model())).toThrow(problem);
-  await expect(check({ ...counting()(), properties: [below(9, only(7))] })).rejects.toThrow(problem);
+  await expect(expect(model).toHold()).rejects.toThrow(problem);
+  await expect(check({ ...counting()(), properties: [nowhere] })).rejects.toThrow(problem);
   expect(await check(model({ most: 7 }))).toMatchObject({ verdict: "held" });
 });
 
+test("a property is only named if the user has left it out, by a parameter or a configuration", async () => {
+  const named = { verdict: "held", unchecked: [{ name: "below" }] };
+  const strictly = (model: Checkable) => check(model, { strict: true });
+  expect(await strictly(countingIn([ONE]).withProperties(below(9, only(1)))({ most: 3 }))).toMatchObject(named);
+  expect(
+    await strictly(
+      counting()
+        .withProperties(below(9, only(7)))
+        .configured("one"),
+    ),
+  ).toMatchObject(named);
+});
+
 test("a property that a plain check leaves out gets a warning", async () => {
-  const model = counting({ name: "big", about: "", set: { most: 7 }, full: true }).withProperties(below(9, only(7)));
-  expect((await check(model())).warnings).toEqual([expect.stringContaining("below needs counting/big")]);
+  const big = { name: "big", about: "", set: { most: 7 }, full: true };
+  const model = countingIn([ONE, big]).withProperties(below(9, only(7)));
+  expect((await check(model())).warnings).toEqual([expect.stringContaining("nothing has checked below")]);
 });
 
 test("runs do not pass if they miss the only draws in which a property applies", async () => {
-  const verdictWith = async (most: number) => {
-    const model = counting(RUNS).withProperties(below(9, only(most)));
-    return (await simulate(model.configured("drawn"), { runs: 1, seed: 1 })).verdict;
+  const outcomesOf = async (model: ReturnType<typeof counting>, strict: boolean) => {
+    const outcomeWith = (most: number) =>
+      simulate(model.withProperties(below(9, only(most))).configured("drawn"), { runs: 1, seed: 1, strict }).then(
+        ({ verdict }) => verdict,
+        ({ code }) => code,
+      );
+    return [await outcomeWith(4), await outcomeWith(5)].sort();
   };
-  expect([await verdictWith(4), await verdictWith(5)].sort()).toEqual(["inconclusive", "no-failure"]);
+  expect(await outcomesOf(countingIn([RUNS]), false)).toEqual(["SYN025", "no-failure"]);
+  // Another configuration might have the property.
+  expect(await outcomesOf(counting(RUNS), true)).toEqual(["SYN007", "no-failure"]);
+});
+
+test("a seeded bug needs its property in only some of its draws", async () => {
+  const seeded = { ...RUNS, expect: { violates: "below" } };
+  const model = countingIn([seeded]).withProperties(below(1, only(5)));
+  expect(await simulate(model.configured("drawn"), { seed: 1 })).toMatchObject({ asExpected: true });
+  expect(() =>
+    countingIn([seeded])
+      .withProperties(below(1, only(7)))
+      .configured("drawn"),
+  ).toThrow("does not exist");
 });
 
 test.for([
@@ -123,6 +161,11 @@ test.each(["Adding", "ADDING", "addng"])(
   },
 );
 
+test("a part that no configuration idealises gets a warning", async () => {
+  const { warnings } = await check(counting().withProperties(below(1, { independentOf: "the disk" }))({ most: 2 }));
+  expect(warnings).toContainEqual(expect.stringContaining("the disk, which no configuration idealises"));
+});
+
 test("a model that wraps one that cannot progress checks its own progress properties", async () => {
   const build = () => ({ ...counting()(), properties: [possible<State>("begins", (state) => countIn(state) === 1)] });
   const outer = defineModel({ name: "outer", about: "wraps", build });
@@ -143,8 +186,8 @@ test("a model that wraps another idealises the same part", async () => {
 });
 
 test("each of the properties that share a name needs a configuration", async () => {
-  const sharing = (most: number) => counting().withProperties(below(9, only(1)), below(9, only(most)));
-  expect(await check(sharing(3)())).toMatchObject({ verdict: "held" });
+  const sharing = (most: number) => countingIn([ONE]).withProperties(below(9, only(1)), below(9, only(most)));
+  expect(await check(sharing(1)())).toMatchObject({ verdict: "held" });
   await expect(check(sharing(7)())).rejects.toThrow("no configuration checks");
   await expect(check(sharing(7)(), { external: 1 })).rejects.toThrow("no configuration checks");
 });

@@ -70,8 +70,8 @@ test("saves a different run as a separate failure", () => {
 });
 
 test("retries a saved failure only on the same model with the same parameters", () => {
-  keepFailure(folder, buggy, apart);
-  const saved = savedIn(folder, ".", never);
+  keepFailure(join(folder, "traces"), buggy, apart);
+  const saved = savedIn(folder, [], never);
   expect(retriedOn(buggy, saved)).toMatchObject([{ outcome: "fails", property: "mutual-exclusion" }]);
   expect(retriedOn(lock.configured("double-grant"), saved)).toMatchObject([{ outcome: "fails" }]);
   expect(retriedOn(lock({ bug: "none" }), saved)).toEqual([]);
@@ -117,7 +117,7 @@ test("a failure is fixed if it passes, and lost if it cannot run or its property
 });
 
 test("a missing directory has no saved failures", () => {
-  expect(savedIn(folder, "traces", never)).toEqual([]);
+  expect(savedIn(folder, [], never)).toEqual([]);
 });
 
 test("saves the same run separately for same-named models in different files", () => {

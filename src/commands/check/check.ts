@@ -3,10 +3,9 @@
 import { warning } from "../../base/warning.ts";
 import { requireNoWarnings } from "../../define/accepted-warnings.ts";
 import { SynodError } from "../../errors.ts";
-import { hasRuns } from "../../job/chosen.ts";
+import { filesOf, hasRuns } from "../../job/chosen.ts";
 import { replaysFor } from "../../job/saved-failures.ts";
-import type { SavedFailure } from "../../trace/saved.ts";
-import { KEPT, savedIn } from "../../trace/saved.ts";
+import { type SavedFailure, savedIn } from "../../trace/saved.ts";
 import type { Options } from "../shared/cli/options.ts";
 import { isContinued, type Terminal } from "../shared/cli/terminal.ts";
 import { selectionOf } from "../shared/loading/selection.ts";
@@ -30,7 +29,7 @@ async function checkOnce(terminal: Terminal, options: Options, onChosen: OnChose
   const { chosen: configurations, models, skipped } = await selectionOf(folder, options, "check");
   if (!configurations.some(hasRuns)) warnAboutOptionsOfRuns(terminal, options);
   // The session reports the files that cannot be read.
-  const readable = savedIn(folder, KEPT, () => {});
+  const readable = savedIn(folder, filesOf(configurations), () => {});
   const wanted = unreplayedAmong(
     readable,
     configurations.filter((each) => !hasRuns(each)),

@@ -20,9 +20,17 @@ import type { Layout, Style } from "./layout.ts";
 import { fitted, flowed, hanging, indented, present, printable } from "./layout.ts";
 import { stepLines } from "./step-table.ts";
 
-const COLOURS = { "✓": "green", "◆": "green", "✗": "red", "?": "yellow", "◇": "yellow", "·": "reset" } as const;
+const COLOURS = {
+  "✓": "green",
+  "◆": "green",
+  "✗": "red",
+  "?": "yellow",
+  "◇": "yellow",
+  "·": "reset",
+  "○": "reset",
+} as const;
 
-/** The symbol for a verdict, or for a reached or unreached witness. */
+/** The symbol for a verdict, for a property that was not exercised, or for a reached or unreached witness. */
 export type Mark = keyof typeof COLOURS;
 
 export const inColour = (mark: Mark, text: string, style: Style): string => style[COLOURS[mark]](text);

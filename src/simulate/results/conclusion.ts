@@ -4,7 +4,7 @@
  * thread had executed all runs in order.
  */
 
-import { savedAgainst, withUndecidedTraces } from "../../analysis/conclusion.ts";
+import { NEVER_EVALUATED, savedAgainst, withUndecidedTraces } from "../../analysis/conclusion.ts";
 import { vacuity } from "../../analysis/idle.ts";
 import { LOST_EVIDENCE } from "../../analysis/lost-evidence.ts";
 import { sum } from "../../base/numbers.ts";
@@ -16,8 +16,10 @@ import type { DrawsResult } from "../../define/draws.ts";
 import { setToIn } from "../../define/instances.ts";
 import { NEVER_TRIGGERED } from "../../define/liveness.ts";
 import type { StoppedTimer } from "../../define/system.ts";
+import { uncheckedAmong } from "../../define/unchecked.ts";
 import type { LimitKind } from "../../engine/limits.ts";
 import type { Retried } from "../../trace/saved.ts";
+import type { Basis } from "../../verdict/records.ts";
 import { isRefuted } from "../draws/refuted.ts";
 import { ROUND } from "../runner.ts";
 import { type Defined, type Inventory, unionOf } from "./inventory.ts";
@@ -41,6 +43,8 @@ type Given = "parameters" | "changed" | "needs" | "seed" | "strategy" | "shard" 
 /** The result fields that are not aggregated. `failures` contains the failures of all parts. */
 interface Outline extends Defined, Inventory, Pick<SimulationResult, Given | "seconds" | "memory"> {
   readonly warned: Warned;
+  /** Its skips are those of the inventory. */
+  readonly basis: Omit<Basis, "skips"> | undefined;
   readonly hasStoppedProbes: boolean;
   readonly withoutSimulator?: string | undefined;
   readonly expected?: string | undefined;
@@ -55,12 +59,13 @@ interface Outline extends Defined, Inventory, Pick<SimulationResult, Given | "se
 
 /** Builds the result and the verdict from the completed rounds. */
 export function resultOf(outline: Outline, totals: readonly RoundTotals[], parts: readonly Part[]): SimulationResult {
-  const { name, expected, seed, strategy, shard, depth, seconds, unchecked, leavesOut = [] } = outline;
+  const { name, expected, seed, strategy, shard, depth, seconds, skips, leavesOut = [] } = outline;
   const { warnings, namedWarnings, acceptedWarnings } = outline.warned;
   const sums = aggregate(outline, totals, joinedParts(parts));
   const { runs, steps, cut, failures, properties, witnesses, rounds, furthest } = sums;
   const inconclusive = whyInconclusive(outline, sums);
   const isViolated = failures.length > 0;
+  const unchecked = uncheckedAmong(skips, [...properties, ...witnesses]);
   const notIdle = rounds.actions.filter(({ isIdle, round }) => isIdle && round !== undefined);
   const result: Omit<SimulationResult, "definedAt"> = {
     name,
@@ -87,6 +92,7 @@ export function resultOf(outline: Outline, totals: readonly RoundTotals[], parts
     witnesses,
     ...(leavesOut.length > 0 && { leavesOut }),
     ...(unchecked.length > 0 && { unchecked }),
+    basis: { ...outline.basis, skips },
     warnings,
     ...(namedWarnings && { namedWarnings }),
     ...(acceptedWarnings && { acceptedWarnings }),
@@ -115,7 +121,8 @@ function aggregate(outline: Outline, totals: readonly RoundTotals[], found: Part
   };
 
   const failures = inOrder.filter((failure) => failure === failureOf(failure.counterexample.property));
-  const properties = outline.properties.map(({ name, kind, about, source, role, isRecovery, down, definedAt }) => {
+  const properties = outline.properties.map((property) => {
+    const { name, kind, about, source, role, isOutOfReach, isRecovery, down, definedAt } = property;
     const violated = failureOf(name) !== undefined;
     const evaluations = found.evaluations.get(name) ?? 0;
     const times = violated || ending ? undefined : found.goalTimes.get(name);
@@ -123,12 +130,15 @@ function aggregate(outline: Outline, totals: readonly RoundTotals[], found: Part
     const isComplete = !ending && !violated && totals.some(({ runs }) => runs > 0);
     const isEmpty = isComplete && found.empty.has(name);
     const saysNothing = isComplete ? whyVacuous(name, found) : undefined;
-    const undecided = isComplete ? found.undecided.get(name) : undefined;
+    const examined = isComplete ? found.examined.get(name) : undefined;
+    const undecided = isComplete ? whyUndecided(property, found) : undefined;
     const undecidedRun = isComplete ? found.undecidedRuns.get(name) : undefined;
     const tracked = {
       violated,
       evaluations,
+      ...(examined && { examined }),
       ...(isEmpty && { isEmpty }),
+      ...(isOutOfReach && { isOutOfReach }),
       ...(role && { role }),
       ...(isRecovery && { isRecovery }),
       ...(down && { down }),
@@ -163,6 +173,13 @@ function aggregate(outline: Outline, totals: readonly RoundTotals[], found: Part
   const counts = { runs: sum(all("runs")), steps: sum(rounds.steps), cut: sum(rounds.cut) };
   const furthest = ending ? [] : [...found.furthest].sort(([a], [b]) => (a < b ? -1 : 1));
   return { ...counts, failures, properties, witnesses, rounds, furthest };
+}
+
+/** An engine that has overlooked a property has not seen it fail either, so a pass needs at least one evaluation. */
+function whyUndecided({ name, kind, isRecovery }: Inventory["properties"][number], found: Part): string | undefined {
+  const needsEvaluation = (kind === "always" || kind === "eventually") && !isRecovery && !found.empty.has(name);
+  const isOverlooked = needsEvaluation && found.evaluations.get(name) === 0 && found.examined.get(name)?.runs;
+  return isOverlooked ? NEVER_EVALUATED : found.undecided.get(name);
 }
 
 const NEVER_DRAWN = "no draw had this property";
@@ -260,17 +277,18 @@ export function merged(parts: readonly [SimulationResult, ...SimulationResult[]]
     ...each,
     definedAt: () => each.definedAt,
   });
-  const inventories = parts.map(({ properties, witnesses, rounds, runs, unchecked = [], leavesOut = [] }) => ({
+  const inventories = parts.map(({ properties, witnesses, rounds, runs, basis, unchecked = [], leavesOut = [] }) => ({
     properties: properties.map(withLazySite),
     witnesses: witnesses.map(withLazySite),
     actions: rounds.actions,
-    unchecked,
+    skips: basis?.skips ?? unchecked,
     leavesOut: runs > 0 ? leavesOut : undefined,
   }));
   const refuted = [...new Set(parts.flatMap(({ rounds }) => rounds.refuted ?? []))];
   const outline = {
     ...withLazySite(first),
     shard: { part: 1, of: 1 },
+    basis: first.basis,
     failures: parts.flatMap(({ failures }) => failures.filter(({ run }) => run > 0)),
     ...unionOf(inventories),
     draws: first.draws && parts.flatMap(({ draws }) => draws ?? []).reduce(addedTallies),
@@ -315,6 +333,7 @@ function partIn({ runs, properties: all, witnesses, rounds, furthest = {} }: Sim
     undecided: new Map(properties.map(({ name, undecided }) => [name, undecided])),
     undecidedRuns: new Map(properties.map(({ name, undecidedRun }) => [name, undecidedRun])),
     evaluations: new Map(properties.map(({ name, evaluations }) => [name, evaluations])),
+    examined: new Map(properties.map(({ name, examined }) => [name, examined])),
     goalTimes: new Map(properties.map(({ name, goalTimes }) => [name, goalTimes])),
     reached: new Map(witnesses.map(({ name, run }) => [name, run])),
     timesReached: new Map(witnesses.map(({ name, runs }) => [name, runs])),

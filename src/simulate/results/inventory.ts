@@ -2,10 +2,11 @@
 
 import { isIdle } from "../../analysis/idle.ts";
 import type { Sites } from "../../base/site.ts";
-import { atHomeIn } from "../../define/homes.ts";
+import { appliesWith } from "../../define/applicability.ts";
+import { combinationsOf } from "../../define/exercises.ts";
 import type { Checkable } from "../../define/model.ts";
 import { isEvaluable, type Property, recoveryFieldsOf } from "../../define/property.ts";
-import { type UncheckedProperty, uncheckedIn } from "../../define/unchecked.ts";
+import { type Skip, type SkippedProperty, skipsIn } from "../../define/unchecked.ts";
 import { isRunProperty } from "../checking/liveness.ts";
 import type { SimulatedProperty } from "./result.ts";
 
@@ -13,10 +14,12 @@ export type Defined = { readonly name: string; readonly definedAt?: Sites | unde
 
 export interface Inventory {
   readonly properties: readonly (Defined &
-    Pick<SimulatedProperty, "about" | "source" | "role" | "isRecovery" | "down"> & { readonly kind: string })[];
+    Pick<SimulatedProperty, "about" | "source" | "role" | "isOutOfReach" | "isRecovery" | "down"> & {
+      readonly kind: string;
+    })[];
   readonly witnesses: readonly (Defined & Pick<SimulatedProperty, "about">)[];
   readonly actions: readonly { readonly name: string; readonly isIdle: boolean }[];
-  readonly unchecked: readonly UncheckedProperty[];
+  readonly skips: readonly Skip[];
   /** It is undefined before the first draw. */
   readonly leavesOut: readonly string[] | undefined;
 }
@@ -28,8 +31,9 @@ export const needsSearch = <State>(property: Property<State>): boolean =>
 export function inventoryOf<State>(model: Checkable<State>): Inventory {
   const { properties, system, idle = [], exempted = [] } = model;
   const all = [...properties.filter(isEvaluable), ...properties.filter(isRunProperty)].map((property) => {
-    const { name, kind, about, source, role } = property;
-    return { name, kind, about, source, ...(role && { role }), ...recoveryFieldsOf(property) };
+    const { name, kind, about, source, role, isOutOfReach } = property;
+    const traits = { ...(role && { role }), ...(isOutOfReach && { isOutOfReach }) };
+    return { name, kind, about, source, ...traits, ...recoveryFieldsOf(property) };
   });
   return {
     properties: all.filter(({ kind }) => kind !== "sometimes"),
@@ -37,20 +41,42 @@ export function inventoryOf<State>(model: Checkable<State>): Inventory {
     actions: system.actions
       .filter((name) => !isIdle(name, exempted))
       .map((name) => ({ name, isIdle: isIdle(name, idle) })),
-    unchecked: [
-      ...uncheckedIn(model),
-      ...properties.filter(needsSearch).map(({ name }) => ({ name, reason: "needs-search" as const })),
-    ],
+    skips: [...skipsIn(model), ...properties.filter(needsSearch).map(leftToSearch)],
     leavesOut: model.leavesOut?.map(String) ?? [],
   };
+}
+
+function leftToSearch({ name, origin }: Property<never>): Skip {
+  return { name, reason: "needs-search", ...(origin === "--with" && { origin }) };
 }
 
 /** Returns what a simulation reports on, whichever parameters it draws. */
 export function initialInventoryOf<State>(model: Checkable<State>): Inventory {
   if (model.draws === undefined) return inventoryOf(model);
   const actions = (model.exercises ?? []).map((name) => ({ name, isIdle: false }));
-  const properties = (model.draws.required ?? atHomeIn(model)) as readonly Property<State>[];
+  const properties = (model.draws.required ?? []) as readonly Property<State>[];
   return unionOf([{ ...inventoryOf({ ...model, properties }), actions, leavesOut: undefined }]);
+}
+
+/** A property that applies to none of so many combinations is too rare to count on. */
+const MOST_COMBINATIONS = 1000;
+
+/** Tells the properties that do not apply to a configuration from those whose values merely have not been drawn. */
+export function withUndrawn<State>(model: Checkable<State>, skips: readonly Skip[]): readonly Skip[] {
+  const { draws, parameters, properties, skipped = [] } = model;
+  if (draws === undefined) return skips;
+  const isOf = ({ name, nth }: Skip, each: SkippedProperty) => each.property.name === name && each.nth === nth;
+  function couldBeDrawn(skip: Skip): boolean {
+    const property = skipped.find((each) => isOf(skip, each))?.property;
+    // The model's own fields are those of one combination, to which the property may apply.
+    if (property === undefined) return properties.some(({ name }) => name === skip.name);
+    for (const combination of combinationsOf(draws!, MOST_COMBINATIONS))
+      if (appliesWith({ ...parameters, ...combination }, property)) return true;
+    return false;
+  }
+  const isUndrawn = (skip: Skip) =>
+    skip.reason === "does-not-apply" && skip.origin !== "wrapped model" && couldBeDrawn(skip);
+  return skips.map((skip) => (isUndrawn(skip) ? { ...skip, reason: "not-drawn" } : skip));
 }
 
 /** Adds the source locations of those properties that a model has. */
@@ -64,7 +90,7 @@ export function locatedIn<State>(model: Checkable<State>, { properties, witnesse
 
 /**
  * Returns everything that any of the inventories has. An action is idle only if none of them requires it, and
- * something is unchecked or left out only if none of them covers it.
+ * something is skipped or left out only if none of them covers it.
  */
 export function unionOf(all: readonly Inventory[]): Inventory {
   const actions = all.flatMap((each) => each.actions);
@@ -74,16 +100,31 @@ export function unionOf(all: readonly Inventory[]): Inventory {
     const texts = properties.flatMap((each) => (each.name === name ? (each.down?.split(" or ") ?? "no nodes") : []));
     return texts.every((text) => text === "no nodes") ? {} : { down: [...new Set(texts)].join(" or ") };
   };
-  const unchecked = distinct(all.flatMap((each) => each.unchecked));
+  const isInReach = (name: string) => properties.some((each) => each.name === name && !each.isOutOfReach);
   const witnesses = distinct(all.flatMap((each) => each.witnesses));
   const omissions = all.map(({ leavesOut }) => leavesOut).filter((list) => list !== undefined);
   return {
-    properties: distinct(properties).map((each) => ({ ...each, ...downIn(each.name) })),
+    properties: distinct(properties).map(({ isOutOfReach: _, ...each }) => ({
+      ...each,
+      ...downIn(each.name),
+      ...(!isInReach(each.name) && { isOutOfReach: true }),
+    })),
     witnesses,
     actions: distinct(actions).map(({ name }) => ({ name, isIdle: !required.has(name) })),
-    unchecked: unchecked.filter(({ name }) => ![...properties, ...witnesses].some((each) => each.name === name)),
+    skips: skippedByAll(all),
     leavesOut: omissions[0]?.filter((each) => omissions.every((list) => list.includes(each))),
   };
+}
+
+function skippedByAll(all: readonly Inventory[]): Skip[] {
+  const isSame = (a: Skip, b: Skip) => a.name === b.name && a.nth === b.nth;
+  const checks = ({ properties, witnesses, skips }: Inventory, wanted: Skip) =>
+    [...properties, ...witnesses].some(({ name }) => name === wanted.name) &&
+    !skips.some((each) => isSame(each, wanted));
+  const skips = all.flatMap((each) => each.skips);
+  return skips.filter(
+    (skip, at) => skips.findIndex((each) => isSame(each, skip)) === at && !all.some((each) => checks(each, skip)),
+  );
 }
 
 function distinct<Item extends Defined>(items: readonly Item[]): Item[] {

@@ -1,13 +1,14 @@
 /** What one thread, shard or draw has found out about each property and action. */
 import { sum } from "../../base/numbers.ts";
 import type { Waited } from "../checking/waits.ts";
-import { type GoalTimes, type SimulatedProperty, together } from "./result.ts";
+import { type Examined, type GoalTimes, type SimulatedProperty, together } from "./result.ts";
 
 export type UndecidedRun = NonNullable<SimulatedProperty["undecidedRun"]>;
 
 export interface Part {
   /** Keyed by property name. With drawn parameters, a part may lack a property that another one has. */
   readonly evaluations: ReadonlyMap<string, number>;
+  readonly examined: ReadonlyMap<string, Examined | undefined>;
   readonly goalTimes: ReadonlyMap<string, GoalTimes | undefined>;
   /** The properties that quantify over an array that was empty in every run. */
   readonly empty: ReadonlySet<string>;
@@ -48,6 +49,7 @@ export function joinedParts(parts: readonly Part[]): ThreadPart {
     new Set(inAny(field).filter((name) => parts.every((part) => part[field].has(name) || !part.evaluations.has(name))));
   return {
     evaluations: byName((part) => part.evaluations, sum),
+    examined: byName((part) => part.examined, joinedExaminations),
     goalTimes: byName((part) => part.goalTimes, joinedWaits),
     empty: inAll("empty"),
     losing: new Set(inAny("losing")),
@@ -66,6 +68,14 @@ const least = (numbers: readonly number[]) => Math.min(...numbers);
 const greatest = (numbers: readonly number[]) => Math.max(...numbers);
 const earliest = (runs: readonly UndecidedRun[]) => runs.toSorted((a, b) => a.run! - b.run!)[0];
 const firstInOrder = (texts: readonly string[]) => texts.toSorted()[0];
+
+function joinedExaminations(all: readonly Examined[]): Examined {
+  return {
+    runs: sum(all.map(({ runs }) => runs)),
+    sampledRuns: sum(all.map(({ sampledRuns }) => sampledRuns)),
+    ...(all.some(({ isAbandoned }) => isAbandoned) && { isAbandoned: true }),
+  };
+}
 
 function joinedWaits(all: readonly (GoalTimes & Partial<Waited>)[]): Waited {
   return { ...together(all), leastAtEnd: least(all.map(({ leastAtEnd = 0 }) => leastAtEnd)) };

@@ -10,6 +10,7 @@ import type {
 import { sum } from "../../base/numbers.ts";
 import type { DrawsResult } from "../../define/draws.ts";
 import type { LimitKind } from "../../engine/limits.ts";
+import type { RunCounts } from "../../verdict/records.ts";
 import type { CoverageResult } from "./coverage.ts";
 
 /**
@@ -48,6 +49,7 @@ type OfProperty =
   | "definedAt"
   | "evaluations"
   | "isEmpty"
+  | "isOutOfReach"
   | "saysNothing"
   | "isRecovery"
   | "down"
@@ -58,8 +60,15 @@ type OfProperty =
 export interface SimulatedProperty extends Pick<PropertyResult, OfProperty> {
   readonly kind: Exclude<PropertyResult["kind"], "possible">;
   readonly violated: boolean;
+  /** How far the runs have examined it, unless a failure stopped the simulation. */
+  readonly examined?: Examined;
   /** Present for a liveness property that no run violated, unless a failure stopped the simulation. */
   readonly goalTimes?: GoalTimes;
+}
+
+export interface Examined extends RunCounts {
+  /** Set if the simulator has made a run in which it did not look for a violation. */
+  readonly isAbandoned?: true;
 }
 
 /** The result for one witness. */

@@ -15,10 +15,11 @@ import { heuristicsWithout } from "../../simulate/heuristics.ts";
 import { IndependentRuns } from "../../simulate/independent-runs.ts";
 import { withTrace } from "../../trace/exception.ts";
 import { replay } from "../../trace/replay.ts";
-import { departuresIn, isAbout, KEPT } from "../../trace/saved.ts";
+import { departuresIn, isAbout } from "../../trace/saved.ts";
 import { readTrace, type Trace } from "../../trace/trace-file.ts";
 import { seedOfRun } from "../../walk/random.ts";
 import type { Schedule } from "../../walk/walk.ts";
+import { projectFilesOf } from "../running-test.ts";
 import { ChildProcessHost } from "./child-process.ts";
 import { Exercised } from "./exercised.ts";
 import { type Host, now } from "./host.ts";
@@ -135,7 +136,8 @@ class ConformanceTest {
   private async testKeptTraces(): Promise<void> {
     const { name, model } = this.role;
     const warn = (sentence: string) => emitWarnings([warning("unreplayable-departure", [], sentence)]);
-    for (const { path, trace } of departuresIn(process.cwd(), KEPT, (thrown) => warn(reasonOf(thrown)))) {
+    const kept = departuresIn(process.cwd(), projectFilesOf(model), (thrown) => warn(reasonOf(thrown)));
+    for (const { path, trace } of kept) {
       // The trace of a renamed role belongs to no test, so it must not be left to another one.
       const isOfOtherRole = roleIn(trace) !== name && nodesByComponent(model.system).includes(`${roleIn(trace)} 0`);
       if (!isAbout(trace, model) || isOfOtherRole) continue;

@@ -13,7 +13,7 @@ writeFileSync(
 );
 
 test.for([
-  [["paxos/three-epochs"], 2, /skips never \(these bounds prevent progress.*checked\s+by\s+paxos\/drawn/s],
+  [["paxos/three-epochs"], 2, /skips never \(these bounds prevent progress/],
   [["paxos/burst"], 2, /skips never \(left to random runs/],
   [["paxos/burst", "--property", "never"], 1, /✗ never/],
 ] as const)("check %j exits with %i", async ([words, expected, text]) => {

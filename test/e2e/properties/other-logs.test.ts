@@ -24,11 +24,12 @@ test("the master of a chain gets the timeouts of the search", async () => {
   expect((await check(chain.configured("", { timeouts: 1 }))).enabled).toContain("master: review");
 });
 
-test("a search ends at its own limit, unless it has a time limit", async () => {
+test("a search that takes longer than it is meant to goes on, and has the advice if a limit stops it", async () => {
   const model = mencius.configured("", { servers: 2, timeouts: 1 });
-  const limited = { ...model, searchLimit: { advice: model.searchLimit?.advice ?? "", seconds: 0.01 } };
-  expect((await check(limited)).inconclusive).toMatchObject({ advice: expect.stringContaining("full: true") });
-  expect((await check(limited, { time: 1000 })).verdict).toBe("held");
+  const limited = { ...model, searchLimit: { advice: model.searchLimit?.advice ?? "", seconds: 0 } };
+  expect((await check(limited)).verdict).toBe("held");
+  const { inconclusive } = await check(limited, { time: 0 });
+  expect(inconclusive).toMatchObject({ advice: expect.stringContaining("full: true") });
 });
 
 test.for([

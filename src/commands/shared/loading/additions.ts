@@ -1,6 +1,7 @@
 /** `--with FILE`: adds the properties that a file exports to the selected models, and warns if it leaves any out. */
 import { realpathSync } from "node:fs";
 import { resolve } from "node:path";
+import { memoised } from "../../../base/memo.ts";
 import { warning } from "../../../base/warning.ts";
 import { creatingAsync, itemsIn, returnedFor, unusedAmong } from "../../../define/created.ts";
 import type { Named } from "../../../define/evidence.ts";
@@ -48,8 +49,17 @@ async function load(folder: string, file: string): Promise<Loaded> {
   return { file, path: realpathSync(path), exports };
 }
 
+/** Marks the properties as asked for, so that a job cannot skip one of them unnoticed. */
 export function withAdditions(model: Model, { additions }: Additions): Model {
-  return additions.length === 0 ? model : model.withProperties(...additions);
+  // A function may return a property that is also exported, and both must stay one property.
+  const copies = new Map<unknown, unknown>();
+  const marked = (item: unknown) =>
+    isProperty(item) ? memoised(copies, item, () => ({ ...(item as Named), origin: "--with" })) : item;
+  const markedIn = (result: unknown) => (itemsIn(result).some(isProperty) ? itemsIn(result).map(marked) : result);
+  const all = additions.map((each) =>
+    typeof each === "function" ? (values: Settings) => markedIn(each(values)) : marked(each),
+  );
+  return all.length === 0 ? model : model.withProperties(...(all as Additions["additions"]));
 }
 
 /** Returns a warning for each file that has created a property that is added to none of the model's configurations. */

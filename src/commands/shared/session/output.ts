@@ -10,7 +10,7 @@ import { type Ending, modelLine, outcomeText, remarksText } from "../../../repor
 import { skipsLiveness } from "../../../report/external.ts";
 import { exceptionTexts, lastTraceOf, mainFailureText, warningsText } from "../../../report/main-failure.ts";
 import { goneText } from "../../../report/parts/failure.ts";
-import { type Layout, printable, widest } from "../../../report/parts/layout.ts";
+import { indented, type Layout, printable, widest } from "../../../report/parts/layout.ts";
 import { passesText } from "../../../report/passes.ts";
 import { rowsText } from "../../../report/rows.ts";
 import {
@@ -131,6 +131,13 @@ export class Printer {
     // An earlier thread has printed the model only if it has finished all of it.
     const isPrinted = left === 0 && ended.every(({ name }) => this.terminal.previous?.found.has(name));
     if (!isPrinted) this.printModel(group.model, ended, left);
+  }
+
+  /** Prints the warnings on what the job as a whole has not checked. */
+  gaps(warnings: readonly string[]): void {
+    const { width, style } = this.layout;
+    const texts = warnings.map((each) => `warning: ${printable(each, 1000)}`);
+    this.print(indented(texts, width, style.yellow, 0).join("\n"), "block");
   }
 
   /** Prints the failures that have waited. */

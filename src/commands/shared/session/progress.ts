@@ -4,7 +4,7 @@ import { performance } from "node:perf_hooks";
 import { count, plural, seconds } from "../../../base/numbers.ts";
 import { triaged, warningsIn } from "../../../define/accepted-warnings.ts";
 import type { Chosen } from "../../../job/chosen.ts";
-import type { Covered } from "../../../job/progress.ts";
+import { adviceOnOverrun, type Covered } from "../../../job/progress.ts";
 import { growthTexts } from "../../../report/account.ts";
 import { printable } from "../../../report/parts/layout.ts";
 import type { StatusLine } from "../cli/status-line.ts";
@@ -32,7 +32,7 @@ export class Progress {
     this.total = total;
   }
 
-  cover({ name, build }: Chosen, covered: Covered, elapsed: number): void {
+  cover({ name, build, outline }: Chosen, covered: Covered, elapsed: number): void {
     const { status, previews, growth } = this;
     if ("guided" in covered && covered.guided?.thrown !== undefined) previews.showError(name, covered.guided.thrown);
     if (elapsed >= LONG) {
@@ -42,6 +42,8 @@ export class Progress {
         return warningsIn(triaged(system.oversights ?? [], acceptWarnings)).map((each) => `warning: ${each}`);
       });
     }
+    const advice = "runs" in covered ? undefined : adviceOnOverrun(outline ?? {}, elapsed);
+    if (advice !== undefined) this.once(name, "advice", () => [advice]);
     if ("awaitsStatistics" in covered)
       this.once(name, "statistics", () => ["waiting only for statistics, which --no-statistics skips"]);
     if (this.total === undefined) {
@@ -68,7 +70,7 @@ export class Progress {
   private once(name: string, topic: string, lines: () => readonly string[]): void {
     if (this.said.has(`${name} ${topic}`)) return;
     this.said.add(`${name} ${topic}`);
-    for (const line of lines()) this.status.keep(`${name}  ${printable(line)}`);
+    for (const line of lines()) this.status.keep(`${name}  ${printable(line, 1000)}`);
   }
 }
 

@@ -15,9 +15,9 @@ import type { Options } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";
 import type { NamedReporter } from "./reporters.ts";
 
-/** The runs of another shard may refute a warning, so `--strict` applies to the merged result of a simulation too. */
-export function defersStrict(command: ShardFile["command"], { strict, shard }: Pick<Options, "strict" | "shard">) {
-  return strict && command === "simulate" && shard !== undefined && shard.of > 1;
+/** Some warnings are about what all shards have checked together, so `--strict` applies to their merge too. */
+export function defersStrict({ strict, shard }: Pick<Options, "strict" | "shard">): boolean {
+  return strict && shard !== undefined && shard.of > 1;
 }
 
 /** Returns the reporter that writes a shard's results for `synod merge`, or an empty array without `--shard`. */
@@ -42,7 +42,7 @@ export function shardReporter(
   // The file pairs outcomes with configurations by position, so those that were left out go last.
   const shareIn = ({ left }: CommandRun) =>
     chosen.toSorted((a, b) => +left.includes(a.name) - +left.includes(b.name)).map((each) => all.indexOf(each));
-  const isDeferred = defersStrict(command, { strict, shard });
+  const isDeferred = defersStrict({ strict, shard });
   const asked = { set, properties, near, external, ...limits };
   const whole = {
     part,

@@ -1,7 +1,7 @@
 /** Saves the trace and HTML page of each failure in the `--out` folder and, with `--save`, in `traces/`. */
 
 import { existsSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { basename, join, relative, resolve } from "node:path";
 import type { Counterexample } from "../../../analysis/result.ts";
 import type { Chosen } from "../../../job/chosen.ts";
 import { accountOf, shortestText, undecidedRunsIn } from "../../../report/account.ts";
@@ -24,9 +24,9 @@ import { exceptionTraceOf, replayLine, traceFileName, traceOf } from "../../../r
 import type { keepFailure } from "../../../shrink/keep.ts";
 import { digestOf } from "../../../trace/encoding.ts";
 import { type ExceptionRun, ModelError } from "../../../trace/exception.ts";
+import { KEPT, keeperForSaving, rebased } from "../../../trace/kept.ts";
 import type { ReplayedStep } from "../../../trace/replay.ts";
 import { type Events, textOfEvents } from "../../../trace/retrace.ts";
-import { KEPT } from "../../../trace/saved.ts";
 import { type Trace, writeTrace } from "../../../trace/trace-file.ts";
 import { sameValue } from "../../../values/value.ts";
 import type { Options } from "../cli/options.ts";
@@ -227,8 +227,11 @@ export class TraceSaver {
   /** Returns the path of the regression test, or undefined without `--save`. */
   private keep(chosen: Chosen, trace: Trace): string | undefined {
     const { terminal, keepFailure } = this.context;
-    const kept = keepFailure?.(resolve(terminal.folder, KEPT), modelOfTrace(chosen, trace), trace, this.shardSuffix);
-    return kept && join(KEPT, kept.name);
+    if (keepFailure === undefined) return undefined;
+    const keeper = keeperForSaving(terminal.folder, chosen.file);
+    const kept = rebased(trace, terminal.folder, keeper);
+    const { name } = keepFailure(join(keeper, KEPT), modelOfTrace(chosen, trace), kept, this.shardSuffix);
+    return relative(terminal.folder, join(keeper, KEPT, name));
   }
 
   private async addComparison(picture: Picture, { file, outline }: Chosen, trace: Trace, namesCode: boolean) {

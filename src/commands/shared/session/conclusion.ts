@@ -1,0 +1,38 @@
+/** Asks for the verdict on the outcomes of a command. */
+import { warningsIn } from "../../../define/accepted-warnings.ts";
+import type { Chosen } from "../../../job/chosen.ts";
+import { type AnyOutcome, isFound, ledgerOf } from "../../../report/run.ts";
+import type { Ledger } from "../../../verdict/records.ts";
+import { type CheckedJob, type JobVerdict, verdictOf, withGaps } from "../../../verdict/verdict.ts";
+import { groupsOf } from "../loading/selection.ts";
+
+export interface Conclusion extends Omit<JobVerdict, "gaps"> {
+  /** The outcomes, with the warnings of the verdict added to their results. */
+  readonly outcomes: readonly AnyOutcome[];
+  /** Those of these warnings that are not accepted, each after the name of its configuration. */
+  readonly added: readonly string[];
+}
+
+export function concluded(
+  outcomes: readonly AnyOutcome[],
+  chosen: readonly Chosen[],
+  folder: string,
+  job: Omit<CheckedJob, "models">,
+): Conclusion {
+  const ledgers = outcomes.map(
+    (each): Ledger => (isFound(each) ? ledgerOf(each) : { name: each.name, outcome: "error", records: [] }),
+  );
+  const models = groupsOf(chosen, folder).map(({ members }) =>
+    ledgers.filter((_, at) => members.some(({ name }) => name === outcomes[at]?.name)),
+  );
+  const verdict = verdictOf({ ...job, models });
+  const added: string[] = [];
+  const amended = outcomes.map((outcome, at) => {
+    if (!isFound(outcome)) return outcome;
+    const result = withGaps(outcome.result, ledgers[at] as Ledger, verdict);
+    const known = warningsIn(outcome.result);
+    for (const each of warningsIn(result)) if (!known.includes(each)) added.push(`${outcome.name}: ${each}`);
+    return { ...outcome, result } as AnyOutcome;
+  });
+  return { ...verdict, outcomes: amended, added };
+}

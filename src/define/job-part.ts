@@ -1,0 +1,42 @@
+/** Says which part of its model's job an instantiated model is, so that a verdict can tell what the user left out. */
+import type { Configuration } from "./configuration.ts";
+import { isRoutine } from "./exercises.ts";
+import type { Settings } from "./parameters.ts";
+
+export interface JobPart {
+  /** The name of its configuration. It is undefined if the model was called, and none has just the defaults. */
+  readonly configuration: string | undefined;
+  /** How `synod check` examines it. */
+  readonly method: "search" | "runs";
+  /** The parameters that the user has set. */
+  readonly set: readonly string[];
+  /** The configurations that a plain `synod check` expects to pass, by their method. */
+  readonly job: Readonly<Record<JobPart["method"], readonly string[]>>;
+  /** The numbers of all configurations, including seeded bugs and those that a plain check skips. */
+  readonly configurations: Readonly<Record<JobPart["method"], number>>;
+}
+
+/** `own` is undefined for a call of the model. */
+export function jobPartOf(all: readonly Configuration[], own: Configuration | undefined, given: Settings): JobPart {
+  const routine = all.filter(isRoutine);
+  const random = all.filter(({ simulateOnly }) => simulateOnly);
+  const namesOf = (configurations: readonly Configuration[]) => configurations.map(({ name }) => name);
+  return {
+    configuration: (own ?? routine.find(hasDefaults))?.name,
+    method: own?.runs === undefined || isPinned(own, given) ? "search" : "runs",
+    set: Object.keys(given),
+    job: {
+      search: namesOf(routine.filter(({ runs }) => runs === undefined)),
+      runs: namesOf(routine.filter(({ runs }) => runs !== undefined)),
+    },
+    configurations: { search: all.length - random.length, runs: random.length },
+  };
+}
+
+const hasDefaults = ({ set = {}, runs }: Configuration): boolean => runs === undefined && Object.keys(set).length === 0;
+
+/** Returns whether a configuration draws parameters, but all of them are set. */
+export function isPinned({ draw = {} }: Pick<Configuration, "draw">, given: Settings): boolean {
+  const drawn = Object.keys(draw);
+  return drawn.length > 0 && drawn.every((name) => Object.hasOwn(given, name));
+}

@@ -1,0 +1,71 @@
+/**
+ * Finds the folders with a project's saved failures. They belong to the project, so a check finds the same ones from
+ * any working folder: a subfolder, or the root of a monorepo.
+ */
+import { basename, dirname, relative, resolve } from "node:path";
+import { filesAbove } from "../base/files-above.ts";
+import { jsonIn } from "../base/text-in.ts";
+import type { Trace } from "./trace-file.ts";
+
+/** The name of the folder for failures that are kept as regression tests. */
+export const KEPT = "traces";
+
+/** Returns the name of a saved failure in the label of a warning, which must not depend on the working folder. */
+export const keptName = (path: string): string => `${KEPT}/${basename(path)}`;
+
+/** Returns the folder of the nearest package.json that declares models, or else of the nearest one, or `start`. */
+function projectOf(start: string): string {
+  const manifests = [...filesAbove(start, "package.json")];
+  const manifest = manifests.find(declaresModels) ?? manifests[0];
+  return manifest === undefined ? start : dirname(manifest);
+}
+
+function declaresModels(manifest: string): boolean {
+  try {
+    return "synod" in Object(jsonIn(manifest));
+  } catch {
+    // Loading the models reports this, if the file matters.
+    return false;
+  }
+}
+
+/** Returns a folder and its ancestors, up to the root of its project. */
+function upToProject(start: string, project = projectOf(start)): string[] {
+  return start === project ? [start] : [start, ...upToProject(dirname(start), project)];
+}
+
+/** A folder that may contain `traces/`. */
+export interface Keeper {
+  readonly folder: string;
+  /** Whether Synod expects traces here. Elsewhere, a folder of that name may well hold something else. */
+  readonly isUsual: boolean;
+}
+
+/** `files` define the models, or test them. Those of an installed package say nothing about the project. */
+export function keepersFor(workingFolder: string, files: readonly string[]): Keeper[] {
+  const own = files.map((file) => resolve(workingFolder, file)).filter((file) => !isInstalled(file));
+  const starts = [resolve(workingFolder), ...own.map(dirname)];
+  const usual = [resolve(workingFolder), ...starts.map(projectOf)];
+  const folders = new Set(starts.flatMap((start) => upToProject(start)));
+  return [...folders].map((folder) => ({ folder, isUsual: usual.includes(folder) }));
+}
+
+const isInstalled = (file: string): boolean => /[\\/]node_modules[\\/]/.test(file);
+
+/** Returns the folder in whose `traces/` to save a failure, so that every later check of its model finds it. */
+export function keeperForSaving(workingFolder: string, modelFile: string | undefined): string {
+  const here = resolve(workingFolder);
+  const file = modelFile && resolve(here, modelFile);
+  if (file === undefined || isInstalled(file)) return projectOf(here);
+  const folders = upToProject(dirname(file));
+  // The model may be in no project, and then there is no better place.
+  const hasProject = !filesAbove(dirname(file), "package.json").next().done;
+  return folders.includes(here) || !hasProject ? here : projectOf(dirname(file));
+}
+
+/** A trace names its files relative to the folder that contains `traces/`. This makes them relative to another. */
+export function rebased(trace: Trace, from: string, to: string): Trace {
+  if (resolve(from) === resolve(to)) return trace;
+  const moved = (file: string) => relative(to, resolve(from, file)).replaceAll("\\", "/");
+  return { ...trace, file: trace.file && moved(trace.file), with: trace.with?.map(moved) };
+}

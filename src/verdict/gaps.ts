@@ -1,0 +1,150 @@
+/** Finds what the job of one model was asked to check, and has not. */
+import { groupedBy } from "../base/grouped.ts";
+import { warning } from "../base/warning.ts";
+import type { JobPart } from "../define/job-part.ts";
+import { reasonText } from "../define/unchecked.ts";
+import { SynodError } from "../errors.ts";
+import { keptName } from "../trace/kept.ts";
+import { type CheckRecord, isExamined, type Ledger, type SkipRecord, UNEXERCISED } from "./records.ts";
+
+export interface Gap {
+  /** The account that shows it. */
+  readonly ledger: Ledger;
+  readonly warning: string;
+  /** Set if it is beyond doubt, so that it fails the job even without strict mode. */
+  readonly error?: SynodError;
+}
+
+/** Another configuration cannot make up for these, since its bounds differ. */
+export function abandonedIn(ledger: Ledger): Gap[] {
+  if (ledger.outcome !== "passed" || ledger.hasSeededBug) return [];
+  return ledger.records
+    .filter(({ status }) => status === "abandoned")
+    .map(({ name }) => {
+      const sentence =
+        `the simulator has given up ${name}, so most runs did not check it; ` +
+        "compare values with sameValue, and do not rely on the identity or the order of objects";
+      return { ledger, warning: warning("unconfirmed-run", [name], sentence) };
+    });
+}
+
+/** Takes the accounts of everything that was selected from one model. After a failure, the gaps do not matter. */
+export function gapsIn(ledgers: readonly Ledger[]): Gap[] {
+  if (ledgers.some(({ outcome }) => outcome !== "passed")) return [];
+  return [...uncheckedIn(ledgers.filter(({ method }) => method !== "replay")), ...unreplayedIn(ledgers)];
+}
+
+/** A property that one configuration has not really checked. */
+interface Omission {
+  readonly ledger: Ledger;
+  readonly record: SkipRecord | Extract<CheckRecord, { readonly status: "unexercised" }>;
+}
+
+/** Properties may share a name, and each has its own `where`. */
+const keyOf = (record: CheckRecord): string => `${("nth" in record && record.nth) || 0} ${record.name}`;
+
+function uncheckedIn(ledgers: readonly Ledger[]): Gap[] {
+  // A seeded bug says nothing about the protocol.
+  const sound = ledgers.filter(({ hasSeededBug }) => !hasSeededBug);
+  const omissions = sound.flatMap((ledger) =>
+    ledger.records.flatMap((record): Omission[] =>
+      record.status === "skipped" || record.status === "unexercised" ? [{ ledger, record }] : [],
+    ),
+  );
+  return groupedBy(omissions, ({ record }) => keyOf(record)).flatMap((alike) => {
+    const [first] = alike;
+    if (first === undefined || sound.some((ledger) => hasChecked(ledger, first.record))) return [];
+    const chosen = alike.filter((each) => isChosen(each, ledgers));
+    const rare = alike.find(({ record }) => record.status === "skipped" && record.reason === "not-drawn");
+    // Whatever else the user has left out, a property that applies to some draws is a part of these runs.
+    if (chosen.length > 0 && rare === undefined) return [];
+    return [gapFor(rare ?? first, chosen.length === 0 && alike.every((each) => isFinal(each, ledgers)))];
+  });
+}
+
+function hasChecked({ records }: Ledger, wanted: CheckRecord): boolean {
+  const isSkipped = records.some((each) => each.status === "skipped" && keyOf(each) === keyOf(wanted));
+  // A confined search has the property, and its report says that it does not decide it.
+  const counts = (each: CheckRecord) => isExamined(each) || each.status === "out-of-scope";
+  return !isSkipped && records.some((each) => each.name === wanted.name && counts(each));
+}
+
+/** Returns whether it is the user's own choice that leaves a property out of the job. */
+function isChosen({ ledger: { part }, record }: Omission, ledgers: readonly Ledger[]): boolean {
+  const { set = [], job = { search: [], runs: [] } } = part ?? {};
+  const lacks = (wanted: JobPart["method"], isMethodNeeded = true) =>
+    job[wanted].some((name) => {
+      const own = ledgers.filter((each) => each.part?.configuration === name);
+      return !own.some(({ method }) => method === wanted || !isMethodNeeded);
+    });
+  const lacksConfigurations = part?.configuration === undefined || lacks("search", false) || lacks("runs", false);
+  if (record.status === "unexercised") return set.length > 0 || lacksConfigurations;
+
+  const { reason, origin, reads = [] } = record;
+  // Naming a configuration does not take back a property that was added to that very check.
+  const mayBeElsewhere = origin === undefined;
+  if (origin === "wrapped model") return true;
+  switch (reason) {
+    case "turned-off":
+    case "not-selected":
+    case "removed-by-set":
+      return true;
+    case "needs-search":
+      return mayBeElsewhere && (part === undefined || lacks("search"));
+    case "simulate-only":
+      return mayBeElsewhere && lacks("runs");
+    case "does-not-apply":
+      if (origin !== "copy" && reads.some((name) => set.includes(name))) return true;
+      return mayBeElsewhere && lacksConfigurations;
+    case "no-progress":
+    case "idealised":
+      return (origin !== "copy" && set.length > 0) || (mayBeElsewhere && lacksConfigurations);
+    case "not-drawn":
+      return false;
+  }
+}
+
+/** Returns whether the records show that no other configuration could check a property. */
+function isFinal({ ledger, record }: Omission, ledgers: readonly Ledger[]): boolean {
+  if (record.status !== "skipped" || record.reason === "needs-search") return false;
+  if (record.origin === "copy") return true;
+  const { search = 0, runs = 0 } = ledger.part?.configurations ?? {};
+  if (record.reason === "simulate-only" && runs === 0) return true;
+  const seen = new Set(ledgers.flatMap(({ part }) => part?.configuration ?? []));
+  return seen.size === search + runs && !ledgers.some((each) => hasChecked(each, record));
+}
+
+function gapFor({ ledger, record }: Omission, isCertain: boolean): Gap {
+  const { name } = record;
+  const why = record.status === "skipped" ? reasonText(record) : UNEXERCISED;
+  const gap = { ledger, warning: warning("unchecked-property", [name], `nothing has checked ${name} (${why})`) };
+  if (!isCertain || record.status !== "skipped") return gap;
+  if (record.reason === "not-drawn")
+    return { ...gap, error: new SynodError("undecided", `nothing has checked ${name}`, { hint: `${why}.` }) };
+  const hint = `It is skipped (${why}). ${remedyFor(record)}`;
+  return { ...gap, error: new SynodError("badDefinition", `no configuration checks the property ${name}`, { hint }) };
+}
+
+function remedyFor({ name, reason, origin }: SkipRecord): string {
+  if (origin === "copy")
+    return "A property in a copy such as { ...model(), properties } has no configurations, so use withProperties.";
+  if (reason === "simulate-only") return "Add a configuration with `runs`, or remove `simulateOnly`.";
+  const entry = `acceptWarnings: { ${JSON.stringify(`unchecked-property: ${name}`)}: "<why>" }`;
+  return `Change its options, or add a configuration in which it applies. If it is only for a variant that you check with --set, return from build: ${entry}`;
+}
+
+/** A search makes up for a saved failure whose property was renamed, but not for one whose property it leaves out. */
+function unreplayedIn(ledgers: readonly Ledger[]): Gap[] {
+  const all = ledgers.flatMap(({ records }) => records);
+  const isWanted = (each: CheckRecord) =>
+    each.status !== "skipped" || !["turned-off", "not-selected"].includes(each.reason);
+  const lacksProperty = (each: CheckRecord) => each.status === "lost" && each.lacks !== undefined;
+  return ledgers.flatMap((ledger) =>
+    ledger.records.flatMap((record): Gap[] => {
+      if (record.status !== "lost" || !all.some((each) => each.name === record.lacks && isWanted(each))) return [];
+      if (!all.filter(({ name }) => name === record.name).every(lacksProperty)) return [];
+      const sentence = `${record.name} guards nothing: ${record.lacks} is not checked with its parameters. Let it apply there again`;
+      return [{ ledger, warning: warning("stale-trace", [keptName(record.name)], sentence) }];
+    }),
+  );
+}

@@ -1,0 +1,82 @@
+/**
+ * Turns the records of a job into its verdict. The commands, `testModel`, `toHold`, `check` and `simulate` all ask
+ * here, so the route to a check cannot change its result. For the last three, the job is one configuration.
+ */
+import { labelOf, parseWarning } from "../base/warning.ts";
+import {
+  requireNoWarnings,
+  strictError,
+  triaged,
+  type Warned,
+  warningsIn,
+  withMoreWarnings,
+} from "../define/accepted-warnings.ts";
+import type { SynodError } from "../errors.ts";
+import { abandonedIn, type Gap, gapsIn } from "./gaps.ts";
+import type { Ledger } from "./records.ts";
+
+export interface CheckedJob {
+  /** For each model, the accounts of its configurations and saved failures. */
+  readonly models: readonly (readonly Ledger[])[];
+  /**
+   * A `part` is a shard, or the tests so far, and says nothing about what the other parts check. An `unfinished` job
+   * has lost some of its work, and cannot pass.
+   */
+  readonly extent: "whole" | "part" | "unfinished";
+  readonly strict: boolean;
+}
+
+export interface JobVerdict {
+  readonly outcome: "passed" | "violated" | "inconclusive" | "error";
+  /** The warnings on what was not checked, including accepted ones. Each belongs with the result of its ledger. */
+  readonly gaps: readonly Gap[];
+  /** Set if one of them fails the job. */
+  readonly error?: SynodError;
+}
+
+export function verdictOf({ models, extent, strict }: CheckedJob): JobVerdict {
+  const ledgers = models.flat();
+  const gaps = [...ledgers.flatMap(abandonedIn), ...(extent === "whole" ? models.flatMap(gapsIn) : [])];
+  const error = errorAmong(gaps, strict);
+  const outcomes = ledgers.map(outcomeOf);
+  const has = (wanted: Ledger["outcome"]) => outcomes.includes(wanted);
+  if (error !== undefined) return { outcome: "error", gaps, error };
+  if (has("error")) return { outcome: "error", gaps };
+  if (has("violated")) return { outcome: "violated", gaps };
+  return { outcome: has("inconclusive") || extent === "unfinished" ? "inconclusive" : "passed", gaps };
+}
+
+/** A pass needs a decision on each property that the engine has taken on. */
+function outcomeOf({ outcome, hasSeededBug, records }: Ledger): Ledger["outcome"] {
+  const isOpen = outcome === "passed" && !hasSeededBug && records.some(({ status }) => status === "undecided");
+  return isOpen ? "inconclusive" : outcome;
+}
+
+/** Returns the warning of a gap, unless its model has accepted it. */
+export function openWarningsOf({ warning, ledger }: Gap): string[] {
+  return warningsIn(triaged([warning], ledger.acceptWarnings));
+}
+
+function errorAmong(gaps: readonly Gap[], strict: boolean): SynodError | undefined {
+  const open = gaps.filter((gap) => openWarningsOf(gap).length > 0);
+  const certain = open.find(({ error }) => error !== undefined)?.error;
+  if (certain !== undefined || !strict) return certain;
+  const warnings = open.map(({ warning }) => warning);
+  return strictError(triaged(warnings, undefined));
+}
+
+/** Adds the warnings that belong to a result, unless it already has one with the same label. */
+export function withGaps<Result extends Warned>(result: Result, ledger: Ledger, { gaps }: JobVerdict): Result {
+  const known = [...(result.namedWarnings ?? []), ...(result.acceptedWarnings ?? [])].map(labelOf);
+  const own = gaps.filter((gap) => gap.ledger === ledger).map(({ warning }) => warning);
+  const added = own.filter((each) => !known.includes(labelOf(parseWarning(each))));
+  return withMoreWarnings(result, added, ledger.acceptWarnings);
+}
+
+/** Concludes a job that consists of one result. Throws if a gap fails it, or with `strict` any warning of a pass. */
+export function judgedAlone<Result extends Warned>(result: Result, ledger: Ledger, strict = false): Result {
+  const verdict = verdictOf({ models: [[ledger]], extent: ledger.isOfShard ? "part" : "whole", strict });
+  if (verdict.error !== undefined) throw verdict.error;
+  if (strict && ledger.outcome === "passed") requireNoWarnings(result);
+  return withGaps(result, ledger, verdict);
+}
