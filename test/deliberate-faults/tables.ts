@@ -16,6 +16,7 @@ import { savedFailureFaults } from "./saved-failures.ts";
 import { shrinkingFaults } from "./shrinking.ts";
 import { simulatorFaults } from "./simulator.ts";
 import { stateMachineFaults } from "./state-machine.ts";
+import { verdictFaults } from "./verdicts.ts";
 
 /** A test must catch each of these. */
 export const checkerFaults = [
@@ -33,6 +34,7 @@ export const checkerFaults = [
   ...randomRunFaults,
   ...simulatorFaults,
   ...conformanceFaults,
+  ...verdictFaults,
 ];
 
 /** A default configuration must catch each of these. */

@@ -1,0 +1,55 @@
+/** Faults in the verdict of a job. */
+import type { CaughtByTest } from "./fault.ts";
+
+const test = "test/e2e/verdicts/records.test.ts";
+
+export const verdictFaults: readonly CaughtByTest[] = [
+  {
+    what: "a property that the simulator had given up passed strictly",
+    file: "src/verdict/verdict.ts",
+    right: "...ledgers.flatMap(abandonedIn), ",
+    wrong: "",
+    test,
+    name: "the simulator has given up",
+  },
+  {
+    what: "a configuration for a variant hid the bug that --set had found",
+    file: "src/job/job.ts",
+    right: "Object.entries(set).every(isOfVariant) ? {} : set",
+    wrong: "set",
+    test,
+    name: "names a variant",
+  },
+  {
+    what: "a guarantee got a check mark from a search without a snapshot",
+    file: "properties/state-machine/index.ts",
+    right: "...(!isWithinReach(guarantee, settings) && { isOutOfReach: true }),",
+    wrong: "",
+    test,
+    name: "too small for it",
+  },
+  {
+    what: "`where` hid a saved failure",
+    file: "src/verdict/gaps.ts",
+    right: ", ...unreplayedIn(ledgers)]",
+    wrong: "]",
+    test,
+    name: "whose property is gone",
+  },
+  {
+    what: "saved failures were skipped outside their folder",
+    file: "src/trace/kept.ts",
+    right: "starts.flatMap((start) => upToProject(start))",
+    wrong: "[resolve(workingFolder)]",
+    test,
+    name: "saved for its project",
+  },
+  {
+    what: "the diagrams reported a property as held without evaluating it",
+    file: "src/analysis/conclusion.ts",
+    right: "withoutBaselessPasses(found, system.initial.length)",
+    wrong: "found",
+    test: "test/verdict/overlooked.isolated.test.ts",
+    name: "is no pass",
+  },
+];

@@ -1,0 +1,90 @@
+// What the records of a job say, and the gaps that the generated models do not have.
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { temporaryFolder } from "../../folder.ts";
+import { run } from "../../run-cli.ts";
+
+const parent = temporaryFolder("records");
+const FIXTURE = JSON.stringify(join(import.meta.dirname, "records.fixture.ts"));
+
+/** Returns a project, and a function that runs a command line in one of its folders. */
+function projectWith(files: Readonly<Record<string, string>>) {
+  const folder = mkdtempSync(join(parent, "project-"));
+  mkdirSync(join(folder, "src"));
+  writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
+  for (const [file, model] of Object.entries(files))
+    writeFileSync(join(folder, file), `import * as all from ${FIXTURE};\nexport default all.${model};`);
+  const synod = (line: string, within = ".") => run(join(folder, within), [...line.split(" "), "--workers", "1"]);
+  return { folder, synod };
+}
+
+const checking = (model: string, rest = "") => projectWith({ "m.ts": model }).synod(`check m.ts${rest}`);
+
+async function recordsOf(model: string, rest = "") {
+  const { models, simulations = [] } = JSON.parse((await checking(model, `${rest} --reporter json`)).stdout);
+  return [...models, ...simulations].map(({ records }) => records);
+}
+
+test("each configuration records how far it has checked each property", async () => {
+  const [search, runs] = await recordsOf("unconfigured");
+  expect(search).toEqual([
+    { name: "natural", of: "property", status: "decided" },
+    { name: "within-limit", of: "property", status: "decided" },
+    { name: "even", of: "property", status: "skipped", reason: "does-not-apply" },
+  ]);
+  expect(runs[0]).toEqual({ name: "natural", of: "property", status: "checked", runs: 4, sampledRuns: 32 });
+});
+
+test("a property that every configuration skips is an error, unless the model accepts that", async () => {
+  expect(await checking("unconfigured")).toMatchObject({ code: 2, stderr: expect.stringContaining("property even") });
+  expect((await checking("accepted", " --strict")).code).toBe(0);
+});
+
+test("a configuration that names a variant does not keep --set from reaching the runs", async () => {
+  for (const model of ["unconfigured", "configured"]) expect((await checking(model, " --set pairs=true")).code).toBe(1);
+});
+
+test.for([
+  ["conditional", " --set pairs=true", "not checked: small (absent with the values that are set)"],
+  ["unconfigured", " --property natural", "not checked: within-limit, even (other properties were selected)"],
+] as const)("%s passes with%s, and names what that leaves out", async ([model, rest, sentence]) => {
+  const { code, stdout } = await checking(model, `${rest} --strict`);
+  expect([code, stdout]).toEqual([0, expect.stringContaining(sentence)]);
+});
+
+test("a property that the simulator has given up is a warning", async () => {
+  const label = expect.stringMatching(/unconfirmed-run:\s+keeps-first/);
+  expect(await checking("identity")).toMatchObject({ code: 0, stdout: label });
+  expect(await checking("identity", " --strict")).toMatchObject({ code: 2, stderr: label });
+});
+
+test("a guarantee gets no check mark from a search that is too small for it", async () => {
+  const { code, stdout } = await checking("solo", "/ --strict");
+  expect(code).toBe(0);
+  expect(stdout).toMatch(/✓ agreement.*○ in-order-execution.*○ gc-safety/s);
+});
+
+test.for(["where", "list"])("a saved failure whose property is gone with its parameters warns: %s", async (version) => {
+  const { folder, synod } = projectWith({ "m.ts": "versions.failing", "later.ts": `versions.${version}` });
+  expect((await synod("check m.ts --save")).code).toBe(1);
+  rmSync(join(folder, "m.ts"));
+  expect(await synod("check later.ts --strict")).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("stale-trace"),
+  });
+});
+
+test("a failure is saved for its project, wherever the command runs", async () => {
+  const { folder, synod } = projectWith({ "m.ts": "conditional" });
+  expect((await synod("check ../m.ts --set limit=9 --save", "src")).code).toBe(1);
+  expect(readdirSync(join(folder, "traces"))).toHaveLength(1);
+  expect((await synod("check m.ts")).code).toBe(1);
+  expect((await synod("check ../m.ts", "src")).code).toBe(1);
+  expect((await synod(`check ${join(folder, "m.ts")}`, "..")).code).toBe(1);
+});
+
+test("a shard does not say that the job has passed", async () => {
+  const { code, stdout } = await checking("configured", " --shard 1/2");
+  expect([code, stdout.includes("PASS"), stdout.includes("SHARD DONE")]).toEqual([0, false, true]);
+});

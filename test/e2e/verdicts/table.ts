@@ -1,0 +1,131 @@
+/** The cases of the test of verdicts, and what each must give. Nothing here asks Synod. */
+import type { SynodMatchers } from "synod/vitest";
+import type { CommandName } from "../../../src/commands/shared/cli/options.ts";
+import { Random } from "../../../src/walk/random.ts";
+import { DEFECTS, KINDS, METHODS, OPTIONS, type Shape } from "./model.ts";
+
+/** Each way into Synod has its routes here, or none if it gives no verdict on a job. */
+const ROUTES = {
+  check: ["check", "a named configuration", "--set", "--with", "two workers", "a subdirectory"],
+  simulate: ["simulate"],
+  merge: ["shards"],
+  testModel: ["testModel", "the root of a monorepo"],
+  toHold: ["toHold"],
+  toViolate: [],
+  toReach: [],
+  toHaveStates: [],
+  toConformTo: [],
+  replay: [],
+  shrink: [],
+  explain: [],
+  mutants: [],
+  costs: [],
+  explore: [],
+  follow: [],
+  torture: [],
+  list: [],
+  demo: [],
+  init: [],
+} as const satisfies Record<CommandName | keyof typeof import("synod/vitest") | keyof SynodMatchers, unknown>;
+
+export type Route = (typeof ROUTES)[keyof typeof ROUTES][number];
+
+export interface Case extends Shape {
+  readonly route: Route;
+}
+
+const DIMENSIONS = {
+  kind: Object.keys(KINDS),
+  option: Object.keys(OPTIONS),
+  defect: Object.keys(DEFECTS),
+  method: Object.keys(METHODS),
+  route: Object.values(ROUTES).flat(),
+} satisfies Record<keyof Case, readonly string[]>;
+
+function isPossible({ kind, option, defect, method }: Case): boolean {
+  if (kind === "possible" && option === "simulateOnly") return false;
+  // One draw that reaches a witness is enough.
+  return defect !== "in one draw only" || (method === "drawn runs" && kind !== "sometimes");
+}
+
+function allCases(): Case[] {
+  const combine = (cases: object[], [name, values]: [string, readonly string[]]) =>
+    cases.flatMap((each) => values.map((value) => ({ ...each, [name]: value })));
+  return (Object.entries(DIMENSIONS).reduce(combine, [{}]) as Case[]).filter(isPossible);
+}
+
+export type Expected =
+  /** The defect is found: a violation, or a witness that is not reached. */
+  | "violated"
+  | "vacuous"
+  /** It passes, and `target` has checked the property. */
+  | "passes"
+  /** It passes, and the report says that `target` has skipped the property. */
+  | "passes, and names it"
+  /** Nothing has checked the property, although the user has not left it out. */
+  | "refused";
+
+type Configuration = "unnamed" | "target";
+
+const NAMING_TARGET: readonly Route[] = ["a named configuration", "--with", "toHold"];
+
+function isChecked({ kind, option, method, route }: Case, configuration: Configuration): boolean {
+  const isTarget = configuration === "target";
+  const isSearch = route !== "simulate" && (!isTarget || method === "search");
+  if (kind === "possible" && !isSearch) return false;
+  const applies: Record<Case["option"], boolean> = {
+    none: true,
+    where: isTarget,
+    "where, not for the variant": route !== "--set",
+    "where, in no configuration": false,
+    simulateOnly: !isSearch,
+    independentOf: true,
+    idealises: !isTarget,
+    cannotProgress: !isTarget || KINDS[kind].sort !== "progress",
+  };
+  return applies[option];
+}
+
+export function expectedOf(each: Case): Expected {
+  const { kind, option, defect, method, route } = each;
+  if (isChecked(each, "target")) {
+    if (defect.startsWith("none")) return "passes";
+    return kind === "sometimes" ? "vacuous" : "violated";
+  }
+  // Without any runs, `simulateOnly` leaves the property to nobody, whichever configuration is named.
+  if (route === "--with" || (option === "simulateOnly" && method === "search")) return "refused";
+  if (NAMING_TARGET.includes(route) || isChecked(each, "unnamed")) return "passes, and names it";
+  const isLeftOutBySet = route === "--set" && option === "where, not for the variant";
+  const isLeftToSearch = route === "simulate" && kind === "possible" && option !== "where, in no configuration";
+  return isLeftOutBySet || isLeftToSearch ? "passes, and names it" : "refused";
+}
+
+/** A pair counts only if its case reaches it. A defect behind a skipped property says little about its kind. */
+function pairsIn(each: Case): string[] {
+  const values = Object.entries(each).map(([name, value]) => `${name}=${value}`);
+  const pairs = values.flatMap((first, at) => values.slice(at + 1).map((second) => `${first} ${second}`));
+  const { kind, option, defect, method, route } = each;
+  const isFound = ["violated", "vacuous"].includes(expectedOf(each));
+  const ofFinds = [`${kind} ${defect} ${method === "search"}`, `${route} ${method} ${option === "simulateOnly"}`];
+  return isFound ? [...pairs, ...ofFinds] : pairs;
+}
+
+/** The number of cases among which the next one is chosen. */
+const CANDIDATES = 400;
+
+/** Returns cases in which each two values of different dimensions meet, unless they cannot. */
+export function sampleOf(seed: number): Case[] {
+  const random = new Random(seed);
+  let candidates = allCases().map((each) => ({ each, pairs: pairsIn(each) }));
+  const open = new Set(candidates.flatMap(({ pairs }) => pairs));
+  const gainOf = ({ pairs }: (typeof candidates)[number]) => pairs.filter((pair) => open.has(pair)).length;
+  const sample: Case[] = [];
+  while (open.size > 0) {
+    candidates = candidates.filter(({ pairs }) => pairs.some((pair) => open.has(pair)));
+    const drawn = Array.from({ length: CANDIDATES }, () => random.pick(candidates));
+    const best = drawn.reduce((a, b) => (gainOf(b) > gainOf(a) ? b : a));
+    sample.push(best.each);
+    for (const pair of best.pairs) open.delete(pair);
+  }
+  return sample;
+}
