@@ -17,7 +17,8 @@ export interface Effects {
   what(): string;
   /** Returns a message or event in its stored form, which later changes to the original do not affect. */
   keep<Kept extends Value>(value: Kept): Kept;
-  send(to: Address, kept: Message): void;
+  /** `written` is the handler's own object, which it may change after the call. */
+  send(to: Address, kept: Message, written: Message): void;
   record(kept: Value): void;
   reached(bound: string): void;
   warn(warning: string): void;
@@ -37,7 +38,7 @@ export function handlerContext(identity: Identity, from: Address, effects: Effec
   function sendAll(called: string, addresses: Iterable<Address>, message: Message, extra: unknown): void {
     if (isObject(extra)) examineExtra(effects, called, extra);
     const kept = effects.keep(message);
-    for (const to of addresses) effects.send(to, kept);
+    for (const to of addresses) effects.send(to, kept, message);
   }
 
   return {

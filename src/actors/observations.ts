@@ -6,8 +6,11 @@ import { SynodError } from "../errors.ts";
 import { type AuditMode, audited, elsewhere } from "../values/purity/audit.ts";
 import { callUserCode, requireFinished } from "../values/purity/call.ts";
 import { freeze } from "../values/purity/freeze.ts";
+import { dependsOnUndefinedField } from "../values/purity/message-audit.ts";
 import { Sampler, type SkippedAudits } from "../values/purity/sampling.ts";
-import { isKind, type Value } from "../values/value.ts";
+import { asWritten } from "../values/purity/sent-forms.ts";
+import { namesOf, undefinedFieldsOf } from "../values/purity/traits.ts";
+import { isKind, sameValue, type Value } from "../values/value.ts";
 import type { AnyObserver, Crash, PlacedObserver } from "./actors.ts";
 import type { EnvelopeReads } from "./envelopes.ts";
 
@@ -50,6 +53,7 @@ export class Observations {
   private readonly shared: Shared;
   private readonly observers: readonly PlacedObserver[];
   private readonly calls = new Sampler<string>();
+  private readonly abridged = new Sampler<string>();
   private readonly passages = new Sampler<string>();
 
   constructor(address: Address, shared: Shared) {
@@ -70,14 +74,38 @@ export class Observations {
     });
   }
 
-  private ofEvents({ name, definition, received }: PlacedObserver, recorded: readonly Value[]): Update {
+  private ofEvents(observer: PlacedObserver, recorded: readonly Value[]): Update {
+    const { name, definition, received } = observer;
     const { address } = this;
     const observe = (seen: Value, event: Value) => {
       if (received.length < REMEMBERED && received.every((each) => each.event !== event))
         received.push({ event, node: address });
       return definition.observe(seen, event, address);
     };
-    return { key: [address, recorded], apply: this.folding(name, recorded, observe) };
+    const apply = this.folding(name, recorded, observe);
+    const isAbridged = this.shared.mode === "checked" && recorded.some((event) => asWritten(event) !== undefined);
+    return { key: [address, recorded], apply: isAbridged ? this.comparing(observer, recorded, apply) : apply };
+  }
+
+  /** Makes an update throw SYN013 if a sampled result depends on the undefined fields that its events have lost. */
+  private comparing({ name, definition }: PlacedObserver, recorded: readonly Value[], apply: Update["apply"]) {
+    const { address } = this;
+    const written = recorded.map((event) => asWritten(event) ?? event);
+    const applyWritten = this.folding(name, written, (seen, event) => definition.observe(seen, event, address));
+    return (seen: Value) => {
+      const observed = apply(seen);
+      const compare = () => {
+        const withFields = elsewhere(() => applyWritten(seen));
+        if (sameValue(observed, withFields)) return;
+        const fields = written.flatMap((event) => undefinedFieldsOf(address, event).fields);
+        if (fields.length === 0) return;
+        const how = `with ${namesOf(fields)} in an event that ${address} records, it returns a different result`;
+        throw dependsOnUndefinedField(`observer ${name}`, "event", how);
+      };
+      if (this.abridged.samples(name)) compare();
+      else this.shared.skippedAudits.add(compare);
+      return observed;
+    };
   }
 
   private ofMessagesAndEvents(observer: PlacedObserver, { received, recorded, sent }: Activity): Update {

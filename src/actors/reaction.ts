@@ -14,12 +14,12 @@ import { audited } from "../values/purity/audit.ts";
 import { callUserCode } from "../values/purity/call.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import type { Handler } from "../values/purity/handler-calls.ts";
-import { type Order, UNCHANGED } from "../values/purity/orders.ts";
 import { PlainAudit } from "../values/purity/plain-audit.ts";
-import { messageCopy, type PlainCopy } from "../values/purity/plain-copy.ts";
-import { detached, isAsyncNothing, type Returned, returnedBy, stateLeft } from "../values/purity/returned.ts";
+import type { PlainCopy } from "../values/purity/plain-copy.ts";
+import { isAsyncNothing, type Returned, returnedBy, stateLeft } from "../values/purity/returned.ts";
+import { asWritten, toStoredForm } from "../values/purity/sent-forms.ts";
 import { changed, isTrusted } from "../values/purity/trusted.ts";
-import { asKept, isObject, pathFrom, requireValue, sameValue, type Value } from "../values/value.ts";
+import { isObject, pathFrom, requireValue, sameValue, type Value } from "../values/value.ts";
 import type { AnyNode, Identity } from "./actors.ts";
 import { handlerContext } from "./context.ts";
 import {
@@ -127,20 +127,26 @@ function reactionOf(
   };
   const outcome = run(base);
   const reaction = reactionFrom(base, outcome);
+  const { from, heard } = stimulus;
+  const { address } = node.identity;
   audit?.audit({
     what: stimulus.what,
     state: base,
-    message: stimulus.heard,
+    received: from && heard && { from, to: address, message: heard },
+    sender: { address, sentIn },
     hasOtherInput: stimulus.hasOtherInput,
     result: outcome,
     isIdle: reaction.isNoop,
     run,
-    mutate: (copy, order) => runOnCopy(node, base, copy, { stimulus, answers, order }),
+    mutate: (copy, message) =>
+      runOnCopy(node, base, copy, { stimulus, answers, message: message as Message | undefined }),
     leaves: ({ local }) => [local],
     differenceBetween,
   });
   return reaction;
 }
+
+const sentIn = ({ sent }: ReducerResult) => sent;
 
 /** Returns the reaction of a trusted reducer, which needs neither a draft nor an audit. */
 export function trustedReaction(identity: Identity, local: Value, stimulus: Stimulus, answers?: Answers): Reaction {
@@ -209,18 +215,18 @@ function runOnDraft(
 const otherVariantThan = (base: object, definition: Reacting["definition"]) => (state: object, hasMutated: boolean) =>
   isOtherVariant(base, state, definition, hasMutated);
 
-/** `order` is that of the entries in the message. */
+/** `message` is a copy that replaces the one of the stimulus. */
 interface Rerun {
   readonly stimulus: Stimulus;
   readonly answers: Answers | undefined;
-  readonly order: Order;
+  readonly message: Message | undefined;
 }
 
 /** Runs the reducer on a plain copy. The resulting state is not frozen, and its parts keep their identity. */
-function runOnCopy(node: Reacting, base: object, copy: PlainCopy, { stimulus, answers, order }: Rerun): ReducerResult {
-  const { what, run, runWith, heard } = stimulus;
+function runOnCopy(node: Reacting, base: object, copy: PlainCopy, rerun: Rerun): ReducerResult {
+  const { stimulus, answers, message } = rerun;
+  const { what, run, runWith } = stimulus;
   const { context, outcomeWith, listExchanged } = recorderOf(node.identity, stimulus, answers, () => copy.state);
-  const message = heard && order !== UNCHANGED ? messageCopy(heard, order) : undefined;
   let itself: unknown;
   callUserCode(what, () => {
     itself = message && runWith ? runWith(copy.state, context, message) : run(copy.state, context);
@@ -231,7 +237,8 @@ function runOnCopy(node: Reacting, base: object, copy: PlainCopy, { stimulus, an
   const left = stateLeft(
     what,
     base,
-    { drafted, exchanged: listExchanged() },
+    // The copy of the message, or one that forwards a part of it, may have undefined fields.
+    { drafted, exchanged: [message, ...listExchanged().flatMap((each) => [each, asWritten(each)])] },
     { itself: itself as object, copy: itself as object },
     otherVariantThan(base, node.definition),
   );
@@ -287,11 +294,6 @@ function recorderOf(
     return { local, sent, recorded, reached, warnings, answer, requests: environment.requests };
   };
   return { context, warnings, listExchanged, outcomeWith };
-}
-
-/** Converts a message or event to its stored form, detached from the draft. */
-function toStoredForm<T extends Value>(value: T): T {
-  return freeze(asKept(detached(value)), true);
 }
 
 function differenceBetween(a: ReducerResult, b: ReducerResult): string | undefined {

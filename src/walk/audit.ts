@@ -4,6 +4,7 @@
  */
 import { warningsOn } from "../analysis/findings.ts";
 import type { Evaluable } from "../define/property.ts";
+import type { StepAudit } from "../define/step-audit.ts";
 import type { Asked, Effect, System } from "../define/system.ts";
 import { Evaluator } from "../engine/evaluation/evaluator.ts";
 import { Layout, MAX_WIDTH } from "../engine/layout.ts";
@@ -19,8 +20,8 @@ import type { Audit } from "./tables.ts";
  * that have been audited with other parameters.
  */
 const RATES = {
-  sampled: { first: 128, ofEachType: { first: 2, oneIn: 512 } },
-  sparse: { first: 0, ofEachType: { first: 1, oneIn: 512 } },
+  sampled: { first: 128, ofEachType: { first: 2, oneIn: 512 }, withUndefinedFields: { first: 16, oneIn: 1024 } },
+  sparse: { first: 0, ofEachType: { first: 1, oneIn: 512 }, withUndefinedFields: { first: 2, oneIn: 1024 } },
 };
 
 export type AuditRate = keyof typeof RATES;
@@ -32,6 +33,7 @@ export class WalkAudit<State> implements Audit {
   /** While this is set, nothing is sampled. */
   isPaused = false;
   hasSampled = false;
+  readonly steps: StepAudit | undefined;
   private readonly system: System<State>;
   private readonly properties: readonly Evaluable<State>[];
   private started: { readonly space: Space<State>; readonly evaluator: Evaluator<State> } | undefined;
@@ -43,6 +45,7 @@ export class WalkAudit<State> implements Audit {
   constructor(system: System<State>, properties: readonly Evaluable<State>[], rate: AuditRate = "sampled") {
     this.sampler = new Sampler(RATES[rate].ofEachType);
     this.unconditional = RATES[rate].first;
+    this.steps = system.stepAudit?.(RATES[rate].withUndefinedFields);
     this.system = system;
     this.properties = properties;
   }

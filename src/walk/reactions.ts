@@ -82,6 +82,13 @@ export class Reactions implements Reader<Field | number> {
 
   /** Returns the step of a pending move, or null if it does nothing. */
   to(move: InternedEvent, cells: Cells): Step | null {
+    const step = this.stepTo(move, cells);
+    // A memoised step counts too, since an equal message may have had no undefined field when it was computed.
+    this.tables.audit?.steps?.noteStep(this.local, cells[this.local]!, move.event, step?.sent.length ?? -1);
+    return step;
+  }
+
+  private stepTo(move: InternedEvent, cells: Cells): Step | null {
     const { copy, trees } = this;
     const known = this.memoisedTo(move, cells);
     if (known !== undefined) return known;
@@ -99,7 +106,7 @@ export class Reactions implements Reader<Field | number> {
     if (!this.worksInPlace) throw differsFromAudit(this.tables.system.groups[this.group]!.name);
     this.worksInPlace = false;
     trees.clear();
-    return this.to(move, cells);
+    return this.stepTo(move, cells);
   }
 
   /** Returns each key on which the last step depends, followed by its value. */

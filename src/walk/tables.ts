@@ -3,6 +3,7 @@
  */
 import { type Address, type Event, withoutAlternative } from "../define/event.ts";
 import type { Inbox } from "../define/network.ts";
+import type { StepAudit } from "../define/step-audit.ts";
 import { type Asked, type Effect, type System, type Wiring, wiringOf } from "../define/system.ts";
 import { notDeterministic } from "../values/purity/audit.ts";
 import type { Value } from "../values/value.ts";
@@ -35,6 +36,8 @@ export interface GroupSteps {
 
 /** Repeats a sample of the computations of a walk with the purity audit switched on. */
 export interface Audit {
+  /** Takes its own sample of the steps of the nodes. */
+  readonly steps: StepAudit | undefined;
   /** Counts a computation of some type, and returns whether it falls within the sample. */
   samples(kind: string): boolean;
   /** Returns the effects of a group. Throws if the audit fails. */

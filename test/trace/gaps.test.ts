@@ -1,5 +1,5 @@
 // A sparse array, such as the one that `log[2] = "a"` creates, is a valid state or message that can be found and
-// replayed. The same goes for a message with an undefined field, which counts as absent.
+// replayed. A message with an undefined field is refused if its receiver can tell that the field is gone.
 
 import { actorSystem, always, bag, canonicalText, check, defineNode, sameValue, violation } from "synod";
 import { expect, test } from "vitest";
@@ -56,7 +56,7 @@ test("reports a violation after a hole, with its steps", async () => {
   expect(result.properties[0]?.counterexample?.steps).toHaveLength(2);
 });
 
-test.each(["by the network", "at once"] as const)("drops an undefined field of a message delivered %s", async (way) => {
+test.each(["by the network", "at once"] as const)("refuses to lose a field of a message delivered %s", async (way) => {
   type Go = { readonly type: "go"; readonly ok?: undefined };
   const node = defineNode<{ sent: boolean; got: string }, Go>({
     name: "node",
@@ -82,6 +82,6 @@ test.each(["by the network", "at once"] as const)("drops an undefined field of a
   const got = always<Seen>("nothing-comes", ({ nodes }) =>
     nodes.node[0]?.got ? violation(nodes.node[0].got) : undefined,
   );
-  const { properties } = await check({ name: "undefined", parameters: {}, system, properties: [got] });
-  expect(properties[0]?.counterexample?.evidence.message).toBe("without");
+  const outcome = await check({ name: "undefined", parameters: {}, system, properties: [got] }).catch((error) => error);
+  expect(outcome).toMatchObject({ code: "SYN013", message: expect.stringContaining("the undefined field ok") });
 });

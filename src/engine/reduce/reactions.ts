@@ -4,6 +4,7 @@
  */
 import type { Envelope, Inbox } from "../../define/network.ts";
 import type { Effect, System } from "../../define/system.ts";
+import { SEARCH_RATE } from "../../values/purity/sampling.ts";
 import { ValueDomain } from "../interner.ts";
 import type { Space } from "../space.ts";
 
@@ -79,6 +80,7 @@ export function reactionsIn(
   const domains = [...space.domains, ...messages];
   /** A separate copy of the system, so that speculative calls do not disturb the search's memoised results. */
   const copy = space.system.fresh("trusting");
+  const audit = space.system.stepAudit?.(SEARCH_RATE);
   const known = new Map<string, Reaction>();
   const results = new Set<string>();
   /** The log of reactions and results used for symmetry checking, or undefined if no nodes are being compared. */
@@ -165,6 +167,8 @@ export function reactionsIn(
       );
     // An inert message is never delivered, so record the reaction here to check that symmetric nodes ignore it too.
     if (isIgnored) record(reaction);
+    const node = components[mailbox.inbox]!.inboxOf!;
+    if (isIgnored) audit?.noteIgnored(mailbox.local, before, { kind: "deliver", node, ...envelope });
     return isIgnored;
   }
 

@@ -114,6 +114,8 @@ export class LiveNode {
   activity = new Activity();
   private heard: Message | undefined;
   private firing: Route | undefined;
+  /** Names the handler that is running. */
+  private running = "";
 
   constructor(steps: NodeSteps, reducerNamed: (action: string) => Reducer) {
     const { identity, definition, local } = steps.node;
@@ -187,6 +189,7 @@ export class LiveNode {
     const before = this.state;
     this.state = copy(before);
     this.heard = message;
+    this.running = what;
     // A faulty handler must not change the history, which the walk has to repeat.
     const returned = during(what, () => call(this.state, copy(message)));
     if (this.mayBeState(returned)) this.assign(this.stateAfter(returned, before));
@@ -245,8 +248,9 @@ export class LiveNode {
   private readonly effects: Effects = {
     what: () => this.address,
     keep: copy,
-    send: (to, message) => {
+    send: (to, message, written) => {
       const { activity } = this;
+      this.steps.shared.messages.forms.note(this.running, { from: this.address, to, message }, written);
       if (to !== this.address || !handlesAtOnce(this.definition, message)) activity.sent.push({ to, message });
       else activity.toSelf = [...(activity.toSelf ?? []), message];
     },

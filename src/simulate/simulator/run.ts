@@ -9,6 +9,7 @@ import type { Address } from "../../define/event.ts";
 import type { Always, Evaluable, Outlook, Recovery, Sometimes } from "../../define/property.ts";
 import type { Read } from "../../define/system.ts";
 import { type Values, viewsOf } from "../../trace/interpret.ts";
+import { isAboutUndefinedField } from "../../values/purity/message-audit.ts";
 import { Random, SEEDS } from "../../walk/random.ts";
 import type { RunProperty } from "../checking/liveness.ts";
 import { copy } from "./copy.ts";
@@ -80,6 +81,8 @@ export class SimulatedRun<State> {
     try {
       tallying(this.continuations, () => this.playPhases());
     } catch (thrown) {
+      // This comes from an audit of the real handler, so the walk has nothing to confirm.
+      if (isAboutUndefinedField(thrown)) throw thrown;
       if (thrown instanceof Abandoned) this.end = "left";
       else this.suspicion = { property: this.evaluating };
     }

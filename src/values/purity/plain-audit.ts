@@ -3,6 +3,7 @@
  * interned values, but they must behave as they would on plain data. Each is therefore run a second time on a plain
  * copy, with the traits lost in storage restored, and with the shifted clocks and reordered entries of the purity
  * audit. If the result differs, further runs isolate the cause. Only a sample of the calls is repeated (sampling.ts).
+ * A handler also runs on its message with the undefined fields that the sender wrote (sent-forms.ts).
  */
 
 import { handlerWarning } from "../../base/warning.ts";
@@ -10,6 +11,7 @@ import { reasonOf, SynodError } from "../../errors.ts";
 import type { Value } from "../value.ts";
 import { elsewhere, requireDeterministic } from "./audit.ts";
 import { freeze } from "./freeze.ts";
+import { dependsOnUndefinedField, type MessageAudit } from "./message-audit.ts";
 import {
   hasOrder,
   largestCollectionIn,
@@ -20,9 +22,10 @@ import {
   REVERSED,
   UNCHANGED,
 } from "./orders.ts";
-import { PlainCopy } from "./plain-copy.ts";
+import { messageCopy, PlainCopy } from "./plain-copy.ts";
 import { Sampler, type SkippedAudits } from "./sampling.ts";
-import { mayHaveLost, nameOf, type Trait, Traits } from "./traits.ts";
+import type { SentForm, Transfer } from "./sent-forms.ts";
+import { mayHaveLost, nameOf, namesOf, type Trait, Traits, undefinedFieldsOf } from "./traits.ts";
 import { unstoredIn, unstoredProperty } from "./unstored.ts";
 
 /** A call to a user function, along with the result of its first run. */
@@ -36,9 +39,11 @@ export interface AuditedCall<T> {
   readonly isIdle: boolean;
   /** Reruns the function the same way as the first time. */
   run(state: object): T;
-  /** For functions that mutate their state: runs without a draft, with the message's entries in the given order. */
-  mutate?(copy: PlainCopy, orderOfMessage: Order): T;
-  readonly message?: Value;
+  /** For functions that mutate their state: runs without a draft, and on a copy of the message if one is given. */
+  mutate?(copy: PlainCopy, message: object | undefined): T;
+  readonly received?: Transfer | undefined;
+  /** For handlers: the node, and the messages that a result sends. */
+  readonly sender?: { readonly address: string; sentIn(result: T): readonly Omit<Transfer, "from">[] };
   /** Whether the function receives other stored values, whose parts must not be mistaken for constants. */
   readonly hasOtherInput?: boolean | undefined;
   /** Returns the states, or the changed parts of them, that a result passes on to later steps. */
@@ -54,6 +59,8 @@ interface Comparison {
   /** The size of the largest collection whose order the function may have observed. */
   readonly exposed: number;
   readonly thrown?: unknown;
+  /** Undefined if the function has thrown. */
+  readonly plain?: unknown;
 }
 
 /** How many of the earliest audited calls are kept, to be audited again when a new trait is discovered. */
@@ -71,7 +78,12 @@ export class PlainAudit {
   private readonly warn: (warning: string) => void;
   /** Most calls are idle. They are counted apart, or a function's first audits could be over before it ever acts. */
   private readonly samplers = { idle: new Sampler<object | string>(), active: new Sampler<object | string>() };
+  /** A message with undefined fields may first arrive long after its handler's first calls. */
+  private readonly formSampler = new Sampler<string>();
   private readonly skipped: SkippedAudits | undefined;
+  private readonly messages: MessageAudit | undefined;
+  /** The undefined fields of the state that have come from messages. */
+  private readonly fromMessages = new Set<Trait>();
   private readonly earlier: AuditedCall<unknown>[] = [];
   /** The number of calls that have iterated over a large collection, by function and size. */
   private readonly largeCalls = new Map<string, number>();
@@ -84,9 +96,15 @@ export class PlainAudit {
   private last: { readonly state: object; readonly copies: Map<Order, PlainCopy> } | undefined;
 
   /** `warn` only needs to report the first warning for each subject. */
-  constructor(warn: (warning: string) => void, skipped?: SkippedAudits) {
+  constructor(warn: (warning: string) => void, skipped?: SkippedAudits, messages?: MessageAudit) {
     this.warn = warn;
     this.skipped = skipped;
+    this.messages = messages;
+  }
+
+  /** The number of locations in which the state has had an undefined field of a message. */
+  get placesFromMessages(): number {
+    return this.fromMessages.size;
   }
 
   /** Records the traits of an initial state. `rerun` is the result of calling its initialiser a second time. */
@@ -101,8 +119,27 @@ export class PlainAudit {
    */
   audit<T>(call: AuditedCall<T>): void {
     for (const left of call.leaves?.(call.result) ?? []) this.warnOfUnstored(call.what, left, call.state);
-    if (this.samplers[call.isIdle ? "idle" : "active"].samples(call.definition ?? call.what)) this.repeat(call);
-    else this.skipped?.add(() => this.repeat(call));
+    const repeat = () => this.repeat(call);
+    if (call.received !== undefined) this.messages?.noteDelivery(call.received, repeat);
+    this.noteSent(call, call.result);
+    if (this.samples(call)) repeat();
+    else this.skipped?.add(repeat);
+    this.messages?.catchUp();
+  }
+
+  private samples<T>(call: AuditedCall<T>): boolean {
+    const { what, definition, isIdle } = call;
+    const isDue = this.samplers[isIdle ? "idle" : "active"].samples(definition ?? what);
+    const form = this.formsOf(call).at(-1);
+    return (form !== undefined && this.formSampler.samples(`${what} ${isIdle} ${form.kind}`)) || isDue;
+  }
+
+  private formsOf<T>({ received }: AuditedCall<T>): readonly SentForm[] {
+    return (received && this.messages?.forms.of(received)) ?? [];
+  }
+
+  private noteSent<T>({ what, sender }: AuditedCall<T>, result: T): void {
+    if (sender !== undefined) this.messages?.noteSent(what, sender.address, sender.sentIn(result));
   }
 
   private repeat<T>(call: AuditedCall<T>): void {
@@ -113,6 +150,7 @@ export class PlainAudit {
       for (const each of this.earlier) if (mayHaveLost(each.state, trait)) this.compareInAllOrders(each);
     }
     this.warnOfChangedConstants();
+    this.messages?.catchUp();
   }
 
   /** Mutating a constant is harmless if it appears only in the initial state, because a process starts only once. */
@@ -132,15 +170,43 @@ export class PlainAudit {
   }
 
   private compareInAllOrders<T>(call: AuditedCall<T>): void {
-    const compareIn = (order: Order) => this.compare(call, this.sharedCopy(call, order), order);
+    const compareIn = (order: Order) => this.compare(call, this.sharedCopy(call, order), messageIn(call, order));
     const copy = this.sharedCopy(call, REVERSED);
-    const reversed = this.compare(call, copy, REVERSED);
+    const reversed = this.compare(call, copy, messageIn(call, REVERSED));
     let { difference } = reversed;
-    const size = Math.max(reversed.exposed, largestCollectionIn(call.message));
+    const size = Math.max(reversed.exposed, largestCollectionIn(call.received?.message));
     for (const order of this.rotationsFor(call.what, size)) difference ??= compareIn(order).difference;
     if (copy.hasEqualCollections) difference ??= compareIn(MIXED).difference;
     if (difference !== undefined) this.explain(call, difference);
     else if (copy.restored.some(hidesOrder)) this.compareWithoutConstants(call);
+    for (const form of this.formsOf(call)) this.compareWithForm(call, form);
+  }
+
+  /** Runs a handler on its message as it was written, and throws SYN013 if the undefined fields change the result. */
+  private compareWithForm<T>(call: AuditedCall<T>, { by, written }: SentForm): void {
+    const { message } = call.received as Transfer;
+    const { root, fields } = undefinedFieldsOf(by, written);
+    const compareWith = (only: readonly Trait[]) => {
+      const restored = new PlainCopy(message, UNCHANGED, root, (trait) => only.includes(trait));
+      return this.compare(call, this.copyOf(call.state, UNCHANGED), freeze(restored.state, true));
+    };
+    const known = this.unexamined.length;
+    const whole = compareWith(fields);
+    for (const trait of this.unexamined.slice(known))
+      if (trait.kind === "undefined field") this.fromMessages.add(trait);
+    if (whole.difference === undefined) return;
+
+    // A copy can make a difference for other reasons, which have been reported already.
+    const bare = compareWith([]);
+    const differs = (other: Comparison) =>
+      bare.plain === undefined || other.plain === undefined
+        ? bare.difference !== other.difference
+        : call.differenceBetween(bare.plain as T, other.plain as T) !== undefined;
+    if (!differs(whole)) return;
+    const culprit = fields.find((field) => differs(compareWith([field])));
+    const subject = namesOf(culprit === undefined ? fields : [culprit]);
+    const how = `with ${subject} in the message ${message.type}, which ${by} sends, ${whole.difference}`;
+    throw dependsOnUndefinedField(call.what, "message", how);
   }
 
   /**
@@ -148,7 +214,8 @@ export class PlainAudit {
    * is only a warning, because there may be no such step.
    */
   private compareWithoutConstants<T>(call: AuditedCall<T>): void {
-    const differenceIn = (order: Order) => this.compare(call, this.copyOf(call.state, order, []), order).difference;
+    const differenceIn = (order: Order) =>
+      this.compare(call, this.copyOf(call.state, order, []), messageIn(call, order)).difference;
     const difference = differenceIn(REVERSED);
     // The copy also lacks the identity of objects, which makes a difference in any order.
     if (difference === undefined || differenceIn(UNCHANGED) !== undefined) return;
@@ -178,21 +245,22 @@ export class PlainAudit {
     return new PlainCopy(state, order, this.traits.root, isWanted);
   }
 
-  /** Runs the function on a copy and records the traits of the resulting state. */
-  private compare<T>(call: AuditedCall<T>, copy: PlainCopy, orderOfMessage = UNCHANGED): Comparison {
+  /** Runs the function on a copy and records the traits of the resulting state and of the messages that it sends. */
+  private compare<T>(call: AuditedCall<T>, copy: PlainCopy, message?: object): Comparison {
     const { what, result, mutate, leaves } = call;
     const { restored } = copy;
     if (mutate === undefined) freeze(copy.state, true);
-    const run = () => (mutate === undefined ? call.run(copy.state) : mutate(copy, orderOfMessage));
+    const run = () => (mutate === undefined ? call.run(copy.state) : mutate(copy, message));
     try {
       const { result: plain, size } = largestIteratedBy(() => elsewhere(run));
       const difference = call.differenceBetween(result, plain);
-      const seesStoredInput = call.hasOtherInput || (call.message !== undefined && orderOfMessage === UNCHANGED);
+      const seesStoredInput = call.hasOtherInput || (call.received !== undefined && message === undefined);
       const reruns = seesStoredInput ? [] : (leaves?.(result) ?? []);
       const found = leaves?.(plain).flatMap((state, at) => this.traits.note(what, state, reruns[at], call.state)) ?? [];
       if (found.length > 0) this.last = undefined;
       this.unexamined.push(...found);
-      return { difference, restored, exposed: Math.max(size, copy.largestDictionary) };
+      this.noteSent(call, plain);
+      return { difference, restored, plain, exposed: Math.max(size, copy.largestDictionary) };
     } catch (thrown) {
       const cause = thrown instanceof SynodError ? (thrown.cause ?? thrown) : thrown;
       return { difference: `it throws (${reasonOf(cause)})`, restored, exposed: 0, thrown };
@@ -234,9 +302,9 @@ export class PlainAudit {
   }
 
   /** Reports a difference that appears under reordering, but may be harmless. */
-  private blameOrder<T>({ what, message }: AuditedCall<T>, difference: string): void {
+  private blameOrder<T>({ what, received }: AuditedCall<T>, difference: string): void {
     const cause =
-      message === undefined
+      received === undefined
         ? "the order of entries in its state"
         : "the order of entries, or the identity of objects, in its message or its state";
     this.warn(
@@ -257,10 +325,10 @@ export class PlainAudit {
           hint: "A state stores a hole as undefined, which forEach, every and map do not skip. Fill the array with null, or use a Map.",
         });
       case "undefined field": {
-        const how = `with the undefined field ${place}, which ${trait.by} leaves, ${difference}`;
-        throw new SynodError("impure", `${what} is not deterministic: ${how}`, {
-          hint: "A state does not store undefined fields. Use null, or delete the field.",
-        });
+        const isOfMessage = this.fromMessages.has(trait);
+        const source = `${trait.by} ${isOfMessage ? "takes from its message" : "leaves"}`;
+        const how = `with the undefined field ${place}, which ${source}, ${difference}`;
+        throw dependsOnUndefinedField(what, isOfMessage ? "message" : "state", how);
       }
       case "shared": {
         const [first, second] = [nameOf(trait.other), place].sort();
@@ -287,6 +355,11 @@ export class PlainAudit {
     const unstored = unstoredIn(state, before);
     if (unstored !== undefined) this.warn(handlerWarning("unstored-property", what, `${what} leaves ${unstored}`));
   }
+}
+
+/** Returns a copy of a call's message with its entries in another order, or undefined for the stored message. */
+function messageIn<T>({ received }: AuditedCall<T>, order: Order): object | undefined {
+  return received === undefined || order === UNCHANGED ? undefined : messageCopy(received.message, order);
 }
 
 const hidesOrder = (trait: Trait) => trait.kind === "constant" && hasOrder(trait.constant);

@@ -7,7 +7,7 @@
  * at those locations, even if that state was reached by another path or now holds a fresh copy.
  */
 import { memoised } from "../../base/memo.ts";
-import { canonicalText, sameValue, type Value } from "../value.ts";
+import { canonicalText, deepCopy, sameValue, type Value } from "../value.ts";
 import { largestCollectionIn } from "./orders.ts";
 
 /** A location in a state, such as `jobs[0]`. */
@@ -184,4 +184,18 @@ export function nameOf({ parent, key }: StatePath): string {
   const above = nameOf(parent);
   if (typeof key !== "string" || !/^[A-Za-z_$][\w$]*$/.test(key)) return `${above}[${canonicalText(key).slice(0, 40)}]`;
   return above === "" ? key : `${above}.${key}`;
+}
+
+/** Returns the undefined fields of a message or an event, and the root of their locations. */
+export function undefinedFieldsOf(by: string, value: Value): { readonly root: StatePath; readonly fields: Trait[] } {
+  const traits = new Traits(() => undefined);
+  // `note` visits an object only once, however many locations have it.
+  const found = traits.note(by, deepCopy(value), undefined, undefined);
+  return { root: traits.root, fields: found.filter(({ kind }) => kind === "undefined field") };
+}
+
+/** Formats undefined fields for use in a message, as in `the undefined field changes.title`. */
+export function namesOf(fields: readonly Trait[]): string {
+  const names = fields.map(({ place }) => nameOf(place));
+  return `the undefined ${names.length === 1 ? "field" : "fields"} ${names.join(", ")}`;
 }

@@ -1,0 +1,147 @@
+/**
+ * Remembers the undefined fields with which messages were sent. A message in flight is stored without them, whereas
+ * `postMessage` or a direct call would deliver them, so the audit restores them for the receiver (plain-audit.ts).
+ *
+ * Unlike the traits of a state, they are tracked by value: a field is restored only in an equal message between the
+ * same two nodes. All copies of a system share one record, because the copy that sends a message in a random run is not
+ * the one that audits its delivery.
+ */
+import { memoised } from "../../base/memo.ts";
+import { asKept, canonicalText, type Value } from "../value.ts";
+import { freeze } from "./freeze.ts";
+import { detached } from "./returned.ts";
+
+/** A message in its stored form, with its sender and its receiver. */
+export interface Transfer {
+  readonly from: string;
+  readonly to: string;
+  readonly message: { readonly type: string };
+}
+
+/** One way in which a message was written. */
+export interface SentForm {
+  readonly from: string;
+  readonly to: string;
+  /** Names the function that sent it. */
+  readonly by: string;
+  readonly written: object;
+  /** Lists the locations of its undefined fields. */
+  readonly locations: string;
+  /** Forms of one type whose undefined fields have the same names are of one kind, and are sampled together. */
+  readonly kind: number;
+}
+
+/** Each of two generations holds messages whose canonical strings have at most this length in total. */
+const MOST_CHARACTERS = 1_000_000;
+/** The keys of a dictionary could make any number of kinds. */
+const MOST_KINDS = 256;
+
+const NONE: readonly SentForm[] = [];
+
+export class SentForms {
+  /** The latest form that a node has sent to itself. Whoever audits the step that sent it resets this. */
+  toSelf: SentForm | undefined;
+  private readonly types = new Set<string>();
+  private readonly kinds = new Map<string, number>();
+  /** By the canonical string of the message. */
+  private recent = new Map<string, SentForm[]>();
+  private older = new Map<string, SentForm[]>();
+  private characters = 0;
+
+  /** Records how a message was written, and returns that form. Returns undefined if it has no undefined field. */
+  note(by: string, { from, to, message }: Transfer, written: object): SentForm | undefined {
+    const fields = undefinedFieldsIn(written);
+    if (fields === undefined) return undefined;
+    const locations = fields.map(({ location }) => location).join();
+    const forms = this.entryFor(canonicalText(message));
+    let form = forms.find((each) => each.from === from && each.to === to && each.locations === locations);
+    if (form === undefined) {
+      form = { from, to, by, locations, written: detached(written), kind: this.kindOf(message.type, fields) };
+      forms.push(form);
+      this.types.add(message.type);
+    }
+    if (from === to) this.toSelf = form;
+    return form;
+  }
+
+  /** Returns the forms with undefined fields in which a message has been sent. */
+  of({ from, to, message }: Transfer): readonly SentForm[] {
+    if (!this.types.has(message.type)) return NONE;
+    const text = canonicalText(message);
+    const forms = this.recent.get(text) ?? this.older.get(text);
+    return forms?.filter((each) => each.from === from && each.to === to) ?? NONE;
+  }
+
+  private entryFor(text: string): SentForm[] {
+    if (this.characters > MOST_CHARACTERS) {
+      this.older = this.recent;
+      this.recent = new Map();
+      this.characters = 0;
+    }
+    return memoised(this.recent, text, () => {
+      this.characters += text.length;
+      return this.older.get(text) ?? [];
+    });
+  }
+
+  private kindOf(type: string, fields: readonly UndefinedField[]): number {
+    const { kinds } = this;
+    const key = [type, ...new Set(fields.map(({ name }) => name))].join();
+    if (kinds.size < MOST_KINDS && !kinds.has(key)) kinds.set(key, kinds.size);
+    return kinds.get(key) ?? MOST_KINDS;
+  }
+}
+
+interface UndefinedField {
+  readonly name: string;
+  /** Tells the fields of one value apart. It is not meant for people. */
+  location: string;
+}
+
+/** Most messages have none, and then nothing is allocated. */
+function undefinedFieldsIn(value: Value): UndefinedField[] | undefined {
+  if (typeof value !== "object" || value === null) return undefined;
+  let found: UndefinedField[] | undefined;
+  if (Array.isArray(value)) {
+    for (let at = 0; at < value.length; at++) found = withFieldsOf(value[at], at, found);
+  } else if (value instanceof Map) {
+    for (const [key, item] of value) found = withFieldsOf(item, key, withFieldsOf(key, [key], found));
+  } else if (value instanceof Set) {
+    for (const member of value) found = withFieldsOf(member, member, found);
+  } else {
+    for (const name in value) {
+      const field = (value as Readonly<Record<string, Value>>)[name];
+      if (field !== undefined) found = withFieldsOf(field, name, found);
+      else {
+        found ??= [];
+        found.push({ name, location: name });
+      }
+    }
+  }
+  return found;
+}
+
+function withFieldsOf(part: Value, key: Value, found: UndefinedField[] | undefined): UndefinedField[] | undefined {
+  const inside = undefinedFieldsIn(part);
+  if (inside === undefined) return found;
+  const prefix = typeof key === "object" ? canonicalText(key) : String(key);
+  for (const field of inside) field.location = `${prefix}/${field.location}`;
+  if (found === undefined) return inside;
+  for (const field of inside) found.push(field);
+  return found;
+}
+
+const originals = new WeakMap<object, object>();
+
+/** Converts a message or event to its stored form, detached from the draft. `asWritten` undoes that. */
+export function toStoredForm<T extends Value>(value: T): T {
+  const written = detached(value);
+  const stored = freeze(asKept(written), true);
+  if (stored !== written && typeof stored === "object") originals.set(stored as object, written as object);
+  return stored;
+}
+
+/** Returns what a result of `toStoredForm` was made from, if that differs from it. */
+export function asWritten(stored: Value): object | undefined {
+  return originals.get(stored as object);
+}
