@@ -215,6 +215,19 @@ class NetworkStamp extends Extension {
   }
 }
 
+/** Returns a view of a network whose messages pass through `wrap`, or undefined if the value is no such view. */
+export function networkThrough(
+  value: object,
+  wrap: (messages: readonly InFlight<Message>[], type?: string) => readonly InFlight<Message>[],
+): NetworkView<Message> | undefined {
+  const comparison = NetworkStamp.on(value);
+  if (comparison === undefined) return undefined;
+  const { ofType, all } = value as NetworkView<Message>;
+  const network = { ofType: (type: string) => wrap(ofType(type), type), all: () => wrap(all()) };
+  new NetworkStamp(network, (type) => wrap(comparison(type), type));
+  return network as NetworkView<Message>;
+}
+
 /** What has been read from the network, for use in warnings. */
 interface NetworkReads {
   readonly typesRead: Set<string>;

@@ -2,13 +2,15 @@
 
 import { warning } from "../base/warning.ts";
 import type { Span } from "../define/evaluate.ts";
-import { isEnding, type Property, type Viewed, viewedBy } from "../define/property.ts";
+import { isEnding, isLiveness, type Property, type Viewed, viewedBy } from "../define/property.ts";
 import type { System } from "../define/system.ts";
 import type { TrackedProperty } from "../engine/evaluation/evaluator.ts";
 import type { Space } from "../engine/space.ts";
 import { stateOf, type Values } from "../trace/interpret.ts";
 import type { Value } from "../values/value.ts";
-import { type Checked, emptyFieldsIn } from "./empty-fields.ts";
+import { type Checked, emptyFieldsIn, misreadFieldsIn } from "./empty-fields.ts";
+import { idleGoalWarnings } from "./lost-evidence.ts";
+import { ModelSource } from "./misspelt-fields.ts";
 import { type Evaluation, RecordedReads } from "./recorded-reads.ts";
 import { mistakesInView } from "./view-fields.ts";
 
@@ -18,7 +20,7 @@ interface Example {
   readonly ends: readonly Values[];
 }
 
-/** A property that has not been violated, and a sample of the evaluations of its check or goal. */
+/** A witness or a property that has not been violated, and a sample of the evaluations of its check or goal. */
 export interface Sampled<State> {
   readonly property: Property<State>;
   readonly sample: readonly Example[];
@@ -37,11 +39,11 @@ export function doubtsAbout<State>(sampled: readonly Sampled<State>[], checked: 
   const evaluationsOf = evaluatingIn(checked.system);
   const ofReads = sampled
     .flatMap(partsOf)
-    .flatMap(({ property, sample }) => doubtsAboutReads(property, evaluationsOf(sample), checked));
+    .flatMap(({ property, sample }) => doubtsAboutReads(property, () => evaluationsOf(sample), checked));
   return [
     ...new Set(ofReads),
     ...new Set(properties.flatMap(({ noticed = [] }) => [...noticed])),
-    ...properties.flatMap(silentAssertions),
+    ...properties.filter((property) => "goal" in property).flatMap(idleGoalWarnings),
     ...properties.filter(isEnding).flatMap(({ name }) => hiddenDeadlocks(name, checked.system)),
   ];
 }
@@ -71,28 +73,33 @@ function evaluatingIn<State>(system: System<State>) {
 
 function doubtsAboutReads<State>(
   property: Property<State>,
-  sample: Iterable<Evaluation>,
+  sample: () => Iterable<Evaluation>,
   checked: Checked<State>,
 ): string[] {
-  if (property.kind === "sometimes") return [];
+  const source = new ModelSource([checked.definedAt, property.definedAt]);
+  // These functions often ask for what exists only with other parameters, so only a certain mistake counts.
+  const ofCondition = (check: Viewed["property"]["check"]) => {
+    const reads = new RecordedReads(property.name, { view: (state) => state, property: { check } }, sample());
+    return misreadFieldsIn(property, reads, source);
+  };
+  if (property.kind === "sometimes") return ofCondition(property.check);
   const own = viewedBy(property);
   const direct = "goal" in property ? { check: property.goal } : property;
   const viewed = withGoalAsCheck(own ?? ({ view: (state) => state, property: direct } as Viewed));
-  const reads = new RecordedReads(property.name, viewed, sample);
-  // After a partial search, a field of a view may be yet to appear.
-  const ofView = own !== undefined && checked.valuesHad !== undefined ? mistakesInView(property.name, reads) : [];
-  return [...ofView, ...emptyFieldsIn(property, viewed, reads, checked)];
+  const reads = new RecordedReads(property.name, viewed, sample());
+  const conditions =
+    "goal" in property ? [property.unless, ...(isLiveness(property) && property.from ? [property.from] : [])] : [];
+  return [
+    ...(own === undefined ? [] : mistakesInView(property.name, viewed, reads, checked, source)),
+    ...emptyFieldsIn(property, viewed, reads, checked, source),
+    ...conditions.flatMap(ofCondition),
+  ];
 }
 
 /** The check of `recovers` reads the whole state, so only its goal can show a mistake. */
 function withGoalAsCheck(viewed: Viewed): Viewed {
   const { recovery } = viewed.property;
   return recovery ? { ...viewed, property: { check: (view) => recovery.goal(view, recovery.down(view)) } } : viewed;
-}
-
-function silentAssertions<State>({ name, written }: Property<State>): string[] {
-  if (!/\bconsole\.assert\(/.test(String(written))) return [];
-  return [warning("unchecked-property", [name], `console.assert cannot make ${name} fail; use node:assert instead`)];
 }
 
 /** As in TLA+, an action that changes nothing is still a step, so no state in which it is enabled is terminal. */

@@ -2,17 +2,20 @@
  * Warns about a property that iterates over a field which is empty in every state, such as a role without nodes, or
  * reads one that never exists. A sample shows which fields are suspect. A suspect is then read with every value that
  * its component has taken, so the warning is never wrong. It is missing if the field depends on several components,
- * whose values could be combined into a state that the view cannot handle.
+ * whose values could be combined into a state that the view cannot handle. A field is also known not to exist if
+ * the code of the model cannot create it (misspelt-fields.ts), which needs no complete search.
  */
 
-import { isOwnDefinition } from "../base/site.ts";
+import { filesIn, isOwnFile, type Sites } from "../base/site.ts";
 import { warning } from "../base/warning.ts";
 import type { Property, Viewed } from "../define/property.ts";
 import type { Read, System, ValuesOf } from "../define/system.ts";
 import { elsewhere } from "../values/purity/audit.ts";
 import { callUserCode } from "../values/purity/call.ts";
 import type { Value } from "../values/value.ts";
-import { EACH, type Path, type RecordedReads, sizeOf } from "./recorded-reads.ts";
+import { EACH, isBeyondFields, type Path, pathText } from "./field-paths.ts";
+import type { ModelSource } from "./misspelt-fields.ts";
+import { type RecordedReads, sizeOf } from "./recorded-reads.ts";
 
 /** How often one field may be read. */
 const MOST_READS = 10_000;
@@ -22,44 +25,68 @@ export interface Checked<State> {
   readonly system: System<State>;
   /** If it is absent, only the fields that do not depend on the state can be shown to be empty. */
   readonly valuesHad?: ValuesOf | undefined;
+  /** Where the model is defined. */
+  readonly definedAt?: Sites | undefined;
 }
 
 /** Returns the warnings for a property that iterates over such a field. */
 export function emptyFieldsIn<State>(
   property: Property<State>,
   viewed: Viewed,
-  { collections, missing }: RecordedReads,
+  reads: RecordedReads,
   checked: Checked<State>,
+  source: ModelSource,
 ): string[] {
   const { name, mayBeEmpty = [] } = property;
   const { each } = viewed.property;
   const isAlways = (isSo: (field: unknown) => boolean, path: Path, known = checked) =>
     elsewhere(() => holdsOfField(isSo, known, viewed, path));
 
-  const empty = collections.filter(([field, { path, isIterated, hasMembers }]) => {
+  const empty = reads.collections.filter(([field, { path, isIterated, hasMembers }]) => {
     // A property that only asks for the size of a field that can change may be checking that it stays empty.
     const known = isIterated || each !== undefined ? checked : { ...checked, valuesHad: undefined };
     return !hasMembers && !mayBeEmpty.includes(field) && isAlways(isEmpty, path, known);
   });
-  const absent = [...missing].filter(
-    ([field, path]) => !mayBeEmpty.includes(field) && isAlways((value) => value === undefined, path),
-  );
-  // The properties of a library read optional fields on purpose, and a goal often waits for a collection to be empty.
-  const isGuessed = absent.length > 0 && (property.isAdded || isOwnDefinition(property.definedAt));
+  const isAbsent = (path: Path) => isAlwaysUndefined(checked, viewed, path);
   return [
-    ...sentences(name, "goal" in property ? [] : empty, "empty"),
-    ...sentences(name, isGuessed ? absent : [], "undefined"),
+    // A goal often waits for a collection to be empty.
+    ...sentences(name, "goal" in property ? [] : empty.map(([field]) => field), "empty"),
+    ...misreadFieldsIn(property, reads, source, isAbsent),
   ];
+}
+
+/** Returns the warnings for a property that reads a field which cannot exist, or which `isAbsent` in every state. */
+export function misreadFieldsIn<State>(
+  { name, mayBeEmpty = [], isAdded, definedAt }: Property<State>,
+  { missing, neverFound, readAsObjects }: RecordedReads,
+  source: ModelSource,
+  isAbsent: (path: Path) => boolean = () => false,
+): string[] {
+  if (missing.size === 0 && readAsObjects.length === 0) return [];
+  // The properties of a library read optional fields on purpose.
+  if (!isAdded && !filesIn(definedAt).slice(0, 1).some(isOwnFile)) return [];
+  const absent = [...missing.values()]
+    .filter(({ path }) => !mayBeEmpty.includes(pathText(path)))
+    .filter((each) => isAbsent(each.path) || (neverFound.includes(each) && source.neverHas(each)))
+    .map(({ path }) => pathText(path));
+  const misread = readAsObjects
+    .filter(([field]) => !mayBeEmpty.includes(field))
+    .map(([field, kind]) => {
+      const problem = `property ${name} reads the ${kind} ${field} as an object, which never shows its entries`;
+      const advice = kind === "Map" ? "use get, has or [...map]" : "use has or [...set]";
+      return warning("undefined-field", [name, field], `${problem}; ${advice}`);
+    });
+  return [...sentences(name, absent, "undefined"), ...misread];
+}
+
+export function isAlwaysUndefined<State>(checked: Checked<State>, viewed: Viewed, path: Path): boolean {
+  return !isBeyondFields(path) && elsewhere(() => holdsOfField((value) => value === undefined, checked, viewed, path));
 }
 
 const isEmpty = (field: unknown): boolean => field === undefined || sizeOf(field) === 0;
 
-function sentences(
-  property: string,
-  fields: readonly (readonly [string, unknown])[],
-  what: "empty" | "undefined",
-): string[] {
-  const names = fields.map(([name]) => name).join(" and ");
+function sentences(property: string, fields: readonly string[], what: "empty" | "undefined"): string[] {
+  const names = fields.join(" and ");
   if (fields.length === 0) return [];
   const start = `property ${property} ${what === "empty" ? "iterates over" : "reads"}`;
   const sentence = `${start} ${names}, which ${fields.length > 1 ? "are" : "is"} ${what} in every state`;

@@ -1,5 +1,6 @@
 /** Collects the findings of a search, from which the result of a check is built. */
 
+import type { Sites } from "../base/site.ts";
 import { isOwnDefinition, located } from "../base/site.ts";
 import { warning } from "../base/warning.ts";
 import { type Warned, warningsIn } from "../define/accepted-warnings.ts";
@@ -56,7 +57,7 @@ export interface Findings extends Pick<CheckResult, Reported> {
   readonly growth: Growth | undefined;
 }
 
-export function findingsOf<State>(search: Search<State>, progress: ProgressCheck<State>): Findings {
+export function findingsOf<State>(search: Search<State>, progress: ProgressCheck<State>, definedAt?: Sites): Findings {
   if (!search.isViolated) search.audit();
   const { coverage, space, stoppedBy, evaluator } = search;
   const results = blamingImpurity(space, () => propertyResults(search, progress));
@@ -66,11 +67,13 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
   const isUnviolated = ({ name }: Property<State>) =>
     results.some((each) => each.name === name && !each.counterexample);
   const progressing = [...search.goals, ...search.liveness, ...search.endings].filter(isUnviolated);
-  const undecided = evaluator.properties.filter(({ decidedAt }) => decidedAt < 0);
+  const examined = evaluator.properties.filter(
+    ({ property, decidedAt }) => decidedAt < 0 || property.kind === "sometimes",
+  );
   const ofGoals = [...progress.all, ...search.ends];
   const goalOf = (property: Property<State>) => ofGoals.find((each) => each.property === property)?.evaluator;
   const sampled = [
-    ...undecided.map((tracked) => ({ property: tracked.property, sample: sampleIn(space, tracked) })),
+    ...examined.map((tracked) => ({ property: tracked.property, sample: sampleIn(space, tracked) })),
     ...progressing.map((property) => ({ property, sample: sampleIn(space, goalOf(property)?.properties[0]) })),
   ];
   return {
@@ -92,7 +95,7 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
     warnings: [
       ...warningsOn(space, evaluator, isFine),
       ...(search.isComplete ? uselessBounds(space, [...search.liveness, ...search.endings], open) : []),
-      ...doubtsAbout(sampled, { system: space.system, valuesHad: isFine ? space.valuesHad : undefined }),
+      ...doubtsAbout(sampled, { system: space.system, valuesHad: isFine ? space.valuesHad : undefined, definedAt }),
     ],
     engine: {
       built: search.built,

@@ -117,7 +117,7 @@ export class DiagramRun<State> implements Method {
     }
     if (exception !== undefined) throw exception.thrown;
     if (this.isUseless) throw tooManyLevels(search.sets.levels.all.length);
-    return diagramFindings(search, this.part.properties, this.isPart);
+    return diagramFindings(search, this.part.properties, this.isPart, this.context.definedAt);
   }
 }
 

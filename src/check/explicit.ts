@@ -108,6 +108,6 @@ export class ExplicitRun<State> implements Method {
 
   /** The search must be done. */
   findings(): Findings {
-    return findingsOf(this.search, this.progress);
+    return findingsOf(this.search, this.progress, this.context.definedAt);
   }
 }

@@ -1,12 +1,8 @@
 /** Reads from source code what becomes of the value of an expression. Whatever is unclear counts as a use. */
 import type { Node } from "@babel/types";
 import { isAuthored, type Site } from "../base/site.ts";
-import { textIn } from "../base/text-in.ts";
-import { babel } from "./tools.ts";
-import { parse, parseFile } from "./tree.ts";
-
-/** A node, followed by its ancestors. */
-type Lineage = readonly Node[];
+import { chainOf, isCall, type Lineage, lineagesIn } from "./lineage.ts";
+import { treeOf } from "./source-files.ts";
 
 /** What the enclosing function does with a value. */
 type Fate = "discarded" | "returned" | "used";
@@ -29,25 +25,26 @@ export function isDiscarded(stack: readonly Site[]): boolean {
   return false;
 }
 
-/** Returns whether a function has a callback of `forEach` that returns a variable, which has no effect at all. */
-export function returnsToForEach(written: (...args: never) => unknown): boolean {
-  const source = String(written);
-  if (!source.includes("forEach")) return false;
-  const options = { createParenthesizedExpressions: true };
-  // A method is not an expression by itself.
-  const tree = orUndefined(() => parse(`(${source})`, options)) ?? orUndefined(() => parse(`({${source}})`, options));
-  return lineagesIn(tree, isVariable).some((lineage) => {
-    const [, caller] = lineage.slice(lineage.findIndex((node) => babel().isFunction(node)));
-    return methodIn(caller) === "forEach" && fateOf(lineage) === "returned";
+/** Returns whether the result of a call may only become part of a message. `stack` is as for `isDiscarded`. */
+export function isForMessage(stack: readonly Site[]): boolean {
+  return stack.some((site) => {
+    const [call, ...ancestors] = callAt(site) ?? [];
+    const end = ancestors.findIndex(({ type }) => type.endsWith("Statement") || type.endsWith("Declaration"));
+    return ancestors.slice(0, end).some((node, at) => holdsMessage(node, at === 0 ? call : ancestors[at - 1]));
   });
 }
 
-/** A compiler turns an imported variable into a field of its module. */
-function isVariable(node: Node): boolean {
-  return node.type === "MemberExpression" || (node.type === "Identifier" && node.name !== "undefined");
+function holdsMessage(node: Node, child: Node | undefined): boolean {
+  if (node.type === "TemplateLiteral") return node.quasis.some(({ value }) => /\p{L} | \p{L}/u.test(value.raw));
+  if (node.type === "VariableDeclarator") return /message|msg|label|context|why|reason/i.test(chainOf(node.id).join());
+  if (!isCall(node)) return false;
+  const called = chainOf(node.callee).join(".");
+  const position = (node.arguments as readonly unknown[]).indexOf(child);
+  if (/^(assert|assert\.ok|expect)$/.test(called)) return position >= 1;
+  return called.startsWith("assert.") ? position >= 2 : position >= 0 && /^(violation$|console\.)/.test(called);
 }
 
-function fateOf([node, ...ancestors]: Lineage): Fate {
+function fateOf([node, ...ancestors]: readonly Node[]): Fate {
   const [parent] = ancestors;
   switch (parent?.type) {
     case "ExpressionStatement":
@@ -90,7 +87,7 @@ function methodIn(call: Node | undefined): string | undefined {
 
 /** Returns the call to which a stack frame points. V8 points at its name, or else at its opening parenthesis. */
 function callAt({ file, line, column }: Site): Lineage | undefined {
-  const tree = isAuthored(file) ? orUndefined(() => parseFile(file, textIn(file))) : undefined;
+  const tree = isAuthored(file) ? treeOf(file) : undefined;
   // Babel counts columns from 0.
   const isHere = (place?: { line: number; column: number }) => place?.line === line && place.column === column - 1;
   const [call] = lineagesIn(tree, (node) => {
@@ -98,22 +95,4 @@ function callAt({ file, line, column }: Site): Lineage | undefined {
     return isHere(name?.loc?.end) || (name?.type === "Identifier" && isHere(name.loc?.start));
   });
   return call;
-}
-
-function lineagesIn(tree: Node | undefined, isWanted: (node: Node) => boolean): Lineage[] {
-  const found: Lineage[] = [];
-  if (tree === undefined) return found;
-  babel().traverse(tree, (node, ancestors) => {
-    if (isWanted(node)) found.push([node, ...ancestors.map((each) => each.node).reverse()]);
-  });
-  return found;
-}
-
-/** Code may have no file, or use syntax that the parser does not know. */
-function orUndefined(read: () => Node): Node | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }

@@ -26,6 +26,8 @@ import type { Walk } from "./walk.ts";
 export interface Status<State> {
   readonly property: Evaluable<State>;
   evaluations: number;
+  /** A few of its evaluations, which the warnings about likely mistakes examine afterwards. */
+  readonly examples: { readonly span: Span; readonly ends: readonly Cells[] }[];
   /** Where it has created evidence in the evaluations that returned none. */
   readonly withheld: Origins;
   readonly continuations: Tally;
@@ -62,6 +64,9 @@ interface End<State> {
   readIn: number;
 }
 
+/** The numbers of the evaluations that become examples. Late states are large, and seldom show anything new. */
+const KEPT = new Set([1, 2, 3, 4, 5, 6, 7, 8, 10, 13, 17, 23, 31, 43, 61, 89, 131, 199, 307, 499, 997, 1999]);
+
 export class WalkEvaluator<State> implements Reader<End<State>> {
   readonly properties: readonly Status<State>[];
   /** Those of them that `evaluate` skips, because each evaluation takes a whole run. */
@@ -92,6 +97,7 @@ export class WalkEvaluator<State> implements Reader<End<State>> {
       property,
       isEmpty: isEmptyIn(property, { before: initial, after: initial }),
       evaluations: 0,
+      examples: [],
       withheld: new Map(),
       continuations: newTally("verdicts"),
       isDecided: false,
@@ -153,7 +159,7 @@ export class WalkEvaluator<State> implements Reader<End<State>> {
     this.after = cells;
     this.reads = [];
     this.evaluation++;
-    status.evaluations++;
+    this.count(status, WHOLE);
     const fails = tallying(continuations, () => decides(property, WHOLE, this.views));
     status.isDecided ||= fails;
     // The audit would try all sets of down nodes.
@@ -217,13 +223,18 @@ export class WalkEvaluator<State> implements Reader<End<State>> {
     return part.tree.find(this) ?? this.run(part);
   }
 
+  private count(status: Status<State>, span: Span): void {
+    if (!KEPT.has(++status.evaluations)) return;
+    status.examples.push({ span, ends: this.before === this.after ? [this.after] : [this.before, this.after] });
+  }
+
   private run(part: Part<State>): boolean {
     const { status, span } = part;
     const { property } = status;
     const made = evidenceMade();
     this.reads = [];
     this.evaluation++;
-    status.evaluations++;
+    this.count(status, span);
     const result = tallying(status.continuations, () => decides(property, span, this.views, status.withheld));
     const isRemarkable = result ? property.kind !== "sometimes" : evidenceMade() !== made;
     status.isEmpty &&= isEmptyIn(property, this.views);

@@ -1,7 +1,7 @@
 /** A walk on which every state, step and run is checked. The choosers only pick its steps. */
 
 import { performance } from "node:perf_hooks";
-import { doubtsAbout } from "../../analysis/doubts.ts";
+import { doubtsAbout, type Sampled } from "../../analysis/doubts.ts";
 import { unacceptedStops } from "../../analysis/gaps.ts";
 import { withheldWarnings } from "../../analysis/lost-evidence.ts";
 import { Abandoned, pollingWith } from "../../base/long-work.ts";
@@ -22,7 +22,7 @@ import { type Counted, Meter } from "./meter.ts";
 import { ModelTime } from "./model-time.ts";
 import { ALLOWANCE, RecoverySampler } from "./sampling.ts";
 
-export type Subject<State> = Pick<Checkable<State>, "system" | "properties" | "runs">;
+export type Subject<State> = Pick<Checkable<State>, "system" | "properties" | "runs" | "definedAt">;
 
 /**
  * Why a run stopped: no step could change the state, it hit the depth limit, it found a violation, or `isOver` fired.
@@ -84,13 +84,18 @@ export class CheckedWalk<State> {
   private sampler = new RecoverySampler(0);
   readonly audit: WalkAudit<State> | undefined;
   private readonly since: number;
+  private readonly definedAt: Subject<State>["definedAt"];
+  /** Whether the same functions have been examined with other parameters. */
+  private readonly isSparse: boolean;
   private readonly watchers: Watchers<State>;
 
   /** Leave out the audit only if whatever is found will be confirmed, and the absence of failures claims nothing. */
-  constructor({ system, properties }: Subject<State>, watchers: Watchers<State>, audit: AuditRate | "none") {
+  constructor({ system, properties, definedAt }: Subject<State>, watchers: Watchers<State>, audit: AuditRate | "none") {
     // A single run cannot decide `possible`, which depends on all continuations.
     const evaluable = properties.filter(isEvaluable);
     this.watchers = watchers;
+    this.definedAt = definedAt;
+    this.isSparse = audit === "sparse";
     this.since = watchers.since ?? performance.now();
     this.audit = audit === "none" ? undefined : new WalkAudit(system, evaluable, audit);
     this.walk = new Walk(system.fresh("uncached"), this.audit);
@@ -271,15 +276,32 @@ export class CheckedWalk<State> {
     const undecided = evaluator.properties.filter(({ isDecided }) => !isDecided);
     const properties = [...undecided, ...this.progress.monitors].map(({ property }) => property);
     const stops = properties.flatMap((property) => unacceptedStops(system, property));
-    const sample = [{ span: WHOLE, ends: [valuesOf(walk.cells)] }];
-    const sampled = properties.map((property) => ({ property, sample }));
     const all = [
       ...ofAudit,
-      ...doubtsAbout(sampled, { system }),
+      ...doubtsAbout(this.sampled(), { system, definedAt: this.definedAt }),
       ...withheldWarnings(undecided),
       ...undecided.flatMap(({ continuations }) => [...continuations.warnings]),
       ...stops.map((bound) => warning("bound-stops-time", [bound], `the bound ${bound} can stop time for all nodes`)),
     ];
     return [...new Set(all)];
+  }
+
+  /** Returns the witnesses and the unviolated properties, each with the last state and some earlier evaluations. */
+  private sampled(): Sampled<State>[] {
+    const last = { span: WHOLE, ends: [this.walk.cells] };
+    const sampleOf = (status: Status<State> | undefined) =>
+      [last, ...(this.isSparse ? [] : (status?.examples ?? []))].map(({ span, ends }) => ({
+        span,
+        ends: ends.map(valuesOf),
+      }));
+    return [
+      ...this.evaluator.properties
+        .filter(({ property, isDecided }) => !isDecided || property.kind === "sometimes")
+        .map((status) => ({ property: status.property, sample: sampleOf(status) })),
+      ...this.progress.monitors.map(({ property, evaluator }) => ({
+        property,
+        sample: sampleOf(evaluator.properties[0]),
+      })),
+    ];
   }
 }

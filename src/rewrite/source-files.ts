@@ -1,0 +1,75 @@
+/** Reads the files that define a model. A file that cannot be read or parsed gives no grounds for a warning. */
+import { statSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { Node } from "@babel/types";
+import { memoised } from "../base/memo.ts";
+import { PACKAGE } from "../base/site.ts";
+import { textIn } from "../base/text-in.ts";
+import { parseFile } from "./tree.ts";
+
+/** Code may have no file, or use syntax that the parser does not know. */
+export function orUndefined<Result>(read: () => Result): Result | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}
+
+export const textOf = (file: string): string => orUndefined(() => textIn(file)) ?? "";
+
+/** The key is the text, since a process may outlive an edit of a file. */
+const trees = new Map<string, Node | undefined>();
+
+export function treeOf(file: string): Node | undefined {
+  return memoised(trees, textOf(file), (text) => orUndefined(() => parseFile(file, text)));
+}
+
+const IMPORT = /\b(?:from|import|require)\s*\(?\s*["']([^"'\n]+)["']/g;
+
+/** Returns the files that a file imports from its project and from Synod's library. It needs no parser. */
+function importsOf(file: string): string[] {
+  return [...textOf(file).matchAll(IMPORT)].flatMap(
+    ([, specifier = ""]) => candidatesFor(file, specifier).find(isFile) ?? [],
+  );
+}
+
+/** These packages define no nodes, apart from those in Synod's library. */
+const KNOWN_PACKAGE = /^(\.|node:|(synod|vitest|chai|expect|assert|fast-check|@jest\/globals)($|\/))/;
+
+/** Returns whether a file imports code that cannot be followed, such as a package or an alias for a path. */
+export const hasUnknownImports = (file: string): boolean =>
+  [...textOf(file).matchAll(CLAUSE)].some(([, , specifier = ""]) => !KNOWN_PACKAGE.test(specifier));
+
+const CLAUSE = /\b(?:(?:import|export)\s+([^;"'()=]+?)\s*from|(?:import|require)\s*\()\s*["']([^"'\n]+)["']/g;
+
+/** Returns whether a file may import one export of another. Without a list of names, it may import any. */
+export function mayImport(importer: string, file: string, name: string): boolean {
+  return [...textOf(importer).matchAll(CLAUSE)].some(([, clause = "*", specifier = ""]) => {
+    const isNamed = mentions(clause, name) || (name === "default" && /^(?!type\b)\w/.test(clause));
+    return (isNamed || clause.includes("*")) && candidatesFor(importer, specifier).find(isFile) === file;
+  });
+}
+
+const isFile = (path: string): boolean =>
+  orUndefined(() => statSync(path, { throwIfNoEntry: false })?.isFile()) === true;
+
+function candidatesFor(importer: string, specifier: string): string[] {
+  if (specifier === "synod/properties") return [join(PACKAGE, "properties", "index.ts")];
+  if (specifier.startsWith("synod/models/")) return [join(PACKAGE, specifier.slice("synod/".length), "model.ts")];
+  if (!specifier.startsWith(".")) return [];
+  const path = join(dirname(importer), specifier);
+  const completed = [".ts", ".js", "/index.ts", "/index.js"].map((ending) => join(path + ending));
+  return [path.replace(/\.([mc]?)js$/, ".$1ts"), path, ...completed];
+}
+
+/** Returns some files, and all that they import directly or indirectly, as far as they are wanted. */
+export function withImports(files: readonly string[], isWanted: (file: string) => boolean): string[] {
+  const found = new Set(files.filter(isWanted));
+  for (const file of found) for (const imported of importsOf(file).filter(isWanted)) found.add(imported);
+  return [...found];
+}
+
+/** Returns whether a name occurs in a text as a whole word. Most files can thus be ruled out without parsing them. */
+export const mentions = (text: string, name: string): boolean =>
+  text.includes(name) && text.split(/[^\p{ID_Continue}$]+/u).includes(name);
