@@ -6,7 +6,6 @@
  */
 import type * as Synod from "synod";
 import {
-  type About,
   actorSystem,
   always,
   alwaysEach,
@@ -29,6 +28,9 @@ import {
   transitionSystem,
   violation,
 } from "synod";
+
+type About = NonNullable<Parameters<typeof always>[2]>;
+type Built = ReturnType<Synod.Definition<Synod.Parameters, View>["build"]>;
 
 interface Counter {
   count: number;
@@ -57,6 +59,9 @@ type PropertyFunction = {
     : never;
 }[keyof typeof Synod];
 
+/** These return whatever they are given. */
+type Wrapper = "trusted" | "withShiftedClocks";
+
 interface Kind {
   /** A defect is a wrong step for `safety`. For the others, the counter stops for good. */
   readonly sort: "safety" | "progress" | "witness";
@@ -83,12 +88,12 @@ export const KINDS = {
   endsOnlyWhen: { sort: "progress", define: (about) => endsOnlyWhen(TESTED, isDone, about) },
   recovers: { sort: "progress", define: (about) => recovers(TESTED, isDone, about) },
   lasting: { sort: "progress", define: (about) => recovers(TESTED, isDone, { ...about, lasting: 2 }) },
-} satisfies Record<PropertyFunction | "lasting", Kind>;
+} satisfies Record<Exclude<PropertyFunction, Wrapper> | "lasting", Kind>;
 
 interface Option {
   readonly ofProperty?: About;
   /** What `build` adds in `target`. */
-  readonly ofTarget?: Pick<Synod.Built<never>, "idealises" | "cannotProgress">;
+  readonly ofTarget?: Pick<Built, "idealises" | "cannotProgress">;
 }
 
 type OptionName = Exclude<keyof About, "about" | "source" | "mayBeEmpty"> | keyof NonNullable<Option["ofTarget"]>;

@@ -1,6 +1,5 @@
 /** Small models whose jobs leave something unchecked. */
 import {
-  type About,
   actorSystem,
   always,
   bag,
@@ -14,6 +13,7 @@ import {
 } from "synod";
 import { logModel, requestList } from "synod/properties";
 
+type About = NonNullable<Parameters<typeof always>[2]>;
 type State = { nodes: { counter: readonly { count: number; first: { isFirst: boolean } }[] } };
 
 const rule = (name: string, isFine: (count: number) => boolean, about: About = {}) =>
