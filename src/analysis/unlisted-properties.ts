@@ -3,9 +3,10 @@
  * model and in the list of `invariants` that `synod init` creates, since any other file may be a library. It reads
  * their source, because a running program cannot see the exports of a module that another one has imported.
  */
-import { existsSync, readdirSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { Node } from "@babel/types";
+import { filesAbove } from "../base/files-above.ts";
 import { memoised } from "../base/memo.ts";
 import { filesIn, isOwnFile, type Sites } from "../base/site.ts";
 import { warning } from "../base/warning.ts";
@@ -99,22 +100,24 @@ function isUsedIn(tree: Node | undefined, variable: string): boolean {
   return uses.some(([, parent]) => !isPlainExport(parent));
 }
 
-/** Another model or a test may use the property, so this looks at the whole project. */
+/** Another model or a test may use the property, so this looks at its whole package, unless that is too large. */
 function isImported(file: string, variable: string): boolean {
-  return sourcesIn(projectOf(file)).some((other) => mayImport(other, file, variable));
+  const [manifest = file] = filesAbove(dirname(file), "package.json");
+  let entries = 0;
+  for (const path of pathsIn(dirname(manifest))) {
+    if (++entries > MOST_ENTRIES) return true;
+    if (/\.[mc]?[jt]sx?$/.test(path) && mayImport(path, file, variable)) return true;
+  }
+  return false;
 }
 
-function projectOf(file: string): string {
-  for (let folder = dirname(file); folder !== dirname(folder); folder = dirname(folder))
-    if (existsSync(join(folder, "package.json"))) return folder;
-  return dirname(file);
-}
+/** The limit on the files and folders of a package that are looked at. */
+const MOST_ENTRIES = 20_000;
 
-function sourcesIn(folder: string): string[] {
-  const entries = orUndefined(() => readdirSync(folder, { withFileTypes: true })) ?? [];
-  return entries.flatMap((entry) => {
-    if (entry.name.startsWith(".") || entry.name === "node_modules") return [];
-    const path = join(folder, entry.name);
-    return entry.isDirectory() ? sourcesIn(path) : /\.[mc]?[jt]sx?$/.test(path) ? [path] : [];
-  });
+function* pathsIn(folder: string): Generator<string> {
+  for (const entry of orUndefined(() => readdirSync(folder, { withFileTypes: true })) ?? []) {
+    if (entry.name.startsWith(".") || entry.name === "node_modules") continue;
+    yield join(folder, entry.name);
+    if (entry.isDirectory()) yield* pathsIn(join(folder, entry.name));
+  }
 }

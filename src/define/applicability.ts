@@ -25,6 +25,8 @@ export interface Circumstances extends Restrictions {
   readonly parameters?: Settings | undefined;
   /** Set while a model is built, as opposed to a copy of it that is about to be checked. */
   readonly isOfDefinition?: boolean;
+  /** Returns whether a property would apply without the parameters that the user has set, if there are any. */
+  readonly appliesUsually?: ((property: Property<never>) => boolean) | undefined;
 }
 
 interface Listing<State> {
@@ -48,25 +50,27 @@ export function withApplicable<State, Model extends Listing<State>>(
     const mayBeSkipped = why || where || (given.simulateOnly && origin !== given.origin);
     const property = mayBeSkipped ? { ...fields, ...(origin && { origin }) } : given;
     if (why === undefined) properties.push(property);
-    else skipped.push({ ...skipping({ ...property, ...(where && { where }) }, why), nth });
+    else {
+      const isBySet = circumstances.appliesUsually?.(given);
+      skipped.push({ ...skipping({ ...property, ...(where && { where }) }, why), nth, ...(isBySet && { isBySet }) });
+    }
   }
   const isSame = model.properties.every((each, at) => each === properties[at]);
   return isSame ? model : { ...model, properties, skipped };
 }
 
-type Why = Pick<SkippedProperty, "reason" | "detail" | "reads">;
+type Why = Pick<SkippedProperty, "reason" | "detail">;
 
-export function skipping(property: Property<never>, why: Why): SkippedProperty {
+function skipping(property: Property<never>, why: Why): SkippedProperty {
   const { origin = "copy" } = property;
   return { property, ...why, ...(origin !== "definition" && { origin }) };
 }
 
-function whySkipped(
+export function whySkipped(
   property: Property<never>,
   { parameters = {}, cannotProgress, idealises }: Circumstances,
 ): Why | undefined {
-  const reads = new Set<string>();
-  if (!appliesWith(parameters, property, reads)) return { reason: "does-not-apply", reads: [...reads] };
+  if (!appliesWith(parameters, property)) return { reason: "does-not-apply" };
   if (cannotProgress && isOfProgress(property)) return { reason: "no-progress", detail: cannotProgress };
   if (!idealises || property.independentOf === idealises) return undefined;
   return { reason: "idealised", detail: idealises };
@@ -74,16 +78,12 @@ function whySkipped(
 
 const isOfProgress = (property: Property<never>): boolean => !isEvaluable(property) || isRecovery(property);
 
-/**
- * Evaluates `where`, and adds the parameters that it reads to `reads`. Throws SYN006 if it misbehaves. A misspelt
- * parameter would be undefined, and silently skip the property.
- */
-export function appliesWith(parameters: Settings, { name, where }: Property<never>, reads?: Set<string>): boolean {
+/** Throws SYN006 if `where` misbehaves. A misspelt parameter would be undefined, and silently skip the property. */
+export function appliesWith(parameters: Settings, { name, where }: Property<never>): boolean {
   if (where === undefined) return true;
   const refusal = (problem: string, more: { hint?: string; cause?: unknown }) =>
     new SynodError("badDefinition", `\`where\` of property ${name} ${problem}`, more);
   function get(_: Settings, key: string | symbol): unknown {
-    if (typeof key === "string") reads?.add(key);
     if (typeof key === "symbol" || key in parameters || key === "toJSON") return Reflect.get(parameters, key);
     throw refusal(`reads ${key}, which is not a parameter`, { hint: suggestion(key, Object.keys(parameters)) });
   }

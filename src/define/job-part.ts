@@ -8,8 +8,8 @@ export interface JobPart {
   readonly configuration: string | undefined;
   /** How `synod check` examines it. */
   readonly method: "search" | "runs";
-  /** The parameters that the user has set. */
-  readonly set: readonly string[];
+  /** Whether the user has set any parameters. */
+  readonly hasSettings: boolean;
   /** The configurations that a plain `synod check` expects to pass, by their method. */
   readonly job: Readonly<Record<JobPart["method"], readonly string[]>>;
   /** The numbers of all configurations, including seeded bugs and those that a plain check skips. */
@@ -24,7 +24,7 @@ export function jobPartOf(all: readonly Configuration[], own: Configuration | un
   return {
     configuration: (own ?? routine.find(hasDefaults))?.name,
     method: own?.runs === undefined || isPinned(own, given) ? "search" : "runs",
-    set: Object.keys(given),
+    hasSettings: Object.keys(given).length > 0,
     job: {
       search: namesOf(routine.filter(({ runs }) => runs === undefined)),
       runs: namesOf(routine.filter(({ runs }) => runs !== undefined)),

@@ -21,8 +21,8 @@ export interface UncheckedProperty {
 export interface Skip extends UncheckedProperty {
   /** Its position among the properties of that name. The default is 0. */
   readonly nth?: number;
-  /** The parameters that its `where` has read. */
-  readonly reads?: readonly string[];
+  /** Set if it would apply without the parameters that the user has set. */
+  readonly isBySet?: true;
   /**
    * Set unless the model's definition lists it. It may come from `--with`, from a copy such as
    * `{ ...model(), properties }`, or from a wrapped model, which has skipped it with the values that it was given.

@@ -115,9 +115,6 @@ export const configurationOf = ({ model, configuration }: Entry) =>
 
 export const hasRuns = ({ runs }: Chosen): boolean => runs !== undefined;
 
-/** Returns the files of the models that were given on the command line. */
-export const filesOf = (all: readonly Chosen[]): string[] => [...new Set(all.flatMap(({ file }) => file ?? []))];
-
 export const drawText = (draw: JobOptions["draw"]): string =>
   Object.entries(draw)
     .map(

@@ -92,12 +92,11 @@ export const declaresRuns = ({ configurations }: Model): boolean =>
 
 /**
  * Returns the names of the given parameters that some configuration sets or draws. A seeded bug does not count, and
- * neither does a configuration that only gives a name to the variant that is asked for.
+ * neither does a configuration that only gives a name to one value of the given flags and choices.
  */
 export function configuredAmong(given: Settings, { configurations }: Model): string[] {
   // A number is a bound, which the other configurations have chosen with care.
-  const isOfVariant = ([name, value]: [string, unknown]) =>
-    typeof value !== "number" && Object.hasOwn(given, name) && String(given[name]) === String(value);
+  const isOfVariant = ([name, value]: [string, unknown]) => typeof value !== "number" && Object.hasOwn(given, name);
   const all = configurations
     .filter(({ expect }) => expect === undefined)
     .flatMap(({ set = {}, draw, stages = [] }) => [

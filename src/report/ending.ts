@@ -62,7 +62,8 @@ const TROUBLES = [
 function groupOf(outcome: AnyOutcome) {
   if (!isFound(outcome)) return "ended by an error";
   const status = statusOf(outcome.result);
-  if (status === "held" && replayIn(outcome.result) !== undefined) return "replayed";
+  if (status === "held" && replayIn(outcome.result) !== undefined)
+    return outcome.result.verdict === "held" ? "replayed" : "lost";
   if (status !== "open") return status;
   if (isLeftToMerge(outcome.result)) return "left to synod merge";
   return outcome.result.inconclusive?.kind === "vacuous" ? "vacuous" : "inconclusive";
@@ -77,7 +78,8 @@ function tallyOf(outcomes: readonly AnyOutcome[]) {
   const sampled = namesOf("sampled").length;
   const caught = namesOf("caught").length;
   const replayed = namesOf("replayed").length;
-  return { held, partial, sampled, caught, replayed, troubled: troubled.filter(({ names }) => names.length > 0) };
+  const lost = namesOf("lost").length;
+  return { held, partial, sampled, caught, replayed, lost, troubled: troubled.filter(({ names }) => names.length > 0) };
 }
 
 /** Says what applies to all results, and what was skipped. After a failure, the skips do not matter. */
@@ -134,7 +136,7 @@ export function outcomeText(ending: Ending, { style, width }: Layout): string {
 
 function countsOf(ending: Pick<Ending, "command" | "outcomes" | "left">): string[] {
   const { command = "check", outcomes, left } = ending;
-  const { held, partial, sampled, caught, replayed } = tallyOf(outcomes);
+  const { held, partial, sampled, caught, replayed, lost } = tallyOf(outcomes);
   const searches = resultsIn(outcomes).flatMap((result) => (isOfRuns(result) ? [] : [result]));
   return present(
     held > 0 && `${count(held)} held`,
@@ -142,6 +144,7 @@ function countsOf(ending: Pick<Ending, "command" | "outcomes" | "left">): string
     sampled > 0 && `${count(sampled)} without a failure`,
     caught > 0 && `${plural(caught, "bug")} caught`,
     replayed > 0 && `${plural(replayed, "saved failure")} not reproduced`,
+    lost > 0 && `${plural(lost, "saved failure")} not replayed to the end`,
     left > 0 && `${count(left)} not ${PAST[command]}`,
   );
 }

@@ -20,7 +20,7 @@ const MUTATORS = ["add", "set", "delete", "clear", "push", "pop", "shift", "unsh
 const ASSERTING = /^(assert|expect|should|check|verify|ensure|require|validate|invariant|fail|must|default$|to$)/;
 
 const mayAssert = (chain: readonly string[]): boolean =>
-  ASSERTING.test(chain[0] ?? "") || chain.includes("should") || chain.includes("to");
+  ASSERTING.test(chain[0] ?? "") || ["should", "to", "assert"].some((name) => chain.includes(name));
 
 /** Returns the expressions that a function returns. */
 export function resultsOf(fn: FunctionNode): Node[] {

@@ -44,7 +44,9 @@ export class FieldNames {
     const isOfType = ([, , literal]: Lineage) => literal?.type === "ObjectExpression" && typeOf(literal) === type;
     const isSpeltOut =
       this.someUse(type, isOfType, false) && !this.someUse(type, (use) => isOfType(use) && isOpen(use[2]), true);
-    return this.someUse(field, (use) => isCreation(use) && (!isSpeltOut || mayBeOfMessage(use, type)), true);
+    // Code that allows for the absence of a field may be meant for several types of messages.
+    const isOfAnyType = !isSpeltOut || this.someUse(field, allowsForAbsence, false);
+    return this.someUse(field, (use) => isCreation(use) && (isOfAnyType || mayBeOfMessage(use, type)), true);
   }
 
   private someUse(name: string, isWanted: (use: Lineage) => boolean, ifUnreadable: boolean): boolean {
@@ -53,6 +55,26 @@ export class FieldNames {
       const tree = treeOf(file);
       return tree === undefined ? ifUnreadable : (memoised(indices, tree, indexOf).get(name) ?? []).some(isWanted);
     });
+  }
+}
+
+/** Returns whether a field is read as in `a.b ?? c`, `a.b?.c`, `if (a.b)` or `a.b !== undefined`. */
+function allowsForAbsence([node, parent]: Lineage): boolean {
+  if (!isMember(node)) return false;
+  switch (parent?.type) {
+    case "LogicalExpression":
+      return parent.left === node;
+    case "OptionalMemberExpression":
+      return parent.optional && parent.object === node;
+    case "IfStatement":
+    case "ConditionalExpression":
+      return parent.test === node;
+    case "BinaryExpression":
+      return [parent.left, parent.right].some(
+        (side) => side.type === "NullLiteral" || chainOf(side).join() === "undefined",
+      );
+    default:
+      return false;
   }
 }
 

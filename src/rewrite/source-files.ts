@@ -47,6 +47,8 @@ const CLAUSE = /\b(?:(?:import|export)\s+([^;"'()=]+?)\s*from|(?:import|require)
 export function mayImport(importer: string, file: string, name: string): boolean {
   return [...textOf(importer).matchAll(CLAUSE)].some(([, clause = "*", specifier = ""]) => {
     const isNamed = mentions(clause, name) || (name === "default" && /^(?!type\b)\w/.test(clause));
+    // An alias, or the name of a package in the workspace, may stand for any file.
+    if (!KNOWN_PACKAGE.test(specifier)) return name !== "default" && isNamed;
     return (isNamed || clause.includes("*")) && candidatesFor(importer, specifier).find(isFile) === file;
   });
 }

@@ -2,7 +2,7 @@
  * Finds the folders with a project's saved failures. They belong to the project, so a check finds the same ones from
  * any working folder: a subfolder, or the root of a monorepo.
  */
-import { basename, dirname, relative, resolve } from "node:path";
+import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import { filesAbove } from "../base/files-above.ts";
 import { jsonIn } from "../base/text-in.ts";
 import type { Trace } from "./trace-file.ts";
@@ -13,19 +13,25 @@ export const KEPT = "traces";
 /** Returns the name of a saved failure in the label of a warning, which must not depend on the working folder. */
 export const keptName = (path: string): string => `${KEPT}/${basename(path)}`;
 
-/** Returns the folder of the nearest package.json that declares models, or else of the nearest one, or `start`. */
+/**
+ * Returns the folder of the nearest package.json, or `start` if there is none. A package that only sets an option for
+ * some models belongs to the project that lists them.
+ */
 function projectOf(start: string): string {
-  const manifests = [...filesAbove(start, "package.json")];
-  const manifest = manifests.find(declaresModels) ?? manifests[0];
-  return manifest === undefined ? start : dirname(manifest);
+  const [nearest, ...outer] = filesAbove(start, "package.json");
+  if (nearest === undefined) return start;
+  const listsOwnModels = (manifest: string) =>
+    modelsListedBy(manifest).some((file) => file.startsWith(join(dirname(nearest), sep)));
+  return dirname([nearest, ...outer].find(listsOwnModels) ?? nearest);
 }
 
-function declaresModels(manifest: string): boolean {
+function modelsListedBy(manifest: string): string[] {
   try {
-    return "synod" in Object(jsonIn(manifest));
+    const { synod } = jsonIn(manifest) as { readonly synod?: { readonly models?: string | string[] } };
+    return [synod?.models ?? []].flat().map((file) => resolve(dirname(manifest), file));
   } catch {
-    // Loading the models reports this, if the file matters.
-    return false;
+    // Loading the models reports a malformed file, if it matters.
+    return [];
   }
 }
 
@@ -45,9 +51,9 @@ export interface Keeper {
 export function keepersFor(workingFolder: string, files: readonly string[]): Keeper[] {
   const own = files.map((file) => resolve(workingFolder, file)).filter((file) => !isInstalled(file));
   const starts = [resolve(workingFolder), ...own.map(dirname)];
-  const usual = [resolve(workingFolder), ...starts.map(projectOf)];
+  const isUsual = (folder: string) => folder === starts[0] || modelsListedBy(join(folder, "package.json")).length > 0;
   const folders = new Set(starts.flatMap((start) => upToProject(start)));
-  return [...folders].map((folder) => ({ folder, isUsual: usual.includes(folder) }));
+  return [...folders].map((folder) => ({ folder, isUsual: isUsual(folder) }));
 }
 
 const isInstalled = (file: string): boolean => /[\\/]node_modules[\\/]/.test(file);

@@ -79,7 +79,10 @@ export const isDeparture = ({ property, evidence }: Trace): boolean =>
 
 function tracesIn(workingFolder: string, files: readonly string[], onError: OnError): SavedFailure[] {
   const keepers = keepersFor(workingFolder, files);
-  return keepers.flatMap((keeper) => keptBy(keeper, workingFolder, keeper.isUsual ? onError : () => {}));
+  const unlessForeign: OnError = (failure) => {
+    if (!(failure instanceof SynodError) || !["traceFormat", "tooLarge"].includes(failure.kind)) onError(failure);
+  };
+  return keepers.flatMap((keeper) => keptBy(keeper, workingFolder, keeper.isUsual ? onError : unlessForeign));
 }
 
 function keptBy(keeper: Keeper, root: string, onError: OnError): SavedFailure[] {

@@ -23,7 +23,7 @@ export function abandonedIn(ledger: Ledger): Gap[] {
     .map(({ name }) => {
       const sentence =
         `the simulator has given up ${name}, so most runs did not check it; ` +
-        "compare values with sameValue, and do not rely on the identity or the order of objects";
+        "look for a property or a handler that relies on the identity or the order of objects, and use sameValue";
       return { ledger, warning: warning("unconfirmed-run", [name], sentence) };
     });
 }
@@ -52,15 +52,20 @@ function uncheckedIn(ledgers: readonly Ledger[]): Gap[] {
     ),
   );
   return groupedBy(omissions, ({ record }) => keyOf(record)).flatMap((alike) => {
-    const [first] = alike;
-    if (first === undefined || sound.some((ledger) => hasChecked(ledger, first.record))) return [];
-    const chosen = alike.filter((each) => isChosen(each, ledgers));
-    const rare = alike.find(({ record }) => record.status === "skipped" && record.reason === "not-drawn");
-    // Whatever else the user has left out, a property that applies to some draws is a part of these runs.
-    if (chosen.length > 0 && rare === undefined) return [];
-    return [gapFor(rare ?? first, chosen.length === 0 && alike.every((each) => isFinal(each, ledgers)))];
+    const [telling] = alike.toSorted((a, b) => rankOf(b) - rankOf(a));
+    if (telling === undefined || sound.some((ledger) => hasChecked(ledger, telling.record))) return [];
+    const isLeftOut = alike.some((each) => isChosen(each, ledgers));
+    // Whatever else the user has left out, a property that needs some of the draws is a part of these runs.
+    if (isLeftOut && reasonOf(telling) !== "not-drawn") return [];
+    return [gapFor(telling, !isLeftOut && alike.every((each) => isFinal(each, ledgers)))];
   });
 }
+
+const reasonOf = ({ record }: Omission) => (record.status === "skipped" ? record.reason : undefined);
+
+/** If configurations skip a property for different reasons, the one with the highest rank says what to do. */
+const RANKS: Partial<Record<SkipRecord["reason"], number>> = { "not-drawn": 2, "needs-search": 1, "simulate-only": -1 };
+const rankOf = (omission: Omission): number => RANKS[reasonOf(omission) ?? "does-not-apply"] ?? 0;
 
 function hasChecked({ records }: Ledger, wanted: CheckRecord): boolean {
   const isSkipped = records.some((each) => each.status === "skipped" && keyOf(each) === keyOf(wanted));
@@ -71,16 +76,16 @@ function hasChecked({ records }: Ledger, wanted: CheckRecord): boolean {
 
 /** Returns whether it is the user's own choice that leaves a property out of the job. */
 function isChosen({ ledger: { part }, record }: Omission, ledgers: readonly Ledger[]): boolean {
-  const { set = [], job = { search: [], runs: [] } } = part ?? {};
+  const { hasSettings = false, job = { search: [], runs: [] } } = part ?? {};
   const lacks = (wanted: JobPart["method"], isMethodNeeded = true) =>
     job[wanted].some((name) => {
       const own = ledgers.filter((each) => each.part?.configuration === name);
       return !own.some(({ method }) => method === wanted || !isMethodNeeded);
     });
   const lacksConfigurations = part?.configuration === undefined || lacks("search", false) || lacks("runs", false);
-  if (record.status === "unexercised") return set.length > 0 || lacksConfigurations;
+  if (record.status === "unexercised") return hasSettings || lacksConfigurations;
 
-  const { reason, origin, reads = [] } = record;
+  const { reason, origin, isBySet = false } = record;
   // Naming a configuration does not take back a property that was added to that very check.
   const mayBeElsewhere = origin === undefined;
   if (origin === "wrapped model") return true;
@@ -94,11 +99,9 @@ function isChosen({ ledger: { part }, record }: Omission, ledgers: readonly Ledg
     case "simulate-only":
       return mayBeElsewhere && lacks("runs");
     case "does-not-apply":
-      if (origin !== "copy" && reads.some((name) => set.includes(name))) return true;
-      return mayBeElsewhere && lacksConfigurations;
     case "no-progress":
     case "idealised":
-      return (origin !== "copy" && set.length > 0) || (mayBeElsewhere && lacksConfigurations);
+      return isBySet || (mayBeElsewhere && lacksConfigurations);
     case "not-drawn":
       return false;
   }
@@ -114,10 +117,15 @@ function isFinal({ ledger, record }: Omission, ledgers: readonly Ledger[]): bool
   return seen.size === search + runs && !ledgers.some((each) => hasChecked(each, record));
 }
 
+/** This ends the label, so that accepting the warning silences no other one about the property. */
+const NOWHERE = "skipped";
+
 function gapFor({ ledger, record }: Omission, isCertain: boolean): Gap {
   const { name } = record;
   const why = record.status === "skipped" ? reasonText(record) : UNEXERCISED;
-  const gap = { ledger, warning: warning("unchecked-property", [name], `nothing has checked ${name} (${why})`) };
+  const mayNeedFull = record.status === "skipped" && record.reason === "does-not-apply" && !record.origin;
+  const sentence = `nothing has checked ${name} (${why})${mayNeedFull ? "; it may need --full" : ""}`;
+  const gap = { ledger, warning: warning("unchecked-property", [name, NOWHERE], sentence) };
   if (!isCertain || record.status !== "skipped") return gap;
   if (record.reason === "not-drawn")
     return { ...gap, error: new SynodError("undecided", `nothing has checked ${name}`, { hint: `${why}.` }) };
@@ -129,7 +137,7 @@ function remedyFor({ name, reason, origin }: SkipRecord): string {
   if (origin === "copy")
     return "A property in a copy such as { ...model(), properties } has no configurations, so use withProperties.";
   if (reason === "simulate-only") return "Add a configuration with `runs`, or remove `simulateOnly`.";
-  const entry = `acceptWarnings: { ${JSON.stringify(`unchecked-property: ${name}`)}: "<why>" }`;
+  const entry = `acceptWarnings: { ${JSON.stringify(`unchecked-property: ${name}: ${NOWHERE}`)}: "<why>" }`;
   return `Change its options, or add a configuration in which it applies. If it is only for a variant that you check with --set, return from build: ${entry}`;
 }
 
@@ -138,13 +146,17 @@ function unreplayedIn(ledgers: readonly Ledger[]): Gap[] {
   const all = ledgers.flatMap(({ records }) => records);
   const isWanted = (each: CheckRecord) =>
     each.status !== "skipped" || !["turned-off", "not-selected"].includes(each.reason);
-  const lacksProperty = (each: CheckRecord) => each.status === "lost" && each.lacks !== undefined;
-  return ledgers.flatMap((ledger) =>
-    ledger.records.flatMap((record): Gap[] => {
-      if (record.status !== "lost" || !all.some((each) => each.name === record.lacks && isWanted(each))) return [];
-      if (!all.filter(({ name }) => name === record.name).every(lacksProperty)) return [];
-      const sentence = `${record.name} guards nothing: ${record.lacks} is not checked with its parameters. Let it apply there again`;
-      return [{ ledger, warning: warning("stale-trace", [keptName(record.name)], sentence) }];
-    }),
+  const saved = ledgers.flatMap((ledger) =>
+    ledger.records.filter(({ of }) => of === "saved failure").map((record) => ({ ledger, record })),
   );
+  return groupedBy(saved, ({ record }) => record.name).flatMap((replays): Gap[] => {
+    const [first] = replays;
+    const lacked = replays.map(({ record }) => (record.status === "lost" ? record.lacks : undefined));
+    const [property] = lacked;
+    if (first === undefined || lacked.includes(undefined) || first.ledger.part?.hasSettings) return [];
+    if (!all.some((each) => each.name === property && isWanted(each))) return [];
+    const path = first.record.name;
+    const sentence = `${path} guards nothing: ${property} is not checked with its parameters. Let it apply there again`;
+    return [{ ledger: first.ledger, warning: warning("stale-trace", [keptName(path)], sentence) }];
+  });
 }

@@ -11,7 +11,7 @@ import {
   warningsIn,
   withMoreWarnings,
 } from "../define/accepted-warnings.ts";
-import type { SynodError } from "../errors.ts";
+import { SynodError } from "../errors.ts";
 import { abandonedIn, type Gap, gapsIn } from "./gaps.ts";
 import type { Ledger } from "./records.ts";
 
@@ -40,10 +40,10 @@ export function verdictOf({ models, extent, strict }: CheckedJob): JobVerdict {
   const error = errorAmong(gaps, strict);
   const outcomes = ledgers.map(outcomeOf);
   const has = (wanted: Ledger["outcome"]) => outcomes.includes(wanted);
-  if (error !== undefined) return { outcome: "error", gaps, error };
-  if (has("error")) return { outcome: "error", gaps };
-  if (has("violated")) return { outcome: "violated", gaps };
-  return { outcome: has("inconclusive") || extent === "unfinished" ? "inconclusive" : "passed", gaps };
+  const found = { gaps, ...(error && { error }) };
+  if (has("error") || (error && error.kind !== "undecided")) return { outcome: "error", ...found };
+  if (has("violated")) return { outcome: "violated", ...found };
+  return { outcome: error || has("inconclusive") || extent === "unfinished" ? "inconclusive" : "passed", ...found };
 }
 
 /** A pass needs a decision on each property that the engine has taken on. */
@@ -77,6 +77,10 @@ export function withGaps<Result extends Warned>(result: Result, ledger: Ledger, 
 export function judgedAlone<Result extends Warned>(result: Result, ledger: Ledger, strict = false): Result {
   const verdict = verdictOf({ models: [[ledger]], extent: ledger.isOfShard ? "part" : "whole", strict });
   if (verdict.error !== undefined) throw verdict.error;
+  if (ledger.outcome === "passed" && verdict.outcome !== "passed")
+    throw new SynodError("undecided", `${ledger.name} has passed without a decision on one of its properties`, {
+      hint: "Please report this as a bug in Synod.",
+    });
   if (strict && ledger.outcome === "passed") requireNoWarnings(result);
   return withGaps(result, ledger, verdict);
 }

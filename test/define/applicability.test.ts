@@ -19,6 +19,7 @@ import {
 import { schedules } from "synod/fast-check";
 import "synod/vitest";
 import { expect, test } from "vitest";
+import { seeds } from "../seeds.ts";
 
 type State = { nodes: { counter: readonly { count: number }[] } };
 const countIn = ({ nodes }: State) => nodes.counter[0]?.count ?? 0;
@@ -89,6 +90,17 @@ test("a property is only named if the user has left it out, by a parameter or a 
   ).toMatchObject(named);
 });
 
+test("setting a parameter does not excuse a property that would be skipped anyway", async () => {
+  const model = countingIn([ONE]).withProperties(below(9, only(7)));
+  await expect(check(model({ most: 3 }))).rejects.toThrow("no configuration checks");
+});
+
+test("a few runs need not draw a property that a search of their model has", async () => {
+  const model = counting({ ...RUNS, draw: { most: [3, 4] } }).withProperties(below(9, only(3)));
+  for (const seed of seeds(4))
+    expect((await simulate(model.configured("drawn"), { runs: 1, seed, strict: true })).asExpected).toBe(true);
+});
+
 test("a property that a plain check leaves out gets a warning", async () => {
   const big = { name: "big", about: "", set: { most: 7 }, full: true };
   const model = countingIn([ONE, big]).withProperties(below(9, only(7)));
@@ -105,7 +117,7 @@ test("runs do not pass if they miss the only draws in which a property applies",
     return [await outcomeWith(4), await outcomeWith(5)].sort();
   };
   expect(await outcomesOf(countingIn([RUNS]), false)).toEqual(["SYN025", "no-failure"]);
-  // Another configuration might have the property.
+  // Another configuration with draws might have the property.
   expect(await outcomesOf(counting(RUNS), true)).toEqual(["SYN007", "no-failure"]);
 });
 

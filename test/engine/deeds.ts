@@ -95,7 +95,7 @@ export class Deeds {
 function numberFrom(source: Source, { self, context, message, replaced = self }: Situation): number {
   if (typeof source === "number") return source;
   if (source === "tag") return message?.tag ?? 0;
-  if (source === "has") return message !== undefined && "list" in message ? 1 : 0;
+  if (source === "has") return message?.list === undefined ? 0 : 1;
   if (source === "index") return context.index;
   return numberIn("at", source === "old" ? replaced : self);
 }

@@ -8,7 +8,7 @@ import fc from "fast-check";
 type Field = "at" | "kept";
 /**
  * A literal number or the source of one: the message, the node itself, or the node that it replaces. `has` tests
- * whether the message has an optional field, which is set in some messages and undefined in others.
+ * whether an optional field of the message is defined. Some messages lack it, and it is undefined in others.
  */
 export type Source = 0 | 1 | 2 | "tag" | "has" | "at" | "index" | "old";
 

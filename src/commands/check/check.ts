@@ -3,11 +3,12 @@
 import { warning } from "../../base/warning.ts";
 import { requireNoWarnings } from "../../define/accepted-warnings.ts";
 import { SynodError } from "../../errors.ts";
-import { filesOf, hasRuns } from "../../job/chosen.ts";
+import { hasRuns } from "../../job/chosen.ts";
 import { replaysFor } from "../../job/saved-failures.ts";
 import { type SavedFailure, savedIn } from "../../trace/saved.ts";
 import type { Options } from "../shared/cli/options.ts";
 import { isContinued, type Terminal } from "../shared/cli/terminal.ts";
+import { projectFilesOf } from "../shared/loading/manifest.ts";
 import { selectionOf } from "../shared/loading/selection.ts";
 import { type OnChosen, watchingFiles } from "../shared/loading/watched.ts";
 import { previewedAmong } from "../shared/session/previews.ts";
@@ -29,7 +30,7 @@ async function checkOnce(terminal: Terminal, options: Options, onChosen: OnChose
   const { chosen: configurations, models, skipped } = await selectionOf(folder, options, "check");
   if (!configurations.some(hasRuns)) warnAboutOptionsOfRuns(terminal, options);
   // The session reports the files that cannot be read.
-  const readable = savedIn(folder, filesOf(configurations), () => {});
+  const readable = savedIn(folder, projectFilesOf(configurations, folder), () => {});
   const wanted = unreplayedAmong(
     readable,
     configurations.filter((each) => !hasRuns(each)),

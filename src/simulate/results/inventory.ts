@@ -2,11 +2,9 @@
 
 import { isIdle } from "../../analysis/idle.ts";
 import type { Sites } from "../../base/site.ts";
-import { appliesWith } from "../../define/applicability.ts";
-import { combinationsOf } from "../../define/exercises.ts";
 import type { Checkable } from "../../define/model.ts";
 import { isEvaluable, type Property, recoveryFieldsOf } from "../../define/property.ts";
-import { type Skip, type SkippedProperty, skipsIn } from "../../define/unchecked.ts";
+import { type Skip, skipsIn } from "../../define/unchecked.ts";
 import { isRunProperty } from "../checking/liveness.ts";
 import type { SimulatedProperty } from "./result.ts";
 
@@ -56,27 +54,6 @@ export function initialInventoryOf<State>(model: Checkable<State>): Inventory {
   const actions = (model.exercises ?? []).map((name) => ({ name, isIdle: false }));
   const properties = (model.draws.required ?? []) as readonly Property<State>[];
   return unionOf([{ ...inventoryOf({ ...model, properties }), actions, leavesOut: undefined }]);
-}
-
-/** A property that applies to none of so many combinations is too rare to count on. */
-const MOST_COMBINATIONS = 1000;
-
-/** Tells the properties that do not apply to a configuration from those whose values merely have not been drawn. */
-export function withUndrawn<State>(model: Checkable<State>, skips: readonly Skip[]): readonly Skip[] {
-  const { draws, parameters, properties, skipped = [] } = model;
-  if (draws === undefined) return skips;
-  const isOf = ({ name, nth }: Skip, each: SkippedProperty) => each.property.name === name && each.nth === nth;
-  function couldBeDrawn(skip: Skip): boolean {
-    const property = skipped.find((each) => isOf(skip, each))?.property;
-    // The model's own fields are those of one combination, to which the property may apply.
-    if (property === undefined) return properties.some(({ name }) => name === skip.name);
-    for (const combination of combinationsOf(draws!, MOST_COMBINATIONS))
-      if (appliesWith({ ...parameters, ...combination }, property)) return true;
-    return false;
-  }
-  const isUndrawn = (skip: Skip) =>
-    skip.reason === "does-not-apply" && skip.origin !== "wrapped model" && couldBeDrawn(skip);
-  return skips.map((skip) => (isUndrawn(skip) ? { ...skip, reason: "not-drawn" } : skip));
 }
 
 /** Adds the source locations of those properties that a model has. */

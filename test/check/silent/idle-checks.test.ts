@@ -120,7 +120,12 @@ const MISTAKES: [string, string, ...Property<Loose>[]][] = [
   ],
 ];
 
+const library = { assert: { isArray: (value: unknown) => assert(Array.isArray(value)) } };
+
 const CORRECT = [
+  invariant((view) => {
+    library.assert.isArray(first(view).log);
+  }),
   invariant((view) => assert(first(view).n < 9)),
   invariant((view) => {
     expect(first(view).n < 9).to.be.true;

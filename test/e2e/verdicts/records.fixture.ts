@@ -70,7 +70,12 @@ export const accepted = counting("accepted", [SEARCH], ofVariant, {
 });
 export const configured = counting(
   "configured",
-  [SEARCH, DRAWN, { name: "pairs", about: "the variant", set: { pairs: true } }],
+  [
+    SEARCH,
+    DRAWN,
+    { name: "pairs", about: "the variant", set: { pairs: true } },
+    { ...SEARCH, name: "ones", set: { pairs: false } },
+  ],
   ofVariant,
 );
 

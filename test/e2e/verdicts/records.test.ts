@@ -84,6 +84,19 @@ test("a failure is saved for its project, wherever the command runs", async () =
   expect((await synod(`check ${join(folder, "m.ts")}`, "..")).code).toBe(1);
 });
 
+test("a nested package has its own saved failures, and another tool's traces are no error", async () => {
+  const { folder, synod } = projectWith({ "m.ts": "conditional", "src/m.ts": "conditional" });
+  mkdirSync(join(folder, "traces"));
+  writeFileSync(join(folder, "traces/browser.json"), "[]");
+  expect((await synod("check m.ts --strict", "src")).code).toBe(0);
+  rmSync(join(folder, "traces"), { recursive: true });
+  writeFileSync(join(folder, "package.json"), '{ "type": "module", "synod": { "models": "./m.ts" } }');
+  expect((await synod("check --set limit=9 --save", "src")).code).toBe(1);
+  expect((await synod("check m.ts", "src")).code).toBe(1);
+  writeFileSync(join(folder, "src/package.json"), '{ "type": "module" }');
+  expect((await synod("check m.ts --strict", "src")).code).toBe(0);
+});
+
 test("a shard does not say that the job has passed", async () => {
   const { code, stdout } = await checking("configured", " --shard 1/2");
   expect([code, stdout.includes("PASS"), stdout.includes("SHARD DONE")]).toEqual([0, false, true]);

@@ -11,6 +11,7 @@ const ROUTES = {
   merge: ["shards"],
   testModel: ["testModel", "the root of a monorepo"],
   toHold: ["toHold"],
+  placed: [],
   toViolate: [],
   toReach: [],
   toHaveStates: [],
@@ -51,7 +52,7 @@ function isPossible({ kind, option, defect, method }: Case): boolean {
 function allCases(): Case[] {
   const combine = (cases: object[], [name, values]: [string, readonly string[]]) =>
     cases.flatMap((each) => values.map((value) => ({ ...each, [name]: value })));
-  return (Object.entries(DIMENSIONS).reduce(combine, [{}]) as Case[]).filter(isPossible);
+  return (Object.entries(DIMENSIONS).reduce(combine, [{}]) as unknown as Case[]).filter(isPossible);
 }
 
 export type Expected =

@@ -20,6 +20,12 @@ export const manifestFor = (folder: string): Manifest =>
 
 export const hasModels = (folder: string): boolean => projectManifest(folder) !== undefined;
 
+/** Returns the files that tell the projects of some models: each one's own, or else the package.json that lists it. */
+export function projectFilesOf(models: readonly { readonly file: string | undefined }[], folder: string): string[] {
+  const listing = () => projectManifest(folder)?.path ?? [];
+  return [...new Set(models.map(({ file }) => file))].flatMap((file) => file ?? listing());
+}
+
 /** Returns whether model names refer to the models that are bundled with Synod. */
 export const usesBundledModels = (folder: string): boolean =>
   manifestFor(folder).path === join(PACKAGE, "package.json");

@@ -162,8 +162,9 @@ export class Printer {
     const hasCaveat =
       options.quiet && results.some((each) => !isOfRuns(each) && each.verdict === "held" && skipsLiveness(each));
     const hasTrace = this.failures.length > 0 || results.some(({ verdict }) => verdict === "violated");
+    const isOverruled = ending.exitCode !== 0 && results.some(({ asExpected }) => asExpected);
     // A single result is its own summary.
-    if (chosen.length + (ending.skips?.length ?? 0) > 1 || hasCaveat || hasTrace)
+    if (chosen.length + (ending.skips?.length ?? 0) > 1 || hasCaveat || hasTrace || isOverruled)
       this.print(outcomeText({ ...ending, isOverview }, this.layout), "line");
   }
 

@@ -31,6 +31,7 @@ import { type Trace, writeTrace } from "../../../trace/trace-file.ts";
 import { sameValue } from "../../../values/value.ts";
 import type { Options } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";
+import { projectFilesOf } from "../loading/manifest.ts";
 import type { Comparison } from "../revision/comparison.ts";
 import { modelOfTrace, originOf, pictureOfTrace, removePage, savePage } from "./traces.ts";
 
@@ -228,7 +229,7 @@ export class TraceSaver {
   private keep(chosen: Chosen, trace: Trace): string | undefined {
     const { terminal, keepFailure } = this.context;
     if (keepFailure === undefined) return undefined;
-    const keeper = keeperForSaving(terminal.folder, chosen.file);
+    const keeper = keeperForSaving(terminal.folder, projectFilesOf([chosen], terminal.folder)[0]);
     const kept = rebased(trace, terminal.folder, keeper);
     const { name } = keepFailure(join(keeper, KEPT), modelOfTrace(chosen, trace), kept, this.shardSuffix);
     return relative(terminal.folder, join(keeper, KEPT, name));
