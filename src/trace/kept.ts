@@ -2,6 +2,7 @@
  * Finds the folders with a project's saved failures. They belong to the project, so a check finds the same ones from
  * any working folder: a subfolder, or the root of a monorepo.
  */
+import { existsSync } from "node:fs";
 import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import { filesAbove } from "../base/files-above.ts";
 import { jsonIn } from "../base/text-in.ts";
@@ -21,7 +22,7 @@ function projectOf(start: string): string {
   const [nearest, ...outer] = filesAbove(start, "package.json");
   if (nearest === undefined) return start;
   const listsOwnModels = (manifest: string) =>
-    modelsListedBy(manifest).some((file) => file.startsWith(join(dirname(nearest), sep)));
+    modelsListedBy(manifest).some((file) => isWithin(file, dirname(nearest)));
   return dirname([nearest, ...outer].find(listsOwnModels) ?? nearest);
 }
 
@@ -50,24 +51,31 @@ export interface Keeper {
 /** `files` define the models, or test them. Those of an installed package say nothing about the project. */
 export function keepersFor(workingFolder: string, files: readonly string[]): Keeper[] {
   const own = files.map((file) => resolve(workingFolder, file)).filter((file) => !isInstalled(file));
-  const starts = [resolve(workingFolder), ...own.map(dirname)];
+  const starts = [resolve(workingFolder), ...own.map(dirname).filter((folder) => hasManifest(projectOf(folder)))];
   const isUsual = (folder: string) => folder === starts[0] || modelsListedBy(join(folder, "package.json")).length > 0;
   const folders = new Set(starts.flatMap((start) => upToProject(start)));
-  return [...folders].map((folder) => ({ folder, isUsual: isUsual(folder) }));
+  // The traces in the output folder are those of every recent failure, which nobody has chosen to keep.
+  const keepers = [...folders].filter((folder) => isUsual(folder) || basename(folder) !== "reports");
+  return keepers.map((folder) => ({ folder, isUsual: isUsual(folder) }));
 }
 
 const isInstalled = (file: string): boolean => /[\\/]node_modules[\\/]/.test(file);
 
-/** Returns the folder in whose `traces/` to save a failure, so that every later check of its model finds it. */
+/**
+ * Returns the folder in whose `traces/` to save a failure, so that later checks of its model find it from elsewhere
+ * too. A model from an unrelated project is left alone.
+ */
 export function keeperForSaving(workingFolder: string, modelFile: string | undefined): string {
   const here = resolve(workingFolder);
   const file = modelFile && resolve(here, modelFile);
   if (file === undefined || isInstalled(file)) return projectOf(here);
-  const folders = upToProject(dirname(file));
-  // The model may be in no project, and then there is no better place.
-  const hasProject = !filesAbove(dirname(file), "package.json").next().done;
-  return folders.includes(here) || !hasProject ? here : projectOf(dirname(file));
+  const project = projectOf(dirname(file));
+  const isRelated = isWithin(here, project) || (isWithin(project, here) && hasManifest(here));
+  return isRelated && hasManifest(project) && !upToProject(dirname(file)).includes(here) ? project : here;
 }
+
+const isWithin = (path: string, folder: string): boolean => join(path, sep).startsWith(join(folder, sep));
+const hasManifest = (folder: string): boolean => existsSync(join(folder, "package.json"));
 
 /** A trace names its files relative to the folder that contains `traces/`. This makes them relative to another. */
 export function rebased(trace: Trace, from: string, to: string): Trace {

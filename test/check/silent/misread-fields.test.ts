@@ -72,7 +72,7 @@ const AS_OBJECTS = [
 
 const CORRECT = [
   inCounts(({ n, last }) => last || n > 9),
-  inCounts((message) => (message.slot ?? message.n) > 9),
+  inCounts((message) => (message.since ?? message.n) > 9),
   never(({ network }) => network.all().some(({ message }: Loose) => message.slot > 9)),
   inFirst(({ votes }) => [...votes.values()].some(({ values }) => values?.length > 9)),
   inFirst(({ seen, log }) => [seen, log].some((items) => (items.size ?? items.length) > 9)),

@@ -21,7 +21,7 @@ const server = defineNode<Loose, Loose>({
         if (self.n < 9) return;
         self.votes.set(0, { value: 0, values: [] });
         broadcast("server", { type: "count", n: 0, last: true });
-        broadcast("server", { type: "reset", slot: 0 });
+        broadcast("server", { type: "reset", slot: 0, since: 0 });
       },
     },
   },

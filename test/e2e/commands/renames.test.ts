@@ -24,8 +24,8 @@ const client = (retries) =>
     on: {},
   });
 const server = defineNode({ name: "server", initial: () => ({ paid: 0 }), on: { pay: (self) => void self.paid++ } });
-const safe = always("once", ({ nodes }) => (nodes.server[0].paid > 1 ? violation("twice") : undefined));
-const live = eventually("settled", ({ nodes }) => nodes.server[0].paid === 1 && !nodes.client[0].isDone);
+const safe = () => always("once", ({ nodes }) => (nodes.server[0].paid > 1 ? violation("twice") : undefined));
+const live = () => eventually("settled", ({ nodes }) => nodes.server[0].paid === 1 && !nodes.client[0].isDone);
 
 export default defineModel({
   name: "shop",
@@ -37,7 +37,7 @@ export default defineModel({
   ],
   build: ({ retries }) => ({
     system: actorSystem({ nodes: { client: [client(retries)], server: [server] }, network: bag({ noop: "leave" }) }),
-    properties: [safe],
+    properties: [safe()],
   }),
 });
 `;
@@ -68,7 +68,7 @@ const saved = {
   invariant: await failing({}),
   "--set": await failing({}, 2),
   action: await failing({ timers: "actions" }),
-  liveness: await failing({ "[safe]": "[live]" }),
+  liveness: await failing({ "[safe()]": "[live()]" }),
   duplication: await failing({ "retries > 0": "false", "network:": "faults: { duplication: retries }, network:" }),
   "throwing step": await failing({ "void self.paid++": "void (self.paid++ && null.field)" }),
   "throwing property": await failing({ 'violation("twice")': "null.field" }),
@@ -147,7 +147,7 @@ test("an exhaustive search without the fault does not call its trace fixed", asy
 });
 
 describe.each([[CHECK], [["check", "model.mjs/large", "--max-depth", "1"]]])("--property in %j", (command) => {
-  const another = { "[safe]": '[safe, always("other", ({ nodes }) => void nodes.server[0].paid)]' };
+  const another = { "[safe()]": '[safe(), always("other", ({ nodes }) => void nodes.server[0].paid)]' };
 
   test("includes a trace that has the old name", async () => {
     expect((await run(saved.invariant({ once: "single" }), [...command, "--property", "single"])).code).toBe(1);
@@ -160,7 +160,7 @@ describe.each([[CHECK], [["check", "model.mjs/large", "--max-depth", "1"]]])("--
 });
 
 test("a model can accept the warning", async () => {
-  const folder = saved.invariant({ repeat: "resend", "[safe]": '[safe], acceptWarnings: { "stale-trace": "known" }' });
+  const folder = saved.invariant({ repeat: "resend", "[safe()]": '[safe()], acceptWarnings: { "stale-trace": "known" }' });
   const { code, stdout } = await run(folder, [...CHECK, "--strict"]);
   expect([code, stdout]).toEqual([0, expect.stringContaining("accepted warning: [stale-trace: traces/")]);
 });

@@ -298,7 +298,7 @@ test("a constant that a handler assigns to a field is never changed", async () =
   expect(constant).toEqual({ first: [], second: [] });
 });
 
-test("a property that misleads it every time is given up, with a remark instead of a warning", async () => {
+test("a property that misleads it every time is given up, with a warning", async () => {
   const misleading = always<Counting>("frozen", ({ nodes }) =>
     Object.isFrozen(nodes) ? undefined : violation("live"),
   );
@@ -310,7 +310,8 @@ test("a property that misleads it every time is given up, with a remark instead 
     ),
     SIMULATED,
   );
-  expect(result).toMatchObject({ verdict: "no-failure", warnings: [], inPlace: { steady: { longest: 400 } } });
+  expect(result).toMatchObject({ verdict: "no-failure", inPlace: { steady: { longest: 400 } } });
+  expect(result.warnings).toEqual([expect.stringContaining("the simulator has given up frozen")]);
   expect(lostShortcutTexts(result).join()).toContain("stopped looking for failures of frozen");
 });
 

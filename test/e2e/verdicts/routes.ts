@@ -97,6 +97,7 @@ function testFileFor(cases: readonly Placed[]): string {
   });
   return `import { testModel } from "synod/vitest";
 import { describe, expect, test } from "vitest";
+process.env.SYNOD_NO_SOURCE = "1";
 ${lines.join("\n")}`;
 }
 
