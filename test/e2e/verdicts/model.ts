@@ -104,10 +104,11 @@ export const OPTIONS = {
   "where, not for the variant": { ofProperty: { where: ({ variant }) => !variant } },
   "where, in no configuration": { ofProperty: { where: ({ size }) => size > 9 } },
   simulateOnly: { ofProperty: { simulateOnly: true } },
+  "simulateOnly, not for the variant": { ofProperty: { simulateOnly: true, where: ({ variant }) => !variant } },
   independentOf: { ofProperty: { independentOf: "the network" }, ofTarget: { idealises: "the network" } },
   idealises: { ofTarget: { idealises: "the network" } },
   cannotProgress: { ofTarget: { cannotProgress: "the test says so" } },
-} satisfies Record<OptionName | "none" | "where, not for the variant" | "where, in no configuration", Option>;
+} satisfies Record<OptionName, Option> & Record<string, Option>;
 
 /** A long run exceeds the default depth. One of medium length is left to the simulator in most draws. */
 export const DEFECTS = {

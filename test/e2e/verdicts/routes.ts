@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { run } from "../../run-cli.ts";
 import { Scratch } from "../testing/scratch.ts";
 import { TESTED } from "./model.ts";
-import { type Case, type Expected, expectedOf, type Route } from "./table.ts";
+import { type Case, ELSEWHERE, type Expected, expectedOf, type Route } from "./table.ts";
 
 /** A case, and the folder of its own package within the project. */
 interface Placed extends Case {
@@ -21,7 +21,7 @@ async function outcomeOf(folder: string, args: readonly string[]): Promise<strin
   const { models, simulations = [], error } = JSON.parse(stdout);
   if (code === 2) return error.message.includes(TESTED) ? "refused" : text;
   if (code !== 0) return BY_EXIT_CODE[code] ?? text;
-  const target = [...models, ...simulations].find(({ name }) => name.endsWith("/target"));
+  const target = [...models, ...simulations].find(({ name }) => name.endsWith("/target")) ?? {};
   const names = (list: { name: string }[] = []) => list.some(({ name }) => name === TESTED);
   if (names(target.unchecked)) return "passes, and names it";
   return names(target.properties) || names(target.witnesses) ? "passes" : text;
@@ -34,8 +34,6 @@ function check(each: Placed, ...args: readonly string[]): Promise<string> {
   return outcomeOf(each.folder, ["check", ...QUICK, ...withoutShrinking(each), ...args]);
 }
 
-/** On these routes, a plain check skips `target`, so only its saved failure can show the defect. */
-const ELSEWHERE: readonly Route[] = ["a subdirectory", "the root of a monorepo"];
 const needsSavedFailure = (each: Case) => ELSEWHERE.includes(each.route) && expectedOf(each) === "violated";
 
 const IN_VITEST = {

@@ -31,6 +31,9 @@ const ROUTES = {
 
 export type Route = (typeof ROUTES)[keyof typeof ROUTES][number];
 
+/** On these routes, a plain check skips `target`, so only its saved failure can show the defect. */
+export const ELSEWHERE: readonly Route[] = ["a subdirectory", "the root of a monorepo"];
+
 export interface Case extends Shape {
   readonly route: Route;
 }
@@ -44,7 +47,7 @@ const DIMENSIONS = {
 } satisfies Record<keyof Case, readonly string[]>;
 
 function isPossible({ kind, option, defect, method }: Case): boolean {
-  if (kind === "possible" && option === "simulateOnly") return false;
+  if (kind === "possible" && option.startsWith("simulateOnly")) return false;
   // One draw that reaches a witness is enough.
   return defect !== "in one draw only" || (method === "drawn runs" && kind !== "sometimes");
 }
@@ -80,6 +83,7 @@ function isChecked({ kind, option, method, route }: Case, configuration: Configu
     "where, not for the variant": route !== "--set",
     "where, in no configuration": false,
     simulateOnly: !isSearch,
+    "simulateOnly, not for the variant": !isSearch && route !== "--set",
     independentOf: true,
     idealises: !isTarget,
     cannotProgress: !isTarget || KINDS[kind].sort !== "progress",
@@ -93,22 +97,25 @@ export function expectedOf(each: Case): Expected {
     if (defect.startsWith("none")) return "passes";
     return kind === "sometimes" ? "vacuous" : "violated";
   }
+  if (route === "--set" && option.endsWith("not for the variant")) return "passes, and names it";
   // Without any runs, `simulateOnly` leaves the property to nobody, whichever configuration is named.
-  if (route === "--with" || (option === "simulateOnly" && method === "search")) return "refused";
+  if (route === "--with" || (option.startsWith("simulateOnly") && method === "search")) return "refused";
   if (NAMING_TARGET.includes(route) || isChecked(each, "unnamed")) return "passes, and names it";
-  const isLeftOutBySet = route === "--set" && option === "where, not for the variant";
   const isLeftToSearch = route === "simulate" && kind === "possible" && option !== "where, in no configuration";
-  return isLeftOutBySet || isLeftToSearch ? "passes, and names it" : "refused";
+  return isLeftToSearch ? "passes, and names it" : "refused";
 }
 
-/** A pair counts only if its case reaches it. A defect behind a skipped property says little about its kind. */
+/** Besides all pairs, the sample needs some triples, since a defect behind a skipped property shows little. */
 function pairsIn(each: Case): string[] {
   const values = Object.entries(each).map(([name, value]) => `${name}=${value}`);
   const pairs = values.flatMap((first, at) => values.slice(at + 1).map((second) => `${first} ${second}`));
   const { kind, option, defect, method, route } = each;
-  const isFound = ["violated", "vacuous"].includes(expectedOf(each));
-  const ofFinds = [`${kind} ${defect} ${method === "search"}`, `${route} ${method} ${option === "simulateOnly"}`];
-  return isFound ? [...pairs, ...ofFinds] : pairs;
+  if (route === "--set") pairs.push(`${route} ${option} ${method}`);
+  if (!["violated", "vacuous"].includes(expectedOf(each))) return pairs;
+  pairs.push(`${route} ${method} ${option === "simulateOnly"}`);
+  // On the other routes, a saved failure shows the defect.
+  if (!ELSEWHERE.includes(route)) pairs.push(`${kind} ${defect} ${method}`);
+  return pairs;
 }
 
 /** The number of cases among which the next one is chosen. */
