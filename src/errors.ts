@@ -40,6 +40,7 @@ const CODES = {
   timeout: "SYN039",
   departure: "SYN040",
   vacuous: "SYN041",
+  incompleteView: "SYN042",
 } as const;
 
 export type ErrorKind = keyof typeof CODES;

@@ -145,6 +145,8 @@ export interface Identity {
   readonly address: Address;
   readonly index: number;
   readonly addressesOf: (role: string) => readonly Address[];
+  /** See `Host`. */
+  readonly scope?: object;
 }
 
 /** A node instance within a system. */

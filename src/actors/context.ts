@@ -3,16 +3,17 @@
 import { handlerWarning } from "../base/warning.ts";
 import type { Address, Message } from "../define/event.ts";
 import { wrongForm } from "../define/form.ts";
+import { HOST, type Host } from "../define/host.ts";
 import type { Delivery, Environment, Peers } from "../define/node.ts";
 import { SynodError } from "../errors.ts";
 import { EXCHANGED, type Exchanging } from "../values/purity/returned.ts";
 import { isObject, type Value } from "../values/value.ts";
 import type { Identity } from "./actors.ts";
 
-export type HandlerContext = Delivery & Environment & Peers & Exchanging;
+export type HandlerContext = Delivery & Environment & Peers & Exchanging & { readonly [HOST]: Host };
 
 /** Receives what a handler does. */
-export interface Effects {
+export interface Effects extends Pick<Host, "isLinear"> {
   /** Names the node and the event. */
   what(): string;
   /** Returns a message or event in its stored form, which later changes to the original do not affect. */
@@ -43,6 +44,7 @@ export function handlerContext(identity: Identity, from: Address, effects: Effec
 
   return {
     [EXCHANGED]: effects.listExchanged,
+    [HOST]: { scope: identity.scope, isLinear: effects.isLinear },
     from,
     self: address,
     index,

@@ -1,19 +1,17 @@
 /** The properties that a check does not examine. Every option that leaves one out ends up as such a *skip*. */
 import type { Property } from "./property.ts";
 
+/** The published declarations leave out the second field, so that an exhaustive `switch` still compiles. */
+interface Reasons {
+  readonly released: "turned-off" | "needs-search" | "simulate-only" | "does-not-apply" | "no-progress" | "idealised";
+  /** @internal */
+  readonly newer: "not-selected" | "removed-by-set" | "not-drawn";
+}
+
 export interface UncheckedProperty {
   readonly name: string;
-  readonly reason:
-    | "turned-off"
-    | "not-selected"
-    | "removed-by-set"
-    | "needs-search"
-    | "simulate-only"
-    | "does-not-apply"
-    | "not-drawn"
-    | "no-progress"
-    | "idealised";
-  /** The model's own words for the last two reasons. */
+  readonly reason: Reasons[keyof Reasons];
+  /** The model's own words for `no-progress` and `idealised`. */
   readonly detail?: string;
 }
 

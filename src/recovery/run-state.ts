@@ -1,5 +1,6 @@
 /** The states of a fault-free run. Each knows the step that has led to it. */
 import type { Attempted } from "../define/continuations.ts";
+import type { Event } from "../define/event.ts";
 import type { InternedEvent } from "../walk/interned-event.ts";
 import { type Cell, type Cells, fingerprintOf, isSameState, type Step, valuesOf } from "../walk/step.ts";
 
@@ -33,6 +34,14 @@ export function stepsUpTo(last: RunState): Attempted[] {
   for (let each = last; each.before !== undefined; each = each.before)
     if (each.taken !== undefined) steps.push({ before: valuesOf(each.before.cells), event: each.taken.move.event });
   return steps.reverse();
+}
+
+/** Returns the events of those steps, with their choices. */
+export function eventsUpTo(last: RunState): Event[] {
+  const events: Event[] = [];
+  for (let each = last; each.before !== undefined; each = each.before)
+    if (each.taken !== undefined) events.push(each.taken.step.traced?.event ?? each.taken.move.event);
+  return events.reverse();
 }
 
 /** Returns the value of an observer. `atStart` supplies it for the first run state of the run. */

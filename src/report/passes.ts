@@ -11,7 +11,7 @@ import { effectiveIn } from "./parts/effective.ts";
 import { flowed, type Layout, present, printable, wrapped } from "./parts/layout.ts";
 import type { Mark } from "./parts/trace-text.ts";
 import { isOfRuns, ledgerOf, type Result, replayIn } from "./run.ts";
-import { uncheckedTexts } from "./unchecked.ts";
+import { assumedViewsText, uncheckedTexts } from "./unchecked.ts";
 
 /** The width of the labels. */
 const LABEL = "Guarantees".length;
@@ -145,7 +145,12 @@ function conditionTexts(passes: readonly Result[], verbose: boolean): string[] {
     const unchecked = (result.unchecked ?? []).filter(
       ({ name, reason }) => verbose || reason === "needs-search" || !checked.includes(name),
     );
-    for (const text of [...ofMethod, ...downTexts(result), ...uncheckedTexts(unchecked)])
+    for (const text of [
+      ...ofMethod,
+      ...present(assumedViewsText(result)),
+      ...downTexts(result),
+      ...uncheckedTexts(unchecked),
+    ])
       memoised(byText, text, () => []).push(result.name.replace(/^.*?\//, ""));
   }
   return [...byText].map(([text, names]) => (names.length < passes.length ? `${names.join(", ")}: ${text}` : text));

@@ -18,7 +18,17 @@ const isPass = ({ verdict }: Result): boolean => verdict === "held" || verdict =
 export function omissionTexts(result: Result): string[] {
   if (!isPass(result)) return [];
   const { unchecked = [], leavesOut } = result;
-  return present(...uncheckedTexts(unchecked), leavesOut && `leaves out: ${printable(leavesOut.join(", "), 400)}`);
+  return present(
+    ...uncheckedTexts(unchecked),
+    leavesOut && `leaves out: ${printable(leavesOut.join(", "), 400)}`,
+    assumedViewsText(result),
+  );
+}
+
+/** Returns an empty string for a model without object nodes. */
+export function assumedViewsText({ assumedViews }: Result): string {
+  if (assumedViews === undefined) return "";
+  return `assumes that objects with equal views behave alike, as those compared did: ${printable(assumedViews.join(", "))}`;
 }
 
 /** Adds the values that the runs have not tried, for a report that does not describe the draws. */

@@ -103,6 +103,8 @@ export function withTrace<State>(model: Checkable<State>, thrown: unknown): unkn
   if (!(thrown instanceof SynodError) || thrown instanceof ModelError) return thrown;
   const isAfter = thrown instanceof ThrownAfter;
   const cause = isAfter ? thrown.thrown : thrown;
+  // It takes two runs to show that, and its hint has both.
+  if (thrown.kind === "incompleteView") return cause;
   // Initial states are checked before any run exists.
   const starts = isAfter ? [thrown.after] : model.system.initial.map((_, initial) => ({ initial, steps: [] }));
   const found = starts.flatMap((start) => [...exceptionsAt(model, start)]);

@@ -49,6 +49,7 @@ interface Outline extends Defined, Inventory, Pick<SimulationResult, Given | "se
   readonly withoutSimulator?: string | undefined;
   readonly expected?: string | undefined;
   readonly startsFrom?: string | undefined;
+  readonly assumedViews?: readonly string[] | undefined;
   readonly draws?: DrawsResult | undefined;
   readonly definition?: string | undefined;
   readonly refuted: readonly string[];
@@ -92,6 +93,7 @@ export function resultOf(outline: Outline, totals: readonly RoundTotals[], parts
     witnesses,
     ...(leavesOut.length > 0 && { leavesOut }),
     ...(unchecked.length > 0 && { unchecked }),
+    ...(outline.assumedViews && { assumedViews: outline.assumedViews }),
     basis: { ...outline.basis, skips },
     warnings,
     ...(namedWarnings && { namedWarnings }),

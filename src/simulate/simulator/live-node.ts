@@ -246,6 +246,7 @@ export class LiveNode {
   }
 
   private readonly effects: Effects = {
+    isLinear: true,
     what: () => this.address,
     keep: copy,
     send: (to, message, written) => {

@@ -86,7 +86,14 @@ export function printError(terminal: Terminal, loudness: Loudness, failure: unkn
   // Wrap only on a terminal, because logs are searched line by line.
   const width = (stderr.columns || Number.POSITIVE_INFINITY) - INDENT.length;
   const lines = wrapped(`error ${code}${place}: ${printable(message, 800)}`, width);
-  if (hint !== undefined) lines.push(...wrapped(printable(hint, 800), width));
+  // Only this hint is laid out in lines. In any other, a line break comes from the user's text.
+  const hints = code === "SYN042" ? (hint?.split("\n") ?? []) : [hint ?? []].flat();
+  for (const each of hints) {
+    const [indent = ""] = /^ */.exec(each) ?? [];
+    lines.push(
+      ...wrapped(printable(each.slice(indent.length), 800), width - indent.length).map((line) => indent + line),
+    );
+  }
   const text = lines.join(`\n${INDENT}`).replace(/^error/, styleOf(stderr, env, noColor).red("error"));
   const origin = failure instanceof Error && failure.cause instanceof Error ? failure.cause : failure;
   const stack = verbose && origin instanceof Error ? (origin.stack?.split("\n") ?? []) : [];

@@ -1,0 +1,23 @@
+/** Hands a run to the nodes whose state only stands for something else. */
+import { roleOf } from "../define/event.ts";
+import { CONFIRM, type Confirmation } from "../define/host.ts";
+import type { System } from "../define/system.ts";
+import type { Node } from "./actors.ts";
+
+export function confirmationOf(nodes: readonly Node[], scope: object): Pick<System<unknown>, "confirmation"> {
+  const confirmOf = ({ definition }: Node): Confirmation | undefined => Reflect.get(definition, CONFIRM);
+  const confirming = nodes.filter(confirmOf);
+  if (confirming.length === 0) return {};
+  return {
+    confirmation: {
+      roles: [...new Set(confirming.map(({ identity }) => roleOf(identity.address)))],
+      confirm(start, all, isContinuation = false) {
+        for (const node of confirming) {
+          const { address } = node.identity;
+          const events = all.filter((event) => "node" in event && event.node === address);
+          confirmOf(node)?.({ scope, address, state: start[node.local], events, isContinuation });
+        }
+      },
+    },
+  };
+}

@@ -1,0 +1,75 @@
+/** The types of `defineObjectNode`. */
+import type { Address, Message, OfType } from "../define/event.ts";
+import type { Fair } from "../define/liveness.ts";
+import type { Context, Duration, Environment, Peers } from "../define/node.ts";
+
+/**
+ * What the code of an object node can do. The object may keep it, and send from a callback, as long as that runs within
+ * one of its steps.
+ */
+export interface ObjectContext<M extends Message = Message, Recorded = unknown>
+  extends Omit<Context<M, Recorded>, "warn">,
+    Peers<M>,
+    Pick<Environment, "choose" | "resetTimer"> {}
+
+/** A handler changes its object, or returns the one that replaces it. Any other value must be a primitive. */
+// biome-ignore lint/suspicious/noConfusingVoidType: a handler with a block body returns void
+type Successor<Held> = Held | void | null | boolean | number | string;
+
+/** A step that an object node takes by itself. */
+export interface ObjectAction<Held, View, M extends Message, Recorded> {
+  /** It gets the view, and not the object. Without it, the step is always enabled. */
+  readonly enabled?: (view: View, index: number) => boolean;
+  run(object: Held, context: ObjectContext<M, Recorded>): Successor<Held>;
+  /** As in `defineNode`, timers are fair by default and actions are not. */
+  readonly fair?: Fair;
+}
+
+export interface ObjectTimer<Held, View, M extends Message, Recorded> extends ObjectAction<Held, View, M, Recorded> {
+  readonly after?: Duration | ((view: View, index: number) => Duration);
+}
+
+/** The argument of `defineObjectNode`. */
+export interface ObjectNodeDefinition<Held, View, M extends Message, Recorded = unknown, Saved = unknown> {
+  readonly name: string;
+  /** Returns a new object, and may send the first messages. It runs many times, and must always do the same. */
+  create(context: ObjectContext<M, Recorded>): Held;
+  /**
+   * Returns the node's state, as a plain object. Synod treats objects with equal views as the same, so it must show
+   * everything that can affect a later step. It must not change the object.
+   */
+  view(object: NoInfer<Held>): View;
+  /** The handler for each message type. It gets a copy of the message, which it may keep or change. */
+  readonly on: {
+    readonly [T in M["type"]]?: (
+      object: NoInfer<Held>,
+      message: NoInfer<OfType<M, T>>,
+      context: NoInfer<ObjectContext<M, Recorded>> & { readonly from: Address },
+    ) => Successor<NoInfer<Held>>;
+  };
+  readonly actions?: NoInfer<Readonly<Record<string, ObjectAction<Held, View, M, Recorded>>>>;
+  readonly timers?: NoInfer<Readonly<Record<string, ObjectTimer<Held, View, M, Recorded>>>>;
+  /**
+   * Returns the plain data that a crash would leave. It is called after every step, and its result is the hidden field
+   * `saved` of the state. Without it, the node never crashes.
+   */
+  save?(object: NoInfer<Held>): Saved;
+  /** Returns the object after a crash. Like `create`, it may send messages. */
+  load?(saved: Saved, context: NoInfer<ObjectContext<M, Recorded>>): NoInfer<Held>;
+  /**
+   * Promises that no handler changes or invalidates the object that it gets. Synod then takes many steps from one
+   * object, instead of building it again for each.
+   */
+  readonly immutable?: boolean;
+  /** Frees what the garbage collector cannot, such as WebAssembly memory. It is not called for an immutable object. */
+  dispose?(object: NoInfer<Held>): void;
+  /** Messages, timers and actions that may stay disabled. */
+  readonly optional?: readonly string[];
+  /** Fields to omit from reports, both in the view and in messages sent to the node. */
+  readonly hidden?: readonly string[];
+}
+
+export type AnyObjectNode = ObjectNodeDefinition<object, object, Message>;
+
+/** The field of the state that has the result of `save`. */
+export const SAVED = "saved";

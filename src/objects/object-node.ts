@@ -1,0 +1,156 @@
+/**
+ * A node around an object that is not plain data, such as a `Y.Doc`. To the engines it is an ordinary node, whose state
+ * is the object's view. Its handlers find the object behind that view (views.ts), and run the user's code on it.
+ */
+import { isDraft, original } from "immer";
+import { memoised } from "../base/memo.ts";
+import type { Address, Message } from "../define/event.ts";
+import { type Fields, validateFields } from "../define/fields.ts";
+import { extraArgument, requireForm } from "../define/form.ts";
+import { CONFIRM, type Confirmation, HOST, type Host } from "../define/host.ts";
+import { type NodeDefinition, withWarningsOfNode } from "../define/node.ts";
+import { SynodError } from "../errors.ts";
+import { requireKind, sameValue, type Value } from "../values/value.ts";
+import { type AnyObjectNode, type ObjectNodeDefinition, SAVED } from "./definition.ts";
+import type { Cause } from "./history.ts";
+import { type EngineContext, Stepper } from "./stepper.ts";
+import { Views } from "./views.ts";
+
+const DEFINITION: Fields = {
+  isOfModel: true,
+  required: { create: "a function", view: "a function", on: "an object" },
+  optional: {
+    actions: "an object",
+    timers: "an object",
+    save: "a function",
+    load: "a function",
+    dispose: "a function",
+    immutable: "a boolean",
+    optional: "a list",
+    hidden: "a list",
+  },
+  harmless: ["name"],
+};
+
+/**
+ * Defines a node around an object of any class, such as the document of a library. Properties and traces see its
+ * `view`. Give the types as arguments, or annotate the context of `create`, from which the rest is inferred.
+ *
+ * Synod builds an object again from its inputs whenever it needs an earlier state, so the object must be deterministic.
+ * Two objects with equal views must behave alike. Synod compares some of them, and throws SYN042 if they do not.
+ *
+ * @example
+ * defineObjectNode({
+ *   name: "peer",
+ *   create: (context: ObjectContext<Message>) => new Counter(context.self),
+ *   view: (counter) => ({ counts: counter.toJSON() }),
+ *   on: { merge: (counter, { counts }) => counter.merge(counts) },
+ * });
+ */
+export function defineObjectNode<
+  Held extends object,
+  View extends object,
+  M extends Message,
+  Recorded = unknown,
+  Saved = unknown,
+>(
+  given: ObjectNodeDefinition<Held, View, M, Recorded, Saved>,
+  ...extra: readonly unknown[]
+): NodeDefinition<View, M, Recorded> {
+  const form = "defineObjectNode({ name, create, view, on })";
+  requireForm(form, [given], ["an object"]);
+  const definition = given as unknown as AnyObjectNode;
+  const warnings = [...validate(definition), ...extraArgument(form, extra)];
+  return withWarningsOfNode(nodeAround(definition), warnings) as unknown as NodeDefinition<View, M, Recorded>;
+}
+
+function validate(definition: AnyObjectNode): string[] {
+  const what = `object node ${definition.name}`;
+  const warnings = validateFields(what, definition, DEFINITION);
+  const { on, actions = {}, timers = {}, save, load } = definition;
+  if ((save === undefined) !== (load === undefined))
+    throw new SynodError("badDefinition", `${what} needs both \`save\` and \`load\`, or neither`);
+  for (const [type, handler] of Object.entries(on)) requireKind(`${what}: on.${type}`, handler, "a function");
+  for (const [name, step] of [...Object.entries(actions), ...Object.entries(timers)])
+    requireKind(`${what}: ${name}.run`, step?.run, "a function");
+  return warnings;
+}
+
+type State = Record<string, Value>;
+
+function nodeAround(definition: AnyObjectNode) {
+  const { name, on, actions = {}, timers = {}, save, optional = [], hidden = [] } = definition;
+  const tables = new Tables(definition);
+
+  function step(self: State, cause: Cause, context: EngineContext): void {
+    const { scope = definition, isLinear }: Host = Reflect.get(context, HOST) ?? {};
+    const views = tables.of(scope, context);
+    const before = isDraft(self) ? (original(self) as State) : self;
+    const after = (isLinear ? views.stepInRun(before, cause, context) : views.step(before, cause, context)) as State;
+    for (const field of Object.keys(before)) if (!Object.hasOwn(after, field)) delete self[field];
+    for (const field of Object.keys(after)) if (!sameValue(before[field], after[field])) self[field] = after[field];
+  }
+
+  const deliver = (self: State, message: Message, context: EngineContext & { readonly from: Address }) =>
+    step(self, { kind: "deliver", from: context.from, message }, context);
+  const ownSteps = (kind: "act" | "timeout", all: Readonly<Record<string, object>>) =>
+    Object.fromEntries(
+      Object.entries(all).map(([name, each]) => {
+        return [name, { ...each, run: (self: State, context: EngineContext) => step(self, { kind, name }, context) }];
+      }),
+    );
+  const confirm: Confirmation = (run) => tables.known(run.scope, run.address)?.confirm(run);
+  return {
+    name,
+    // `create` needs the node's address, and may send messages, so the real state comes from `start`.
+    initial: () => ({}),
+    start: (self: State, context: EngineContext) => step(self, { kind: "create" }, context),
+    on: Object.fromEntries(Object.keys(on).map((type) => [type, deliver])),
+    actions: ownSteps("act", actions),
+    timers: ownSteps("timeout", timers),
+    optional,
+    hidden: save === undefined ? hidden : [...hidden, SAVED],
+    ...(save && {
+      durable: [SAVED],
+      restart: (self: State, context: EngineContext) =>
+        step(self, { kind: "load", saved: (isDraft(self) ? (original(self) as State) : self)[SAVED] }, context),
+    }),
+    [CONFIRM]: confirm,
+  };
+}
+
+/** The tables of all systems that are still in use, with the name of their node. */
+const inUse = new Map<WeakRef<Views>, string>();
+const whenCollected = new FinalizationRegistry<WeakRef<Views>>((table) => inUse.delete(table));
+
+/** A definition has a table for each system and address, which lives as long as that system. */
+class Tables {
+  private readonly definition: AnyObjectNode;
+  private readonly byScope = new WeakMap<object, Map<Address, Views>>();
+
+  constructor(definition: AnyObjectNode) {
+    this.definition = definition;
+  }
+
+  known(scope: object, address: Address): Views | undefined {
+    return this.byScope.get(scope)?.get(address);
+  }
+
+  of(scope: object, context: EngineContext): Views {
+    const tables = memoised(this.byScope, scope, () => new Map<Address, Views>());
+    return tables.get(context.self) ?? memoised(tables, context.self, () => this.newTable(context));
+  }
+
+  /** A later stage, or the `system` of `recovers`, begins in the state of another system. Its history is portable. */
+  private newTable(context: EngineContext): Views {
+    const node = `${this.definition.name} at ${context.self}`;
+    const table = new Views(new Stepper(this.definition, context), (key) => {
+      const others = [...inUse].filter(([, other]) => other === node).map(([each]) => each.deref());
+      return others.map((each) => each?.historyFor(key)).findLast((history) => history !== undefined);
+    });
+    const reference = new WeakRef(table);
+    inUse.set(reference, node);
+    whenCollected.register(table, reference);
+    return table;
+  }
+}

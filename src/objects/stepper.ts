@@ -1,0 +1,230 @@
+/** Runs the user's code on a real object, and notes all that it does. */
+import type { Address, Message } from "../define/event.ts";
+import type { HandlerContext } from "../define/node.ts";
+import { isRecord } from "../define/views.ts";
+import { SynodError } from "../errors.ts";
+import { requireFinished } from "../values/purity/call.ts";
+import { freeze } from "../values/purity/freeze.ts";
+import { asKept, canonicalText, deepCopy, pathFrom, requireValue, type Value, whatIs } from "../values/value.ts";
+import { type AnyObjectNode, type ObjectContext, SAVED } from "./definition.ts";
+import { type Cause, type Input, isCreation } from "./history.ts";
+
+export type EngineContext = HandlerContext<Message>;
+
+/** Something that a step does besides changing its object. The options of a choice count, since they are results too. */
+export type Output =
+  | { readonly kind: "sends"; readonly to: Address; readonly message: Message }
+  | { readonly kind: "records" | "reaches the bound" | "resets the timer" | "offers"; readonly value: Value };
+
+/** An object, and the context that it was created with and may have kept. */
+export interface Live {
+  readonly object: object;
+  readonly channel: Channel;
+}
+
+export interface Step {
+  readonly input: Input;
+  readonly outputs: readonly Output[];
+  /** Whether it has reached a bound, so that it is not taken. */
+  readonly isCutOff: boolean;
+  /** It is undefined if the step has thrown. */
+  readonly after: Live | undefined;
+  readonly thrown?: unknown;
+}
+
+/** A step is either taken for an engine, which chooses and gets its outputs, or repeated with given choices. */
+interface Director {
+  readonly engine?: EngineContext;
+  readonly chose?: readonly Value[];
+  readonly notesOutputs: boolean;
+}
+
+/** The step that an object is taking. */
+interface Running extends Director {
+  readonly outputs: Output[];
+  readonly taken: Value[];
+  isCutOff: boolean;
+  /** What the engine itself has thrown, which says nothing about the object. */
+  interruption?: { readonly thrown: unknown };
+}
+
+const NOT_OFFERED = new Error("it does not offer that choice");
+
+type Identity = Pick<EngineContext, "self" | "index" | "peers">;
+
+/** Connects an object's context to the step that it is taking. */
+class Channel {
+  running: Running | undefined;
+  readonly context: ObjectContext;
+
+  constructor({ self, index, peers }: Identity) {
+    const multicast = (addresses: Iterable<Address>, message: Message, extra?: unknown) => {
+      const to = typeof addresses === "string" ? addresses : [...addresses];
+      this.emit(
+        self,
+        (engine) => (engine.multicast as (...args: unknown[]) => void)(to, message, extra),
+        () => [...to].map((each) => ({ kind: "sends", to: each as Address, message: deepCopy(message) as Message })),
+      );
+    };
+    const emitting =
+      <Given>(kind: Exclude<Output["kind"], "sends">, pass: (engine: EngineContext, value: Given) => void) =>
+      (value: Given) =>
+        this.emit(
+          self,
+          (engine) => pass(engine, value),
+          () => [{ kind, value: deepCopy(value) }],
+        );
+    const reach = emitting<string>("reaches the bound", (engine, bound) => engine.reached(bound));
+    this.context = {
+      self,
+      index,
+      peers,
+      multicast,
+      send: (to, message, extra?: unknown) => multicast([to], message, extra),
+      broadcast: (role, message, extra?: unknown) => multicast(peers(role), message, extra),
+      record: emitting("records", (engine, event) => engine.record(event)),
+      resetTimer: emitting<string>("resets the timer", (engine, name) => engine.resetTimer(name)),
+      reached: (bound) => {
+        this.runningAt(self).isCutOff = true;
+        reach(bound);
+      },
+      choose: (options) => this.choose(self, options),
+    };
+  }
+
+  private emit(self: Address, pass: (engine: EngineContext) => void, outputs: () => Output[]): void {
+    const running = this.runningAt(self);
+    if (running.engine !== undefined) askEngine(running, pass);
+    if (running.notesOutputs) running.outputs.push(...outputs());
+  }
+
+  private choose<Option>(self: Address, given: Iterable<Option>): Option {
+    const running = this.runningAt(self);
+    const { engine, chose = [], taken } = running;
+    // The engine reports anything that is not a collection.
+    const options = typeof given === "object" && given !== null && Symbol.iterator in given ? [...given] : given;
+    const chosen = engine && { option: askEngine(running, ({ choose }) => choose(options)) };
+    const texts = chosen && !running.notesOutputs ? [] : [...options].map((each) => canonicalText(each));
+    if (running.notesOutputs) running.outputs.push({ kind: "offers", value: texts.toSorted() });
+    const at = chosen || taken.length >= chose.length ? -1 : texts.indexOf(canonicalText(chose[taken.length]));
+    if (chosen === undefined && at < 0) throw NOT_OFFERED;
+    const option = chosen ? chosen.option : ([...options][at] as Option);
+    taken.push(deepCopy(option));
+    return option;
+  }
+
+  private runningAt(self: Address): Running {
+    if (this.running !== undefined) return this.running;
+    throw new SynodError("badDefinition", `the object of ${self} uses its context outside its own steps`, {
+      hint: "A callback must run before the handler returns, and not in `view`, `save`, a promise or a timer. If the library defers it, collect its work in the object, and do that in an action.",
+    });
+  }
+}
+
+function askEngine<Result>(running: Running, ask: (engine: EngineContext) => Result): Result {
+  try {
+    return ask(running.engine as EngineContext);
+  } catch (thrown) {
+    running.interruption = { thrown };
+    throw thrown;
+  }
+}
+
+/** Takes the steps of the objects of one node. */
+export class Stepper {
+  readonly definition: AnyObjectNode;
+  readonly identity: Identity;
+
+  constructor(definition: AnyObjectNode, { self, index, peers }: Identity) {
+    this.definition = definition;
+    this.identity = { self, index, peers };
+  }
+
+  /** `before` is undefined for a cause that creates the object. Unless it is immutable, it must not be used again. */
+  take(before: Live | undefined, cause: Cause, director: Director): Step {
+    const channel = before === undefined || isCreation(cause) ? new Channel(this.identity) : before.channel;
+    const running: Running = { ...director, outputs: [], taken: [], isCutOff: false };
+    let result: Pick<Step, "after" | "thrown">;
+    channel.running = running;
+    try {
+      result = { after: { object: this.call(before?.object as object, cause, channel.context), channel } };
+    } catch (thrown) {
+      result = { after: undefined, thrown };
+    } finally {
+      channel.running = undefined;
+    }
+    const { outputs, taken, isCutOff, interruption } = running;
+    if (result.after === undefined || interruption) this.dispose(before);
+    // A library may catch what the engine throws from a callback.
+    if (interruption !== undefined) throw interruption.thrown;
+    return { input: { cause, chose: director.chose ?? taken }, outputs, isCutOff, ...result };
+  }
+
+  private call(object: object, cause: Cause, context: ObjectContext): object {
+    const { definition } = this;
+    switch (cause.kind) {
+      case "create":
+        return this.created("create", definition.create(context));
+      case "load":
+        return this.created("load", definition.load?.(deepCopy(cause.saved), context));
+      case "deliver": {
+        const { from, message } = cause;
+        const returned = definition.on[message.type]?.(object, deepCopy(message) as Message, { ...context, from });
+        return this.successorOf(object, returned, message.type);
+      }
+      default: {
+        const steps = cause.kind === "act" ? definition.actions : definition.timers;
+        return this.successorOf(object, steps?.[cause.name]?.run(object, context), cause.name);
+      }
+    }
+  }
+
+  private created(name: string, returned: unknown): object {
+    const what = `${this.identity.self}: ${name}`;
+    requireFinished(what, returned);
+    if (typeof returned === "object" && returned !== null) return returned;
+    throw new SynodError("badReturn", `${what} returns ${whatIs(returned)}, not an object`);
+  }
+
+  /** A concise arrow function may return anything that the library does, which must not be taken for the object. */
+  private successorOf(object: object, returned: unknown, name: string): object {
+    const what = `${this.identity.self}: ${name}`;
+    requireFinished(what, returned);
+    if (typeof returned !== "object" || returned === null || returned === object) return object;
+    if (isAlike(object, returned)) return returned;
+    throw new SynodError("badReturn", `${what} returns something other than a new version of its object`, {
+      hint: "Either change the object and return nothing, or return one of the same class with all of its fields. An arrow function that returns nothing needs braces.",
+    });
+  }
+
+  /** Returns the node's state, which shares nothing with the object. */
+  stateOf({ object }: Live): object {
+    const { definition } = this;
+    const what = `${this.identity.self}: view`;
+    const view = requireFinished(what, definition.view(object));
+    if (!isRecord(view))
+      throw new SynodError("badReturn", `${what} returns ${whatIs(view)}, not a plain object`, {
+        hint: "Write it as in: view: (doc) => ({ text: doc.toString() })",
+      });
+    requireValue(view, pathFrom(what));
+    if (definition.save === undefined) return snapshotOf(view);
+    if (SAVED in view)
+      throw new SynodError("badReturn", `${what} has a field called ${SAVED}, which is for the result of \`save\``);
+    const saved = requireFinished(`${this.identity.self}: save`, definition.save(object));
+    requireValue(saved, pathFrom(`${this.identity.self}: save`));
+    return snapshotOf({ ...view, [SAVED]: saved });
+  }
+
+  dispose(live: Live | undefined): void {
+    if (live !== undefined && !this.definition.immutable) this.definition.dispose?.(live.object);
+  }
+}
+
+const snapshotOf = (view: object): object => freeze(asKept(deepCopy(view) as object), true);
+
+/** The fields of an immutable document may come and go, so one in common is enough, unless there are none. */
+function isAlike(object: object, other: object): boolean {
+  if (Object.getPrototypeOf(object) !== Object.getPrototypeOf(other)) return false;
+  const fields = Object.getPrototypeOf(object) === Object.prototype ? Object.keys(object) : [];
+  return fields.length === 0 || fields.some((field) => field in other) || Object.keys(other).length === 0;
+}
