@@ -7,6 +7,7 @@ import { type AuditMode, audited, elsewhere } from "../values/purity/audit.ts";
 import { callUserCode, requireFinished } from "../values/purity/call.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import { dependsOnUndefinedField } from "../values/purity/message-audit.ts";
+import { watchingBytes } from "../values/purity/private-bytes.ts";
 import { Sampler, type SkippedAudits } from "../values/purity/sampling.ts";
 import { asWritten } from "../values/purity/sent-forms.ts";
 import { namesOf, undefinedFieldsOf } from "../values/purity/traits.ts";
@@ -37,7 +38,7 @@ const isReading = (value: unknown) => value === undefined || typeof value === "s
 export function measureOf(name: string, observer: AnyObserver): NonNullable<Component["measure"]> {
   const what = `\`measure\` of observer ${name}`;
   return (event) => {
-    const readings = callUserCode(what, () => requireFinished(what, observer.measure?.(event)));
+    const readings = callUserCode(what, () => requireFinished(what, observer.measure?.(watchingBytes(event))));
     if (readings === undefined || (isKind(readings, "an object") && Object.values(readings).every(isReading)))
       return readings;
     throw new SynodError("badReturn", `${what} must return an object of finite numbers and strings, or undefined`, {
@@ -146,7 +147,7 @@ export class Observations {
     if (events.length === 0) return (seen) => seen;
     const what = `observer ${name}`;
     const next = (seen: Value, event: Each) => {
-      const observed: Value = requireFinished(what, observe(seen, event));
+      const observed: Value = requireFinished(what, observe(watchingBytes(seen), watchingBytes(event)));
       return observed === undefined ? seen : observed;
     };
     const run = ([seen]: readonly Value[]) => callUserCode(what, () => events.reduce(next, seen));

@@ -7,6 +7,7 @@ import { warning } from "../base/warning.ts";
 import { insteadOf, nearest } from "../define/names.ts";
 import type { Inbox } from "../define/network.ts";
 import type { ValuesOf } from "../define/system.ts";
+import { isBytes } from "../values/bytes.ts";
 import { fieldsAmong, sameValue, shortText } from "../values/value.ts";
 import type { Node, PlacedObserver } from "./actors.ts";
 import type { Budget } from "./faults.ts";
@@ -145,7 +146,7 @@ function takes({ definition }: PlacedObserver, { event, node }: Received, missed
     return Reflect.get(fields, key);
   };
   try {
-    const traced = typeof event === "object" && event !== null ? new Proxy(event, { get }) : event;
+    const traced = typeof event === "object" && event !== null && !isBytes(event) ? new Proxy(event, { get }) : event;
     const seen = definition.observe(definition.initial, traced, node);
     return seen !== undefined && !sameValue(seen, definition.initial);
   } catch {

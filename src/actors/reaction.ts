@@ -16,6 +16,7 @@ import { freeze } from "../values/purity/freeze.ts";
 import type { Handler } from "../values/purity/handler-calls.ts";
 import { PlainAudit } from "../values/purity/plain-audit.ts";
 import type { PlainCopy } from "../values/purity/plain-copy.ts";
+import { holdsBytes, type Originals, withPrivateBytes, withSnapshots } from "../values/purity/private-bytes.ts";
 import { isAsyncNothing, type Returned, returnedBy, stateLeft } from "../values/purity/returned.ts";
 import { asWritten, toStoredForm } from "../values/purity/sent-forms.ts";
 import { changed, isTrusted } from "../values/purity/trusted.ts";
@@ -83,7 +84,8 @@ type Beginning = "start" | "restart" | "replace";
 /** Returns the stimulus for delivering a message to a node. */
 export function deliveryTo(node: Address, { on }: AnyNode, { from, message }: Envelope): Stimulus {
   const what = `${node}: ${message.type} from ${from}`;
-  const runWith = (draft: object, context: Delivery, given: Message) => on[message.type]?.(draft, given, context);
+  const runWith = (draft: object, context: Delivery, given: Message) =>
+    on[message.type]?.(draft, withPrivateBytes(given), context);
   const run: Stimulus["run"] = (draft, context) => runWith(draft, context, message);
   const handler = on[message.type];
   return { what, handler, from, heard: message, run, runWith, isTrusted: isTrusted(handler) };
@@ -98,7 +100,7 @@ export function beginningOf(node: Address, definition: AnyNode, kind: Beginning,
       what,
       handler,
       hasOtherInput: true,
-      run: (draft, context) => definition.replace?.(draft, context, destroyed),
+      run: (draft, context) => definition.replace?.(draft, context, withPrivateBytes(destroyed)),
     };
   return { what, handler, run: (draft, context) => definition[kind]?.(draft, context) };
 }
@@ -152,7 +154,7 @@ const sentIn = ({ sent }: ReducerResult) => sent;
 export function trustedReaction(identity: Identity, local: Value, stimulus: Stimulus, answers?: Answers): Reaction {
   const { context, outcomeWith } = recorderOf(identity, stimulus, answers, () => local);
   const after = changed(local as object, (copy) => callUserCode(stimulus.what, () => stimulus.run(copy, context)));
-  return reactionFrom(local, outcomeWith(freeze(after, true)));
+  return reactionFrom(local, outcomeWith(withSnapshots(freeze(after, true))));
 }
 
 function reactionFrom(base: Value, outcome: ReducerResult): Reaction {
@@ -186,11 +188,16 @@ function runOnDraft(
       warnings.push(handlerWarning("async-handler", what, `${what} is async, but a step cannot wait`));
     else returned = returnedBy(what, result);
   };
-  const drafted = freeze(
-    callUserCode(what, () => produce(base, recipe), BLAME),
+  const originals: Originals | undefined = holdsBytes(base) ? new Map() : undefined;
+  const own = withPrivateBytes(base, originals);
+  const produced = freeze(
+    callUserCode(what, () => produce(own, recipe), BLAME),
     true,
   );
-  if (returned === undefined) return outcomeWith(drafted);
+  const stored = withSnapshots(produced, originals);
+  if (returned === undefined) return outcomeWith(stored);
+  // A returned part of the state is recognised by its identity, which taking snapshots may change.
+  const drafted = stored === base ? base : produced;
   const left = stateLeft(
     what,
     base,
@@ -200,7 +207,7 @@ function runOnDraft(
   );
   const doubt = left === drafted ? undefined : doubtAbout(base, left, definition);
   if (doubt !== undefined) warnings.push(handlerWarning("dropped-field", what, `${what} ${doubt}`));
-  const outcome = outcomeWith(left);
+  const outcome = outcomeWith(left === drafted ? stored : left);
   if (left !== drafted && outcome.requests?.syncs.length)
     warnings.push(
       handlerWarning(
@@ -393,7 +400,7 @@ export function initialStateOf(definition: AnyNode, address: Address, index: num
         hint: "Return an object, with parentheses in an arrow function: `() => ({ … })`.",
       });
     requireValue(returned, pathFrom(address));
-    return returned;
+    return withSnapshots(returned);
   });
   requireDiscriminant(address, state as object, definition);
   return freeze(state, true);

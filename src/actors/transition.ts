@@ -1,4 +1,5 @@
 /** Steps one node outside a system, for unit tests. The handlers run through `reactInFull`, as they do in a search. */
+
 import { type Address, type Message, numberOf } from "../define/event.ts";
 import { emitWarnings } from "../define/fields.ts";
 import { requireForm } from "../define/form.ts";
@@ -8,6 +9,7 @@ import { SynodError } from "../errors.ts";
 import { callUserCode } from "../values/purity/call.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import { PlainAudit } from "../values/purity/plain-audit.ts";
+import { watchingBytes, withSnapshots } from "../values/purity/private-bytes.ts";
 import { asKept, mapParts, pathFrom, requireValue, sameValue, shortText, type Value } from "../values/value.ts";
 import type { AnyNode, Identity } from "./actors.ts";
 import { type Answers, forAllChoices, optionsTaken, requireDeclared } from "./environment.ts";
@@ -87,7 +89,7 @@ function transitionOf({ local, sent, recorded, reached }: Reaction): Transition<
 function frozenCopy<T>(what: string, value: T): T {
   requireValue(value, pathFrom(what));
   const copyOf = (part: Value): Value => (typeof part === "object" && part !== null ? mapParts(part, copyOf) : part);
-  return freeze(asKept(copyOf(value) as T), true);
+  return withSnapshots(freeze(asKept(copyOf(value) as T), true));
 }
 
 function loneNode(definition: AnyNode, options: TransitionOptions): LoneNode {
@@ -119,7 +121,7 @@ function reactionTo(
   const { definition } = node;
   const { address, index } = node.identity;
   const isEnabled = (name: string, step: Spontaneous<Value, Message> | undefined) =>
-    !step?.enabled || callUserCode(`${address}: ${name}: enabled`, () => step.enabled?.(before, index));
+    !step?.enabled || callUserCode(`${address}: ${name}: enabled`, () => step.enabled?.(watchingBytes(before), index));
   const isExpired = (timer: string) => {
     const isFiring = event.kind === "timeout" && event.timer === timer;
     return isFiring || !isEnabled(timer, definition.timers?.[timer]) || expired?.includes(timer);

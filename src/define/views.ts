@@ -6,6 +6,7 @@
 import { types } from "node:util";
 import { memoised } from "../base/memo.ts";
 import { SynodError } from "../errors.ts";
+import { isBytes } from "../values/bytes.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import { pathFrom, shapeOf, type Value } from "../values/value.ts";
 import { requireForm } from "./form.ts";
@@ -125,6 +126,7 @@ export function isRecord(value: Value): value is Readonly<Record<string, Value>>
 export function frozen<View>(view: View): View {
   // Skip proxies: they already reject writes, and reads from them are tracked.
   if (typeof view !== "object" || view === null || types.isProxy(view) || Object.isFrozen(view)) return view;
+  if (isBytes(view)) return view;
   printedAsRead(view);
   Object.freeze(freeze(view));
   for (const { value } of Object.values(Object.getOwnPropertyDescriptors(view))) frozen(value);

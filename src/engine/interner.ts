@@ -3,8 +3,11 @@
  * composite value is looked up by the numbers of its parts, so interning a large state is cheap if little has changed.
  * Equality is exact and never relies on a hash.
  */
+
 import { memoised } from "../base/memo.ts";
+import { snapshotOfBytes, textOfBytes } from "../values/bytes.ts";
 import { freeze } from "../values/purity/freeze.ts";
+import { holdsBytes } from "../values/purity/private-bytes.ts";
 import { definedKeys, into, keyName, type Path, pathFrom, type Shape, shapeOf, type Value } from "../values/value.ts";
 import { grown, hashTable } from "./memory.ts";
 
@@ -30,6 +33,7 @@ export class Interner {
   private readonly canonical = new Map<Value, number>();
   /** The numbers of large frozen objects that are not canonical. Most small ones never come up again. */
   private readonly aliases = new WeakMap<object, number>();
+  private readonly bytesByText = new Map<string, number>();
   private visitedParts = 0;
   private readonly shapes = newNode();
   private readonly shapeNumbers = new Map<string, number>();
@@ -53,22 +57,33 @@ export class Interner {
       this.canonical.set(value, this.values.length);
       return this.values.push(value) - 1;
     }
+    if (shape === "bytes") return this.bytes(value as Uint8Array);
     const object = value as object;
     const known = this.aliases.get(object);
     if (known !== undefined) return known;
     const before = this.visitedParts;
     const number = this.composite(object, shape, path);
-    // A frozen object cannot change, so it is safe to cache by identity.
-    if (this.visitedParts - before > FEW_PARTS && Object.isFrozen(object)) this.aliases.set(object, number);
+    // A frozen object cannot change, apart from any bytes in it, so it is safe to cache by identity.
+    if (this.visitedParts - before > FEW_PARTS && Object.isFrozen(object) && !holdsBytes(object))
+      this.aliases.set(object, number);
     return number;
   }
 
-  /** The number of parts in all composite values and long strings. */
+  private bytes(bytes: Uint8Array): number {
+    return memoised(this.bytesByText, textOfBytes(bytes), () => {
+      const snapshot = snapshotOfBytes(bytes);
+      this.ofStrings += bytes.length >> 2;
+      this.canonical.set(snapshot, this.values.length);
+      return this.values.push(snapshot) - 1;
+    });
+  }
+
+  /** The number of parts in all composite values, long strings and bytes. */
   get size(): number {
     return this.tuples.startOf(this.tuples.count) + this.ofStrings;
   }
 
-  private composite(object: object, shape: Exclude<Shape, "primitive">, path: Path): number {
+  private composite(object: object, shape: Exclude<Shape, "primitive" | "bytes">, path: Path): number {
     if (shape === "array") return this.array(object as readonly Value[], path);
     if (shape === "object") return this.record(object as Readonly<Record<string, Value>>, path);
     return object instanceof Map ? this.map(object, path) : this.set(object as ReadonlySet<Value>, path);

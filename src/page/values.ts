@@ -72,6 +72,7 @@ export class Values {
     if (typeof value === "string") return { kind: "atom", text: value === "" ? '""' : value, isText: true };
     if (typeof value !== "object") return { kind: "atom", text: String(value), isText: false };
     if ("big" in value) return { kind: "atom", text: value.big, isText: false };
+    if ("bytes" in value) return { kind: "atom", text: value.bytes, isText: false };
     if ("list" in value)
       return { kind: "list", items: value.list.map((item, at) => ({ key: String(at), value: item })) };
     if ("set" in value) return { kind: "set", items: value.set.map((item) => ({ key: `#${item}`, value: item })) };

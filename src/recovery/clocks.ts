@@ -2,6 +2,7 @@
  * The timers of a synchronous run. They keep to `after` and `resetTimer`, whether or not the checked system has `time`.
  * The *period* is the longest duration that any of them has had. A timer without one takes half to all of a period.
  */
+
 import type { AnyNode } from "../actors/actors.ts";
 import { memoised } from "../base/memo.ts";
 import { latestOf, timerClock, type Zone } from "../define/clocks.ts";
@@ -9,6 +10,7 @@ import { type Range, SCALE, UNBOUNDED } from "../define/durations.ts";
 import { type Address, numberOf } from "../define/event.ts";
 import { SynodError } from "../errors.ts";
 import { callUserCode } from "../values/purity/call.ts";
+import { watchingBytes } from "../values/purity/private-bytes.ts";
 import type { InternedEvent } from "../walk/interned-event.ts";
 import type { Random } from "../walk/random.ts";
 import type { Cell, Cells, Step } from "../walk/step.ts";
@@ -225,7 +227,8 @@ export class Clocks {
         const what = `${address}: ${name}`;
         // The timers of sequential code have no definition.
         const { enabled, after } = (definition as AnyNode).timers?.[name] ?? {};
-        if (enabled && !callUserCode(`${what}: enabled`, () => enabled(value, numberOf(address)))) return [];
+        if (enabled && !callUserCode(`${what}: enabled`, () => enabled(watchingBytes(value), numberOf(address))))
+          return [];
         if (after === undefined) return [{ move, name, group, duration: undefined }];
         const given = typeof after === "function" ? callUserCode(what, () => after(value, numberOf(address))) : after;
         return [{ move, name, group, duration: durationOf(`${what}: after`, given) }];

@@ -3,8 +3,10 @@
  * loops skip such nodes. A goal that uses `length` or indices may be confused by that, so it is also cleared if other
  * states in their places make no difference. That is always so for a goal that skips them itself.
  */
+
 import type { Address } from "../define/event.ts";
 import { isRecord } from "../define/views.ts";
+import { isBytes } from "../values/bytes.ts";
 import { type Counted, LOOKUP, liveView } from "./live-view.ts";
 
 /** A role with a node that is down. */
@@ -100,6 +102,7 @@ const negated = (node: unknown) =>
 function negatedWithin(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value ? null : 1;
   if (Array.isArray(value)) return value.length > 0 ? [] : [1];
+  if (isBytes(value)) return value.length > 0 ? value.subarray(0, 0) : Uint8Array.of(1);
   if (value instanceof Set) return new Set(value.size > 0 ? [] : [1]);
   if (value instanceof Map) return new Map(value.size > 0 ? [] : [[1, 1]]);
   return Object.fromEntries(Object.entries(value).map(([field, part]) => [field, negatedWithin(part)]));

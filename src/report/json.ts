@@ -46,8 +46,8 @@ export function jsonReporter(run: CommandRun, { isAlone }: Setting): Report {
 }
 
 /**
- * Serialises a document, omitting undefined fields. As in traces, a bigint, Map or Set becomes an object whose key
- * names the type.
+ * Serialises a document, omitting undefined fields. As in traces, a bigint, a Map, a Set or bytes become an object
+ * whose key names the type.
  */
 export function documentText(contents: object): string {
   return `${JSON.stringify({ reportVersion: REPORT_VERSION, tool: TOOL, ...contents }, withTypes, 2)}\n`;

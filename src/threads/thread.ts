@@ -1,6 +1,8 @@
 /** Starts worker threads and handles their messages and exit. Each thread loads the model from the data it is given. */
+
 import { parentPort, type WorkerOptions as Settings, Worker, workerData } from "node:worker_threads";
 import { leaveSlot, type ThreadSlot, takeSlot } from "../base/running.ts";
+import { packed, unpacked } from "./buffers.ts";
 
 interface Watch<Message> {
   /** Called once the thread has loaded its modules. */
@@ -26,10 +28,10 @@ export class Thread<Message = never> extends Worker {
 
   constructor(entry: URL, data: unknown, watch: Watch<Message>, settings: Settings = {}, running = takeSlot()) {
     const resourceLimits = { maxYoungGenerationSizeMb: YOUNG };
-    super(entry, { resourceLimits, ...settings, workerData: { data, running } satisfies Given });
+    super(entry, { resourceLimits, ...settings, workerData: { data: packed(data), running } satisfies Given });
     let error: Error | undefined;
     this.on("message", (message: Message | typeof READY) => {
-      if (message !== READY) return watch.onMessage?.(message);
+      if (message !== READY) return watch.onMessage?.(unpacked(message));
       this.state = "ready";
       watch.onReady?.();
     });
@@ -53,7 +55,7 @@ export function threadFile(name: string): URL {
 
 /** Returns the data that the current thread was started with. */
 export function givenData(): unknown {
-  return (workerData as Given).data;
+  return unpacked((workerData as Given).data);
 }
 
 /** Tells the parent that this thread has loaded and is ready for messages. Call it once. */

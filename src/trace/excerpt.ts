@@ -1,6 +1,8 @@
 /** Shortens a long value to the parts that set it apart from others, however deep or late they are. */
+
 import { count } from "../base/numbers.ts";
 import { isRecord } from "../define/views.ts";
+import { isBytes } from "../values/bytes.ts";
 import { sameValue, type Value } from "../values/value.ts";
 import { showValue } from "./describe.ts";
 import { itemsOf } from "./difference.ts";
@@ -58,6 +60,7 @@ export function excerptOf(value: Value, others: readonly Value[], focus: Focus):
   const room = Math.max(SHORT, focus.room);
   if (whole.length <= room) return whole;
   if (typeof value !== "object") return excerptOfText(whole, others.map(showValue), room);
+  if (isBytes(value)) return showValue(value);
   const own = partsOf(value);
   const peers = others.filter((other) => isSameKind(value, other)).map(partsOf);
   const differing = peers.map((peer) => differingKeys(own, peer));

@@ -3,12 +3,14 @@
  * abstract state of a refinement. A model may have many observers with long histories, so by default a trace shows only
  * what the violated property reads.
  */
+
 import { printable } from "../base/printable.ts";
 import { type Address, type Event, roleOf } from "../define/event.ts";
 import { isRecovery, type Property } from "../define/property.ts";
 import { shownIfPossible } from "../define/shown.ts";
 import { nodesByComponent, type System } from "../define/system.ts";
 import { isRecord } from "../define/views.ts";
+import { isBytes } from "../values/bytes.ts";
 import { sameValue, type Value } from "../values/value.ts";
 import { changesBy } from "./change-text.ts";
 import { fieldTexts, showValue } from "./describe.ts";
@@ -239,7 +241,7 @@ function isCopy(event: Value, value: Value): boolean {
 }
 
 function partsOf(value: Value): Value[] {
-  if (typeof value !== "object" || value === null) return [];
+  if (typeof value !== "object" || value === null || isBytes(value)) return [];
   return value instanceof Map || value instanceof Set ? [...value.values()] : Object.values(value);
 }
 

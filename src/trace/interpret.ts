@@ -3,6 +3,7 @@
  * counterexamples. A replay is synchronous, and that of a long run takes seconds, so every step and every view is a
  * heartbeat for the watchdog. That holds after a signal too, since a failure must be replayed to be reported.
  */
+
 import { heartbeat } from "../base/running.ts";
 import type { Views } from "../define/evaluate.ts";
 import { type Address, type Event, type Message, sameEvent } from "../define/event.ts";
@@ -18,6 +19,7 @@ import {
 import { frozen } from "../define/views.ts";
 import { SynodError } from "../errors.ts";
 import { freeze } from "../values/purity/freeze.ts";
+import { watchingBytes } from "../values/purity/private-bytes.ts";
 import { asStored } from "../values/stored-form.ts";
 import { canonicalText, sameValue, type Value } from "../values/value.ts";
 
@@ -125,7 +127,7 @@ export function viewsOf<State>(system: System<State>, before: Values, after: Val
     frozen(
       system.state((component, projection) => {
         const seenIn = (all: Values) => {
-          const value = freeze(all[component], true);
+          const value = watchingBytes(freeze(all[component], true));
           return projection === undefined ? value : projection.of(value);
         };
         hasChanged ||= before !== after && !sameValue(seenIn(before), seenIn(after));

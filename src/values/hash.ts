@@ -1,6 +1,8 @@
 /** Hashes of values that depend only on their contents. */
+
 import { combined, hashOfText } from "../base/hash.ts";
 import { memoised } from "../base/memo.ts";
+import { isBytes, textOfBytes } from "./bytes.ts";
 import { canonicalText, type Value } from "./value.ts";
 
 const FEW = 8;
@@ -20,6 +22,7 @@ export function hashOf(value: Value): number {
 function hashOfObject(value: object): number {
   if (Array.isArray(value)) return hashOfItems(value);
   if (value instanceof Set || value instanceof Map) return hashOfCollection(value);
+  if (isBytes(value)) return hashOfText(textOfBytes(value));
   const record = value as Readonly<Record<string, Value>>;
   let sum = 1;
   for (const name of Object.keys(record))

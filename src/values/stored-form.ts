@@ -1,5 +1,8 @@
 /** Brings a value into the form that interning would give it, for code that runs a system on plain values. */
+
+import { isBytes } from "./bytes.ts";
 import { freeze } from "./purity/freeze.ts";
+import { withSnapshots } from "./purity/private-bytes.ts";
 import { asKept, canonicalText, mapParts, type Value } from "./value.ts";
 
 /**
@@ -7,7 +10,7 @@ import { asKept, canonicalText, mapParts, type Value } from "./value.ts";
  * what is computed from a part that occurs many times can be cached.
  */
 export function asStored<T extends Value>(value: T): T {
-  return freeze(asKept(merged(value) as T), true);
+  return withSnapshots(freeze(asKept(merged(value) as T), true));
 }
 
 /** Frozen values that are known to have nothing to merge. States share most of their structure. */
@@ -18,7 +21,7 @@ function merged(value: Value): Value {
 }
 
 function hasDuplicates(value: Value): boolean {
-  if (typeof value !== "object" || value === null || distinct.has(value)) return false;
+  if (typeof value !== "object" || value === null || distinct.has(value) || isBytes(value)) return false;
   const isCollection = value instanceof Map || value instanceof Set;
   const keys = isCollection ? [...value.keys()].filter((key) => typeof key === "object") : [];
   if (keys.length > 1 && new Set(keys.map((key) => canonicalText(key))).size < keys.length) return true;

@@ -2,6 +2,7 @@
  * Converts the results of a derived value's function to values that can be stored, and back. A property must not be
  * able to tell the restored result from the original, so one that cannot be restored faithfully gets no summary.
  */
+import { isBytes } from "./bytes.ts";
 import { freeze } from "./purity/freeze.ts";
 import { largestCollectionIn, type Order, ordersFor, reordered } from "./purity/orders.ts";
 import { pathFrom, sameValue, shapeOf, type Value } from "./value.ts";
@@ -54,6 +55,8 @@ export class Summaries {
   /** Throws if the value has no summary. `seen` has the new objects so far, since a copy could not share them. */
   private summaryOf(value: Value, again: Value, source: Value, seen: Set<object>): Summary {
     if (!isComposite(value) || value === again) return Object.freeze(this.unchanged(value, again, source));
+    // New bytes cannot be frozen for the properties that would share them.
+    if (isBytes(value)) throw new Error("the result cannot be shared");
     const shape = shapeOf(value, pathFrom("result")) as Summary[0];
     if (seen.has(value) || !isOrdinary(value)) throw new Error("the result cannot be copied");
     seen.add(value);
@@ -96,7 +99,7 @@ function partsOf(value: object): Value[] {
 }
 
 function contains(whole: Value, part: object): boolean {
-  if (whole === part || !isComposite(whole)) return whole === part;
+  if (whole === part || !isComposite(whole) || isBytes(whole)) return whole === part;
   const parts = partsOf(whole);
   return parts.includes(part) || parts.some((each) => contains(each, part));
 }

@@ -1,16 +1,19 @@
 /**
- * The values allowed in a state: null, booleans, finite numbers, bigints and strings, and arrays, plain objects, Maps
- * and Sets of them. Two values are equal if and only if their canonical strings are equal. Anything else (functions,
- * NaN, class instances, dates, cycles) has no canonical string and causes an error that gives the path to it.
+ * The values allowed in a state: null, booleans, finite numbers, bigints, strings and bytes, and arrays, plain objects,
+ * Maps and Sets of them. Two values are equal if and only if their canonical strings are equal. Anything else
+ * (functions, NaN, class instances, dates, cycles) has no canonical string and causes an error that gives its path.
  */
+
+import { types } from "node:util";
 import { isDraft, isDraftable } from "immer";
 import { SynodError } from "../errors.ts";
+import { classOfBytes, copyOfBytes, isBytes, isSnapshot, textOfBytes } from "./bytes.ts";
 import { FROZEN_DRAFT } from "./frozen-drafts.ts";
 
 /** TypeScript has no plain-data type that accepts interfaces, so values are validated at run time when first seen. */
 export type Value = unknown;
 
-export type Shape = "primitive" | "array" | "object" | "map" | "set";
+export type Shape = "primitive" | "bytes" | "array" | "object" | "map" | "set";
 
 /** Values nested deeper than this are assumed to be cyclic. */
 const MAX_NESTING = 64;
@@ -40,8 +43,11 @@ function shapeOfObject(value: object, path: Path): Shape {
   if (prototype === Object.prototype || prototype === null) return "object";
   if (prototype === Map.prototype) return "map";
   if (prototype === Set.prototype) return "set";
+  if (isBytes(value)) return "bytes";
   const name = value.constructor?.name ?? "a class";
   if (isDraft(value)) throw notAValue(`an instance of ${name}`, path, FROZEN_DRAFT);
+  if (ArrayBuffer.isView(value) || types.isAnyArrayBuffer(value))
+    throw notAValue(`an instance of ${name}`, path, FOR_BINARY_DATA);
   const isBuiltIn = name in globalThis && Reflect.get(globalThis, name) === value.constructor;
   throw notAValue(`an instance of ${name}`, path, isBuiltIn ? PLAIN_DATA : `${PLAIN_DATA} ${FOR_CLASSES}`);
 }
@@ -61,9 +67,10 @@ export function into(path: Path, key: string | number): Path {
   return { up: path, key, depth: path.depth + 1 };
 }
 
-const PLAIN_DATA = "Use null, booleans, finite numbers, strings, arrays, plain objects, Map or Set.";
+const PLAIN_DATA = "Use null, booleans, finite numbers, strings, arrays, plain objects, Map, Set or Uint8Array.";
+const FOR_BINARY_DATA = "Use a Uint8Array or a Buffer for binary data, or an array for other numbers.";
 const FOR_CLASSES =
-  "To check an existing class, see node_modules/synod/docs/guides/writing-a-model.md#extracting-a-reducer";
+  "To keep an instance of a class in a node, use defineObjectNode: see node_modules/synod/docs/guides/libraries.md";
 
 function notAValue(what: string, path: Path, hint = PLAIN_DATA): SynodError {
   return new SynodError("notAValue", `${pathText(path)} is ${what}, which cannot be part of a state`, { hint });
@@ -85,7 +92,7 @@ let changeablesMet = 0;
 
 /** A view of the state is frozen, but its getters follow the current state. */
 function isChangeable(object: object): boolean {
-  if (!Object.isFrozen(object)) return true;
+  if (!Object.isFrozen(object)) return !isSnapshot(object);
   for (const key of Array.isArray(object) ? object.keys() : Object.keys(object))
     if (Object.getOwnPropertyDescriptor(object, key)?.get !== undefined) return true;
   return false;
@@ -130,6 +137,8 @@ function primitiveText(value: Value): string {
 function compositeText(object: object, shape: Shape, path: Path): string {
   const textOf = (part: Value, key: string | number) => canonicalText(part, into(path, key));
   switch (shape) {
+    case "bytes":
+      return textOfBytes(object as Uint8Array);
     case "array":
       // `Array.from` reads a hole as undefined, whereas `map` would skip it.
       return `[${Array.from(object as Value[], textOf).join(",")}]`;
@@ -189,6 +198,7 @@ export function sameValue(a: Value, b: Value): boolean {
     if (isPlain(a) && isPlain(b)) return sameFields(a, b);
     if (a instanceof Map && b instanceof Map && isNamed(a.keys()) && isNamed(b.keys())) return sameEntries(a, b);
     if (a instanceof Set && b instanceof Set && isNamed(a) && isNamed(b)) return sameMembers(a, b);
+    if (isBytes(a) && isBytes(b)) return classOfBytes(a) === classOfBytes(b) && Buffer.compare(a, b) === 0;
   }
   return canonicalText(a) === canonicalText(b);
 }
@@ -355,11 +365,15 @@ export function whatIs(value: unknown): string {
   return typeof value === "object" ? "an object" : `a ${typeof value}`;
 }
 
-/** Maps over the direct children of an array, Map, Set or object. Array holes are treated as undefined. */
+/**
+ * Maps over the direct children of an array, Map, Set or object. Array holes are treated as undefined. Bytes have no
+ * children, and are copied.
+ */
 export function mapParts(value: object, part: (item: Value) => Value): object {
   if (Array.isArray(value)) return Array.from(value, (item) => part(item));
   if (value instanceof Map) return new Map([...value].map(([key, item]) => [part(key), part(item)]));
   if (value instanceof Set) return new Set([...value].map(part));
+  if (isBytes(value)) return copyOfBytes(value);
   // `Object.fromEntries` is several times slower, but assignment cannot create a field named `__proto__`.
   if (Object.hasOwn(value, "__proto__"))
     return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, part(item)]));

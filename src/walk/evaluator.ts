@@ -15,6 +15,7 @@ import type { Projection, Read } from "../define/system.ts";
 import { frozen, requireNoViewInTheMaking } from "../define/views.ts";
 import { stateOf } from "../trace/interpret.ts";
 import { notDeterministic } from "../values/purity/audit.ts";
+import { watchingBytes } from "../values/purity/private-bytes.ts";
 import type { WalkAudit } from "./audit.ts";
 import type { InternedValue } from "./interned-value.ts";
 import { TrackedPlace } from "./places.ts";
@@ -255,7 +256,7 @@ export class WalkEvaluator<State> implements Reader<End<State>> {
       requireNoViewInTheMaking();
       const watched = this.byProjection[component]!.get(projection) ?? this.watch(component, projection);
       this.readsOfMember.add(watched);
-      return this.read(watched.ends[end]).value;
+      return watchingBytes(this.read(watched.ends[end]).value);
     };
   }
 

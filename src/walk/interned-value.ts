@@ -5,7 +5,9 @@
 
 import { Extension } from "../base/extension.ts";
 import { combined } from "../base/hash.ts";
+import { areBytesInUse } from "../values/bytes.ts";
 import { freeze } from "../values/purity/freeze.ts";
+import { holdsBytes, withPrivateBytes } from "../values/purity/private-bytes.ts";
 import { canonicalText, type Value } from "../values/value.ts";
 import { copyingOnDemand } from "./lazy-map.ts";
 
@@ -100,9 +102,11 @@ const LONG_MAP = 32;
 /** Returns a mutable copy of an interned value's value, with a distinct object at each location. */
 export function thawed(interned: InternedValue): Value {
   const { kind, parts, size } = interned;
-  if (kind === LEAF) return interned.value;
+  if (kind === LEAF) return withPrivateBytes(interned.value);
   // A Map of primitives has two parts for each entry.
   if (kind !== MAP || parts.length <= LONG_MAP || size <= 3 * parts.length) return assembled(interned, thawed);
+  // A reducer that bypasses the copying must get only what is frozen.
+  if (areBytesInUse() && holdsBytes(interned.value)) return assembled(interned, thawed);
   return copyingOnDemand(assembled(interned, frozenValueOf) as Map<Value, Value>, thawedValue);
 }
 
@@ -124,7 +128,11 @@ function assembled({ kind, keys, parts, shape }: InternedValue, valueFor: (part:
   }
   if (kind === MAP) {
     const entries = new Map();
-    for (let at = 0; at < keys.length; at++) entries.set(keys[at]!.value, valueFor(parts[at]!));
+    for (let at = 0; at < keys.length; at++) {
+      const key = keys[at]!.value;
+      // Keys stay frozen even in a mutable copy, but that does not protect bytes.
+      entries.set(valueFor === thawed ? withPrivateBytes(key) : key, valueFor(parts[at]!));
+    }
     return entries;
   }
   const { names, places, placeOf } = shape!;

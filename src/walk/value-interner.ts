@@ -6,6 +6,7 @@
 
 import { hashOfText } from "../base/hash.ts";
 import { memoised } from "../base/memo.ts";
+import { isBytes, snapshotOfBytes, textOfBytes } from "../values/bytes.ts";
 import { type Doubles, MAX_PARTS, pathFrom, requireValue, type Value } from "../values/value.ts";
 import {
   ARRAY,
@@ -55,6 +56,7 @@ export class ValueInterner {
   hasMerged = false;
   private readonly number = ++tables;
   private readonly leaves = new Map<Value, InternedValue>();
+  private readonly bytesByText = new Map<string, InternedValue>();
   /** A hash table with linear probing, kept under half full. */
   private slots = new Array<InternedValue | undefined>(1 << 10).fill(undefined);
   private count = 0;
@@ -95,6 +97,7 @@ export class ValueInterner {
     if (prototype === Map.prototype)
       return this.ofEntries(value as Map<Value, Value>, old?.kind === MAP ? old : undefined, depth + 1);
     if (prototype === Set.prototype) return this.ofMembers(value as Set<Value>, depth + 1);
+    if (isBytes(value)) return this.ofBytes(value);
     throw NOT_A_VALUE;
   }
 
@@ -119,6 +122,14 @@ export class ValueInterner {
       parts[place] = replacements[at]!;
     }
     return this.joined(RECORD, shape.keys, parts, shape);
+  }
+
+  private ofBytes(bytes: Uint8Array): InternedValue {
+    return memoised(this.bytesByText, textOfBytes(bytes), (text) => {
+      // The snapshot has the bytes once, and its canonical string has two digits for each.
+      this.bytes += 2 * VALUE + 3 * bytes.length;
+      return new InternedValue(this.number, LEAF, hashOfText(text), NONE, NONE, undefined, snapshotOfBytes(bytes));
+    });
   }
 
   private newLeaf(value: Value): InternedValue {

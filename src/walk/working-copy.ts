@@ -2,8 +2,10 @@
  * A mutable copy of a node's state, whose fields are copied when a reducer first touches them. The step then depends on
  * those fields alone. Most obsolete messages are rejected after one or two, and so cost a look-up in any local state.
  */
+
 import { PRINTED } from "../define/shown.ts";
 import type { MutableState } from "../define/system.ts";
+import { watchingBytes } from "../values/purity/private-bytes.ts";
 import type { Value } from "../values/value.ts";
 import { type InternedValue, thawed } from "./interned-value.ts";
 import type { Reader } from "./read-tree.ts";
@@ -126,7 +128,7 @@ export class WorkingCopy implements MutableState, Reader<Field> {
     if (known !== undefined || this.copies.has(name)) return known;
     const part = this.original.field(name);
     if (!this.reads.includes(name)) this.reads.push(name, part);
-    if (this.isReadOnly) return part?.value;
+    if (this.isReadOnly) return watchingBytes(part?.value);
     const copy = part === undefined ? undefined : thawed(part);
     this.copies.set(name, copy);
     return copy;

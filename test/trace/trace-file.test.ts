@@ -78,9 +78,9 @@ test.each<[string, (text: string) => string, string, RegExp]>([
   ["is some other JSON document", () => '{"name": "synod"}', "SYN020", /formatVersion is missing/],
   [
     "has a newer version",
-    (text) => text.replace('"formatVersion": 2', '"formatVersion": 5'),
+    (text) => text.replace('"formatVersion": 2', '"formatVersion": 6'),
     "SYN021",
-    /has trace format 5, but this Synod reads formats up to 4/,
+    /has trace format 6, but this Synod reads formats up to 5/,
   ],
   ["has version 0", (text) => text.replace('"formatVersion": 2', '"formatVersion": 0'), "SYN021", /format 0/],
   ["has no model", (text) => text.replace('"model"', '"modell"'), "SYN020", /model is missing/],

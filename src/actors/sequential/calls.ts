@@ -25,6 +25,7 @@ import { suggestion } from "../../define/names.ts";
 import type { Incident } from "../../define/node.ts";
 import type { Asked } from "../../define/system.ts";
 import { SynodError } from "../../errors.ts";
+import { withPrivateBytes } from "../../values/purity/private-bytes.ts";
 import { isTrusted } from "../../values/purity/trusted.ts";
 import { canonicalText, sameValue, type Value } from "../../values/value.ts";
 import { withChoices } from "../environment.ts";
@@ -123,7 +124,9 @@ export class Calls {
   /** Resumes the caller's sequential code. */
   private resume(self: Value, key: string, answer: Answer): Response {
     const { sequential } = this.caller.node.definition;
-    return this.runCaller(self, key, answer, (draft, context) => sequential?.resume(draft, key, answer, context));
+    return this.runCaller(self, key, answer, (draft, context) =>
+      sequential?.resume(draft, key, withPrivateBytes(answer), context),
+    );
   }
 
   private runCaller(self: Value, key: string, input: Value, run: Stimulus["run"]): Response {

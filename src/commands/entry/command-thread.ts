@@ -1,11 +1,13 @@
 /**
  * The thread that runs a command. It exits when the command finishes, even if a model left timers or connections open.
  */
+
 import { setFlagsFromString } from "node:v8";
 import { type MessagePort, parentPort } from "node:worker_threads";
 import { synodCommand } from "../../base/package-manager.ts";
 import { startHeartbeat } from "../../base/running.ts";
 import { reasonOf, SynodError } from "../../errors.ts";
+import { packed } from "../../threads/buffers.ts";
 import { givenData, tellReady } from "../../threads/thread.ts";
 import type { Stream } from "../shared/cli/terminal.ts";
 import { hintOnAddressSpace } from "../shared/loading/address-space.ts";
@@ -19,7 +21,7 @@ const RESUMABLE = ["check", "simulate"];
 
 const port = parentPort as MessagePort;
 const input = givenData() as CommandInput;
-const send = (message: CommandMessage) => port.postMessage(message);
+const send = (message: CommandMessage) => port.postMessage(packed(message));
 
 /** Returns a command line that can be pasted into a shell in the same directory. */
 function invocationOf(command: string): string {

@@ -3,6 +3,7 @@
  * keyed by the values it read. The property's function runs only on a cache miss, against a state that tracks its
  * reads. If a step changes nothing that a part has read, even the lookup is skipped (read-sets.ts).
  */
+
 import { performance } from "node:perf_hooks";
 import { newTally, type Tally, tallying } from "../../define/continuations.ts";
 import { decides, isEmptyIn, type Span, setUnchangedVariables, spansOf, type Views } from "../../define/evaluate.ts";
@@ -12,6 +13,7 @@ import type { Projection, Read } from "../../define/system.ts";
 import { frozen, requireNoViewInTheMaking } from "../../define/views.ts";
 import { SynodError } from "../../errors.ts";
 import { stateOf } from "../../trace/interpret.ts";
+import { watchingBytes } from "../../values/purity/private-bytes.ts";
 import type { Value } from "../../values/value.ts";
 import type { Space } from "../space.ts";
 import { Examples, ReadHashes } from "./examples.ts";
@@ -315,7 +317,7 @@ export class Evaluator<State> {
         readIn[number] = this.evaluation;
         this.reads.push([number + offset, id]);
       }
-      return this.audit.shown(projections.places[number]!.domain.at(id));
+      return this.audit.shown(watchingBytes(projections.places[number]!.domain.at(id)));
     };
   }
 

@@ -265,6 +265,8 @@ export type PooledValue =
   | boolean
   | null
   | { readonly big: string }
+  /** Bytes, already formatted. */
+  | { readonly bytes: string }
   | { readonly list: readonly number[] }
   | { readonly set: readonly number[] }
   /** Alternating keys and values. */

@@ -3,11 +3,13 @@
  * becomes a variable. As in Quint traces, `mbt::actionTaken` and `mbt::nondetPicks` describe the step that led to a
  * state. Internal components are left out, and the time of a step is in the `#meta` of its state.
  */
+
 import type { Event } from "../../define/event.ts";
 import type { System } from "../../define/system.ts";
 import { eventTypeOf } from "../../engine/traits.ts";
 import { distinctNames } from "../../trace/describe.ts";
 import type { Replay } from "../../trace/replay.ts";
+import { isBytes } from "../../values/bytes.ts";
 import { definedKeys, type Value } from "../../values/value.ts";
 
 type Named = Replay & Pick<System<unknown>, "components"> & { readonly model: string; readonly description: string };
@@ -91,6 +93,8 @@ function itfValue(value: Value): unknown {
     return Number.isInteger(value) ? { "#bigint": BigInt(value).toString() } : { "#unserializable": String(value) };
   if (typeof value !== "object") return value;
   if (Array.isArray(value)) return value.map(itfValue);
+  // ITF has no bytes, and a specification would model them as a sequence of integers.
+  if (isBytes(value)) return Array.from(value, itfValue);
   if (value instanceof Set) return { "#set": [...value].map(itfValue) };
   if (value instanceof Map) return { "#map": [...value].map((entry) => entry.map(itfValue)) };
   const record = value as Readonly<Record<string, Value>>;

@@ -1,5 +1,6 @@
 /** Copies the values that handlers may go on to change. This is the simulator's hottest code. */
 
+import { copyOfBytes, isBytes } from "../../values/bytes.ts";
 import { canonicalText, pathFrom, shapeOf, type Value } from "../../values/value.ts";
 
 const PATH = pathFrom("value");
@@ -19,6 +20,7 @@ function copyOfComposite(value: object): object {
   if (Array.isArray(value)) return copyOfArray(value);
   const shape = value.constructor === Object ? "object" : shapeOf(value, PATH);
   if (shape === "map") return copyOfMap(value as Map<Value, Value>);
+  if (shape === "bytes") return copyOfBytes(value as Uint8Array);
   return shape === "set" ? copyOfSet(value as Set<Value>) : copyOfRecord(value);
 }
 
@@ -60,7 +62,7 @@ function distinct<Item>(items: readonly Item[], keyOf: (item: Item) => Value): I
 
 /** Returns whether a value differs from its stored form, apart from what it shares with an `old` one that does not. */
 export function needsNormalising(value: Value, old: Value): boolean {
-  if (value === old || typeof value !== "object" || value === null) return false;
+  if (value === old || typeof value !== "object" || value === null || isBytes(value)) return false;
   if (value instanceof Set || value instanceof Map) {
     for (const [key, item] of value.entries())
       if (typeof key === "object" || needsNormalising(item, old instanceof Map && old.get(key))) return true;

@@ -17,6 +17,7 @@ import { memoised } from "../../base/memo.ts";
 import { during } from "../../base/running.ts";
 import type { Address, Message } from "../../define/event.ts";
 import type { Duration, Timer } from "../../define/node.ts";
+import { areBytesInUse } from "../../values/bytes.ts";
 import { stateLeft } from "../../values/purity/returned.ts";
 import { sameValue, type Value } from "../../values/value.ts";
 import type { Random } from "../../walk/random.ts";
@@ -193,6 +194,8 @@ export class LiveNode {
     // A faulty handler must not change the history, which the walk has to repeat.
     const returned = during(what, () => call(this.state, copy(message)));
     if (this.mayBeState(returned)) this.assign(this.stateAfter(returned, before));
+    // The handler may reuse a buffer that it has stored.
+    if (areBytesInUse()) this.state = copy(this.state);
   }
 
   /** Concise arrow functions return all sorts of things by accident. */

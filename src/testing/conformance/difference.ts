@@ -1,6 +1,8 @@
 /** Compares what an implementation has done with what the model does, and describes each difference in one clause. */
+
 import { isRecord } from "../../define/views.ts";
 import type { Addressed } from "../../trace/interpret.ts";
+import { briefBytes, isBytes } from "../../values/bytes.ts";
 import { sameValue, type Value } from "../../values/value.ts";
 import type { Outgoing } from "./host.ts";
 import type { Role } from "./role.ts";
@@ -85,6 +87,7 @@ function literalOf(value: Value): string {
   if (typeof value === "function") return "a function";
   if (typeof value !== "object" || value === null) return String(value);
   if (Array.isArray(value)) return `[${value.map(literalOf).join(", ")}]`;
+  if (isBytes(value)) return briefBytes(value);
   if (value instanceof Set) return `Set {${[...value].map(literalOf).join(", ")}}`;
   if (value instanceof Map)
     return `Map {${[...value].map(([key, item]) => `${literalOf(key)} => ${literalOf(item)}`).join(", ")}}`;

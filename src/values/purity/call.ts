@@ -4,6 +4,7 @@ import { types } from "node:util";
 import { Abandoned } from "../../base/long-work.ts";
 import { during } from "../../base/running.ts";
 import { reasonOf, SynodError } from "../../errors.ts";
+import { restoreSnapshot, watchedBytes } from "../bytes.ts";
 import { hintOnFreezing } from "../frozen-drafts.ts";
 import { withPlainClones } from "./structured-clone.ts";
 
@@ -30,11 +31,11 @@ export function callUserCode<T>(
   { thrown: kind = "reducerThrew", frozen = "frozen data", hint = "It must not change its arguments." }: Blame = {},
 ): T {
   try {
-    return requireFinished(
-      what,
-      during(what, () => withPlainClones(run)),
-    );
+    const returned = during(what, () => withPlainClones(run));
+    if (restoreWatchedBytes()) throw new SynodError("mutation", `${what} changes stored bytes`, { hint: COPY_BYTES });
+    return requireFinished(what, returned);
   } catch (thrown) {
+    restoreWatchedBytes();
     if (thrown instanceof SynodError || thrown instanceof Abandoned) throw thrown;
     const reason = reasonOf(thrown);
     // The message is the only way to tell that a TypeError came from mutating a frozen object.
@@ -42,6 +43,16 @@ export function callUserCode<T>(
       throw new SynodError("mutation", `${what} changes ${frozen}: ${plain(reason)}`, { hint, cause: thrown });
     throw new SynodError(kind, `${what} threw: ${reason}`, { ...hintOnFreezing(thrown), cause: thrown });
   }
+}
+
+const COPY_BYTES = "Only a handler may change bytes in place. Change a copy, such as Uint8Array.from(bytes).";
+
+/** Undoes the changes to the stored bytes that a function has read, and returns whether there were any. */
+function restoreWatchedBytes(): boolean {
+  if (watchedBytes.size === 0) return false;
+  const changed = [...watchedBytes].filter(restoreSnapshot);
+  watchedBytes.clear();
+  return changed.length > 0;
 }
 
 /** Rewords V8's message about a proxy trap to match its other messages. */

@@ -2,7 +2,9 @@
  * Freezes values. `Object.freeze` does not protect the contents of a Map or Set, so their mutating methods are
  * replaced. Immer does the same, but its error messages are unreadable in production builds.
  */
+
 import { isDraftable } from "immer";
+import { isBytes } from "../bytes.ts";
 
 const refused = {
   value(this: object): never {
@@ -15,7 +17,8 @@ const unchangeable = { add: refused, clear: refused, delete: refused, set: refus
 export function freeze<T>(value: T, isDeep = false): T {
   if (typeof value !== "object" || value === null || Object.isFrozen(value)) return value;
   if (value instanceof Map || value instanceof Set) Object.defineProperties(value, unchangeable);
-  else if (!Array.isArray(value) && !isDraftable(value)) return value;
+  // Bytes cannot be frozen. Asking for them here lets private-bytes.ts know that it has work to do.
+  else if (!Array.isArray(value) && (isBytes(value) || !isDraftable(value))) return value;
   Object.freeze(value);
   if (isDeep) freezeParts(value);
   return value;

@@ -9,7 +9,9 @@
  * reported. If an object equals a constant that the model stores in the same place, a dependence on its order may get a
  * warning instead of an error.
  */
+
 import { memoised } from "../../base/memo.ts";
+import { isBytes } from "../bytes.ts";
 import type { Value } from "../value.ts";
 import { freeze } from "./freeze.ts";
 
@@ -35,7 +37,7 @@ export function ordersFor(size: number): readonly Order[] {
 
 /** Returns whether a value contains an object, Map or Set with several entries. */
 export function hasOrder(value: Value): boolean {
-  if (typeof value !== "object" || value === null) return false;
+  if (typeof value !== "object" || value === null || isBytes(value)) return false;
   const parts: Value[] = value instanceof Map || value instanceof Set ? [...value.values()] : Object.values(value);
   return (parts.length > 1 && !Array.isArray(value)) || parts.some(hasOrder);
 }
@@ -45,7 +47,7 @@ const largest = new WeakMap<object, number>();
 
 /** Returns the size of the largest Map, Set or dictionary in a value. */
 export function largestCollectionIn(value: Value): number {
-  if (typeof value !== "object" || value === null) return 0;
+  if (typeof value !== "object" || value === null || isBytes(value)) return 0;
   return Object.isFrozen(value) ? memoised(largest, value, measure) : measure(value);
 }
 
@@ -133,7 +135,7 @@ const images = new Map<Order, WeakMap<object, object>>();
 
 /** Returns a frozen, equal value in which every object, Map and Set is arranged in the given order. */
 export function reordered(value: Value, order: Order): Value {
-  if (typeof value !== "object" || value === null) return value;
+  if (typeof value !== "object" || value === null || isBytes(value)) return value;
   const known = memoised(images, order, () => new WeakMap());
   return memoised(known, value, () => freeze(imageOf(freeze(value, true), order)));
 }

@@ -2,7 +2,9 @@
  * Copies a stored state into the form it would have in an ordinary program: not frozen, not a draft, with a distinct
  * object at each location, and with the traits lost in storage restored (traits.ts).
  */
+
 import { memoised } from "../../base/memo.ts";
+import { copyOfBytes, isBytes } from "../bytes.ts";
 import { mapParts, sameValue, type Value } from "../value.ts";
 import { freeze } from "./freeze.ts";
 import {
@@ -81,6 +83,7 @@ export class PlainCopy {
   }
 
   private collection(value: object, place: StatePath | undefined): object {
+    if (isBytes(value)) return copyOfBytes(value);
     const part = (item: Value, key: Value) => this.copy(item, place?.children.get(keyFor(key)));
     if (value instanceof Set)
       return watched(
@@ -139,7 +142,7 @@ const messages = new WeakMap<object, Map<Order, object>>();
  */
 export function messageCopy<M extends object>(message: M, order: Order): M {
   const copyOf = (value: Value): Value => {
-    if (typeof value !== "object" || value === null) return value;
+    if (typeof value !== "object" || value === null || isBytes(value)) return value;
     const copy = mapParts(value, copyOf);
     if (copy instanceof Set) return new Set(entriesInOrder([...copy], order));
     if (copy instanceof Map) return new Map(entriesInOrder([...copy], order));

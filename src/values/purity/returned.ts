@@ -4,13 +4,16 @@
  * (self.vote = vote)`, the result of a `map`, or a message that they received or sent. These are recognised by their
  * fields and ignored. A returned state may omit fields only if it is another variant of a union.
  */
+
 import { inspect, isDeepStrictEqual } from "node:util";
 import { current, isDraft, isDraftable } from "immer";
 import { memoised } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
+import { isBytes, snapshotOfBytes } from "../bytes.ts";
 import { definedKeys, mapParts, type Value } from "../value.ts";
 import { requireFinished } from "./call.ts";
 import { freeze } from "./freeze.ts";
+import { withSnapshots } from "./private-bytes.ts";
 
 /** An object returned by a reducer, and a copy of it that is detached from the draft. */
 export interface Returned {
@@ -91,12 +94,12 @@ function isPartOf(state: object, copy: object): boolean {
 
 function isIn(whole: unknown, part: object): boolean {
   if (whole === part) return true;
-  if (typeof whole !== "object" || whole === null) return false;
+  if (typeof whole !== "object" || whole === null || isBytes(whole)) return false;
   const parts = whole instanceof Map || whole instanceof Set ? [...whole.values()] : Object.values(whole);
   return parts.some((each) => isIn(each, part));
 }
 
-/** Returns a frozen copy that contains no drafts, since drafts are revoked when the reducer returns. */
+/** Returns a frozen copy without drafts, which are revoked when the reducer returns, or bytes that it could change. */
 export function detached<T>(value: T): T {
   // Copy a shared object only once, because there may be exponentially many paths to it.
   let copies: Map<object, Value> | undefined;
@@ -108,6 +111,9 @@ export function detached<T>(value: T): T {
     copies ??= new Map();
     return memoised(copies, part, newCopyOf);
   };
-  const newCopyOf = (part: object) => (isDraftable(part) ? freeze(mapParts(part, copyOf)) : part);
-  return copyOf(value) as T;
+  const newCopyOf = (part: object) => {
+    if (isDraftable(part)) return freeze(mapParts(part, copyOf));
+    return isBytes(part) ? snapshotOfBytes(part) : part;
+  };
+  return withSnapshots(copyOf(value) as T);
 }

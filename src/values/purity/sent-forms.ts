@@ -6,7 +6,9 @@
  * same two nodes. All copies of a system share one record, because the copy that sends a message in a random run is not
  * the one that audits its delivery.
  */
+
 import { memoised } from "../../base/memo.ts";
+import { isBytes } from "../bytes.ts";
 import { asKept, canonicalText, type Value } from "../value.ts";
 import { freeze } from "./freeze.ts";
 import { detached } from "./returned.ts";
@@ -100,7 +102,7 @@ interface UndefinedField {
 
 /** Most messages have none, and then nothing is allocated. */
 function undefinedFieldsIn(value: Value): UndefinedField[] | undefined {
-  if (typeof value !== "object" || value === null) return undefined;
+  if (typeof value !== "object" || value === null || isBytes(value)) return undefined;
   let found: UndefinedField[] | undefined;
   if (Array.isArray(value)) {
     for (let at = 0; at < value.length; at++) found = withFieldsOf(value[at], at, found);

@@ -3,6 +3,7 @@
  * empty. It would also preserve the sharing between equal parts of an interned state, so that mutating one part of the
  * clone would change the others.
  */
+import { isBytes, isSnapshot } from "../bytes.ts";
 import { mapParts, type Value } from "../value.ts";
 
 /** Runs a function with the global `structuredClone` replaced. */
@@ -48,6 +49,8 @@ interface Cloning {
 /** Copies a value, preserving sharing only between mutable objects. */
 function plainCopy(value: Value, cloning: Cloning): Value {
   const { copies } = cloning;
+  // Equal snapshots may be one object. Like the native function, this turns a Buffer into a Uint8Array.
+  if (isBytes(value) && isSnapshot(value)) return new Uint8Array(value);
   if (typeof value !== "object" || value === null || !hasParts(value)) {
     cloning.isComplete &&= value === null || !["object", "function", "symbol"].includes(typeof value);
     return value;

@@ -6,9 +6,12 @@
  * It tracks locations, not runs. The audit can therefore report a hole or an alias in a state that has the same values
  * at those locations, even if that state was reached by another path or now holds a fresh copy.
  */
+
 import { memoised } from "../../base/memo.ts";
+import { isBytes } from "../bytes.ts";
 import { canonicalText, deepCopy, sameValue, type Value } from "../value.ts";
 import { largestCollectionIn } from "./orders.ts";
+import { holdsBytes } from "./private-bytes.ts";
 
 /** A location in a state, such as `jobs[0]`. */
 export interface StatePath {
@@ -72,8 +75,9 @@ export class Traits {
       const property = namedPropertyOf(value);
       const named = property === undefined ? undefined : this.placeOf({ up: route, key: property });
       if (named !== undefined) this.onUnstored(by, nameOf(named));
-      // Constants are never reordered, so track only those that contain no collection to reorder.
-      if (route !== undefined && this.constants.has(value) && largestCollectionIn(value) < 2)
+      // Constants are never reordered, so track only those that contain no collection to reorder. Nor may they
+      // contain bytes, which the audit would let a handler change for good.
+      if (route !== undefined && this.constants.has(value) && largestCollectionIn(value) < 2 && !holdsBytes(value))
         add(route, { kind: "constant", constant: value });
       if (seen.has(value)) {
         const first = this.placeOf(seen.get(value));
@@ -145,7 +149,8 @@ function forEachPart(value: object, visit: (part: Value, key: Value) => void): v
       visit(item, keyFor(key));
     }
   else if (value instanceof Set) for (const member of value) visit(member, keyFor(member));
-  else for (const key of Object.keys(value)) visit((value as Readonly<Record<string, Value>>)[key], key);
+  else if (!isBytes(value))
+    for (const key of Object.keys(value)) visit((value as Readonly<Record<string, Value>>)[key], key);
 }
 
 function partOf(value: Value, key: Value): Value {

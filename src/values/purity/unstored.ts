@@ -2,6 +2,7 @@
  * Finds object properties that a state cannot store, such as getters. Most are harmless, so they only cause warnings.
  * This runs on the result of every call, and avoids `Reflect.ownKeys`, which takes longer than a small action.
  */
+import { isBytes } from "../bytes.ts";
 import type { Value } from "../value.ts";
 
 /** Frozen values that have no such property. States share most of their parts, though not always in the same place. */
@@ -10,7 +11,7 @@ const storable = new WeakSet<object>();
 /** Describes the first such property and how to fix it. Parts that are shared with `before` are skipped. */
 export function unstoredIn(value: Value, before: Value, path = "", seen = new Set<object>()): string | undefined {
   // A value may refer to the same object millions of times.
-  if (!isInDoubt(value, before) || value instanceof Set || seen.has(value)) return undefined;
+  if (!isInDoubt(value, before) || value instanceof Set || isBytes(value) || seen.has(value)) return undefined;
   seen.add(value);
   const found =
     value instanceof Map ? unstoredInMap(value, before, path, seen) : unstoredInObject(value, before, path, seen);
