@@ -4,9 +4,12 @@ import { CONFIRM, type Confirmation } from "../define/host.ts";
 import type { System } from "../define/system.ts";
 import type { Node } from "./actors.ts";
 
+const confirmOf = ({ definition }: Node): Confirmation | undefined => Reflect.get(definition, CONFIRM);
+
+export const standsForObject = (node: Node): boolean => confirmOf(node) !== undefined;
+
 export function confirmationOf(nodes: readonly Node[], scope: object): Pick<System<unknown>, "confirmation"> {
-  const confirmOf = ({ definition }: Node): Confirmation | undefined => Reflect.get(definition, CONFIRM);
-  const confirming = nodes.filter(confirmOf);
+  const confirming = nodes.filter(standsForObject);
   if (confirming.length === 0) return {};
   return {
     confirmation: {

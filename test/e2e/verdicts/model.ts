@@ -12,6 +12,7 @@ import {
   alwaysEventually,
   bag,
   defineNode,
+  defineObjectNode,
   endsOnlyWhen,
   eventually,
   eventuallyAlways,
@@ -110,14 +111,24 @@ export const OPTIONS = {
   cannotProgress: { ofTarget: { cannotProgress: "the test says so" } },
 } satisfies Record<OptionName, Option> & Record<string, Option>;
 
+interface Defect {
+  readonly length: number;
+  /** The count at which the step is wrong. */
+  readonly at?: number;
+  /** The count from which an action may do the damage. It is not fair, so a run without faults never takes it. */
+  readonly from?: number;
+  readonly size?: number;
+}
+
 /** A long run exceeds the default depth. One of medium length is left to the simulator in most draws. */
 export const DEFECTS = {
   "none, in short runs": { length: 4 },
   "none, in long runs": { length: 360 },
   "in the first step": { length: 60, at: 1 },
   "in the last step of a long run": { length: 360, at: 360 },
+  "in an optional step of a long run": { length: 400, from: 320 },
   "in one draw only": { length: 60, at: 30, size: 3 },
-} satisfies Record<string, { length: number; at?: number; size?: number }>;
+} satisfies Record<string, Defect>;
 
 export const METHODS = {
   search: {},
@@ -130,6 +141,7 @@ export interface Shape {
   readonly option: keyof typeof OPTIONS;
   readonly defect: keyof typeof DEFECTS;
   readonly method: keyof typeof METHODS;
+  readonly node: keyof typeof NODES;
 }
 
 export function testedProperty({ kind, option }: Shape): Property<View> {
@@ -141,22 +153,57 @@ export function harmlessProperty(name: string, about: About = {}): Property<View
   return always(name, (view: View) => (counterIn(view).count < 0 ? violation("negative") : undefined), about);
 }
 
-function counterFor(length: number, defectAt: number | undefined, stops: boolean) {
-  return defineNode<Counter, { type: "add" }>({
-    name: "counter",
-    initial: () => ({ count: 0, isWrong: false, isDone: false }),
-    start: (_, { send }) => send("counter 0", { type: "add" }),
-    on: {
-      add(self, _, { send }) {
-        self.count++;
-        self.isWrong = self.count === defectAt;
-        if (self.isWrong && stops) return;
-        if (self.count < length) send("counter 0", { type: "add" });
-        else self.isDone = true;
-      },
-    },
-  });
+type Add = { type: "add" };
+type Send = Synod.ObjectContext<Add>["send"];
+
+const newCounter = (): Counter => ({ count: 0, isWrong: false, isDone: false });
+const next = (send: Send) => send("counter 0", { type: "add" });
+
+function add(self: Counter, send: Send, { length, at }: Defect, stops: boolean): void {
+  if (self.isWrong && stops) return;
+  self.count++;
+  self.isWrong = self.count === at;
+  if (self.isWrong && stops) return;
+  if (self.count < length) next(send);
+  else self.isDone = true;
 }
+
+function actionsFor({ from }: Defect) {
+  if (from === undefined) return {};
+  const enabled = ({ count, isWrong, isDone }: Counter) => count >= from && !isWrong && !isDone;
+  const run = (self: Counter) => {
+    self.isWrong = true;
+  };
+  return { jam: { enabled, run } };
+}
+
+class CounterObject implements Counter {
+  count = 0;
+  isWrong = false;
+  isDone = false;
+}
+
+export const NODES = {
+  plain: (defect: Defect, stops: boolean) =>
+    defineNode<Counter, Add>({
+      name: "counter",
+      initial: newCounter,
+      start: (_, { send }) => next(send),
+      actions: actionsFor(defect),
+      on: { add: (self, _, { send }) => add(self, send, defect, stops) },
+    }),
+  object: (defect: Defect, stops: boolean) =>
+    defineObjectNode<CounterObject, Counter, Add>({
+      name: "counter",
+      create({ send }) {
+        next(send);
+        return new CounterObject();
+      },
+      view: (self) => ({ ...self }),
+      actions: actionsFor(defect),
+      on: { add: (self, _, { send }) => add(self, send, defect, stops) },
+    }),
+};
 
 interface Variations {
   /** Leaves out the tested property, so that `--with` can add it. */
@@ -176,7 +223,7 @@ export function definitionOf(
   shape: Shape,
   { lacksProperty = false, isFull = false }: Variations = {},
 ): Synod.Definition<typeof parameters, View> {
-  const defect: { length: number; at?: number; size?: number } = DEFECTS[shape.defect];
+  const defect: Defect = DEFECTS[shape.defect];
   const { ofTarget }: Option = OPTIONS[shape.option];
   const independence = ofTarget?.idealises === undefined ? {} : { independentOf: ofTarget.idealises };
   return {
@@ -190,7 +237,7 @@ export function definitionOf(
     build({ isTarget, size }) {
       const hasDefect = isTarget && size === (defect.size ?? size);
       const stops = KINDS[shape.kind].sort !== "safety";
-      const counter = counterFor(isTarget ? defect.length : 3, hasDefect ? defect.at : undefined, stops);
+      const counter = NODES[shape.node](hasDefect ? defect : { length: isTarget ? defect.length : 3 }, stops);
       return {
         system: actorSystem({ nodes: { counter: [counter] }, network: bag({ noop: "consume" }) }),
         properties: [harmlessProperty("harmless", independence), ...(lacksProperty ? [] : [testedProperty(shape)])],

@@ -68,8 +68,8 @@ const COMMAND_LINES: Record<Exclude<Route, keyof typeof IN_VITEST>, (each: Place
 };
 
 async function createPackage(project: Scratch, each: Placed): Promise<void> {
-  const { name, folder, route, kind, option, defect, method } = each;
-  const shape = JSON.stringify({ kind, option, defect, method });
+  const { name, folder, route, kind, option, defect, method, node } = each;
+  const shape = JSON.stringify({ kind, option, defect, method, node });
   const variations = JSON.stringify({ lacksProperty: route === "--with", isFull: ELSEWHERE.includes(route) });
   const files = {
     "package.json": JSON.stringify({ type: "module", synod: { models: "./model.ts" } }),
@@ -115,8 +115,8 @@ function outcomeAmong(results: readonly TestResult[]): string {
   return /◇ tested/.test(message) ? "vacuous" : message;
 }
 
-const titleOf = ({ kind, option, defect, method, route }: Case) =>
-  `${kind} (${option}), defect: ${defect}, by ${method}, through ${route}`;
+const titleOf = ({ kind, option, defect, method, node, route }: Case) =>
+  `${kind} (${option}), ${node} node, defect: ${defect}, by ${method}, through ${route}`;
 
 export function testVerdicts(cases: readonly Case[]): void {
   const project = new Scratch({ "model.ts": readFileSync(join(import.meta.dirname, "model.ts"), "utf8") });

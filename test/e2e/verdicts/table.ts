@@ -2,7 +2,7 @@
 import type { SynodMatchers } from "synod/vitest";
 import type { CommandName } from "../../../src/commands/shared/cli/options.ts";
 import { Random } from "../../../src/walk/random.ts";
-import { DEFECTS, KINDS, METHODS, OPTIONS, type Shape } from "./model.ts";
+import { DEFECTS, KINDS, METHODS, NODES, OPTIONS, type Shape } from "./model.ts";
 
 /** Each way into Synod has its routes here, or none if it gives no verdict on a job. */
 const ROUTES = {
@@ -43,11 +43,14 @@ const DIMENSIONS = {
   option: Object.keys(OPTIONS),
   defect: Object.keys(DEFECTS),
   method: Object.keys(METHODS),
+  node: Object.keys(NODES),
   route: Object.values(ROUTES).flat(),
 } satisfies Record<keyof Case, readonly string[]>;
 
 function isPossible({ kind, option, defect, method }: Case): boolean {
   if (kind === "possible" && option.startsWith("simulateOnly")) return false;
+  // A run that leaves out the optional step reaches the witness.
+  if (defect === "in an optional step of a long run") return kind !== "sometimes";
   // One draw that reaches a witness is enough.
   return defect !== "in one draw only" || (method === "drawn runs" && kind !== "sometimes");
 }

@@ -1,0 +1,324 @@
+import * as fc from "fast-check";
+import {
+  actorSystem,
+  always,
+  bag,
+  check,
+  defineNode,
+  defineObjectNode,
+  fifo,
+  scenario,
+  schedules,
+  shrink,
+  simulate,
+  step,
+  violation,
+} from "synod";
+import { describe, expect, test } from "vitest";
+import { modelOf } from "../model-of.ts";
+import letters from "./set-of-letters.ts";
+
+const harmless = always("harmless", ({ nodes }) => (Object.keys(nodes).length > 0 ? undefined : violation("no node")));
+
+class Counter {
+  count = 0;
+}
+
+const COUNTER = {
+  name: "counter",
+  create: () => new Counter(),
+  view: ({ count }) => ({ count }),
+  on: {},
+  actions: { add: { enabled: ({ count }) => count < 3, run: (self) => void self.count++ } },
+};
+
+function counterModel(changes, more = {}, ...properties) {
+  const counter = defineObjectNode({ ...COUNTER, ...changes });
+  const system = actorSystem({ nodes: { counter: [counter] }, network: bag({ noop: "consume" }), ...more });
+  return modelOf(system, ...(properties.length > 0 ? properties : [harmless]));
+}
+
+const adding = (run) => ({ actions: { add: { ...COUNTER.actions.add, run } } });
+
+describe("an object node", () => {
+  test.each(["explicit", "diagrams"])(
+    "has the states of the equivalent plain node, with the %s engine",
+    async (engine) => {
+      const other = (index) => `peer ${1 - index}`;
+      const own = (index) => (index === 0 ? ["a", "b"] : ["x", "y"]);
+      const merge = (self, more) => {
+        self.text = [...new Set([...self.text, ...more])].sort().join("");
+      };
+      const peer = defineNode({
+        name: "peer",
+        initial: () => ({ text: "" }),
+        durable: ["text"],
+        actions: {
+          add: {
+            enabled: ({ text }, index) => !own(index).some((letter) => text.includes(letter)),
+            run(self, { index, choose, send }) {
+              const letter = choose(own(index));
+              merge(self, [letter]);
+              send(other(index), { type: "letters", letters: [letter] });
+            },
+          },
+        },
+        timers: {
+          sync: { run: ({ text }, { index, send }) => send(other(index), { type: "letters", letters: [...text] }) },
+        },
+        on: { letters: (self, message) => merge(self, message.letters) },
+      });
+      const network = bag({ noop: "consume" });
+      const plain = actorSystem({ nodes: { peer: [peer, peer] }, network, faults: { loss: 1, timeout: 1 } });
+      const { distinct } = await check(modelOf(plain, harmless), { engine });
+      expect(await check(letters(), { engine })).toMatchObject({ verdict: "held", distinct, assumedViews: ["peer"] });
+    },
+  );
+
+  test("loses in a crash what it has not saved", async () => {
+    const grows = step("grows", (before, after) =>
+      after.nodes.peer[0].text.length < before.nodes.peer[0].text.length ? violation("it shrinks") : undefined,
+    );
+    expect((await check(letters.withProperties(grows)())).verdict).toBe("held");
+    const { properties } = await check(letters.withProperties(grows)({ savesAll: false }));
+    const { counterexample } = properties.find(({ name }) => name === "grows");
+    expect(counterexample.steps.map(({ event }) => event.kind).sort()).toEqual(["act", "act", "deliver", "restart"]);
+  });
+
+  test("follows a scenario", () => {
+    const { violated } = scenario(
+      letters({ most: 1 }),
+      "peer 0 add chooses b\npeer 1 add chooses x\npeer 0 -> peer 1 letters",
+    );
+    expect(violated).toEqual(["few-letters"]);
+  });
+
+  test.each(["uniform", "paced", "guided", "in-place"])("gives %s runs a failure that shrinks", async (strategy) => {
+    const model = letters({ most: 1 });
+    const { failures } = await simulate(model, { seed: 1, runs: 30, strategy });
+    expect((await shrink(model, failures[0].counterexample)).steps).toHaveLength(3);
+    expect((await simulate(letters(), { seed: 1, runs: 3, strategy })).failures).toEqual([]);
+  });
+
+  test("works with schedules", () => {
+    const holdsFor = (most) => fc.property(schedules(letters({ most })), ({ holds }) => holds);
+    expect(fc.check(holdsFor(2), { seed: 1, numRuns: 10 }).failed).toBe(false);
+    expect(fc.check(holdsFor(1), { seed: 1 }).counterexample[0].events).toHaveLength(3);
+  });
+
+  test("records each fact once, although its steps are repeated", async () => {
+    const add = (self, { record, choose }) => {
+      record(choose([1, 2]));
+      self.count++;
+    };
+    const observers = { facts: { initial: 0, observe: (facts) => facts + 1 } };
+    const agrees = always("agrees", ({ nodes, observed }) =>
+      nodes.counter[0].count === observed.facts ? undefined : violation("the counts differ"),
+    );
+    expect(await check(counterModel(adding(add), { observers }, agrees))).toMatchObject({
+      verdict: "held",
+      distinct: 4,
+    });
+  });
+
+  test("discards a step that reaches a bound", async () => {
+    const run = (self, { reached }) => (self.count === 2 ? reached("count") : void self.count++);
+    const model = counterModel({ actions: { add: { run } } }, { bounds: { count: 2 } });
+    expect(await check(model)).toMatchObject({ verdict: "held", distinct: 3 });
+  });
+
+  test.each([false, true])("may return its next object (immutable: %s)", async (immutable) => {
+    const run = ({ count }, { choose }) => Object.assign(new Counter(), { count: count + choose([1, 2]) });
+    expect(await check(counterModel({ ...adding(run), immutable }))).toMatchObject({ verdict: "held", distinct: 5 });
+  });
+
+  test("may keep and change its message", async () => {
+    const create = ({ send }) => {
+      send("counter 0", { type: "list", items: [1] });
+      return new Counter();
+    };
+    const on = {
+      list: (self, { items }) => {
+        self.count = items.push(2);
+      },
+    };
+    expect(await check(counterModel({ create, on, actions: {} }))).toMatchObject({ verdict: "held", distinct: 2 });
+  });
+
+  test("keeps a limited number of objects, and disposes of each other one once", async () => {
+    const live = new Set();
+    let most = 0;
+    const create = () => {
+      const counter = new Counter();
+      most = Math.max(most, live.add(counter).size);
+      return counter;
+    };
+    const dispose = (counter) => expect(live.delete(counter)).toBe(true);
+    const run = (self, { choose }) => {
+      expect(live.has(self)).toBe(true);
+      self.count = self.count * 2 + choose([1, 2]);
+    };
+    const actions = { add: { enabled: ({ count }) => count < 511, run } };
+    expect(await check(counterModel({ create, dispose, actions }))).toMatchObject({ verdict: "held", distinct: 1023 });
+    expect(most).toBeLessThan(510);
+  });
+});
+
+describe("an incomplete view", () => {
+  /** Two senders race, and the receiver hides which one has won. */
+  function racing({ view = ({ heard }) => ({ count: heard.length }), reveal }, property = harmless) {
+    const sender = defineNode({
+      name: "sender",
+      initial: () => ({}),
+      start: (_, { index, send }) => send("receiver 0", { type: "hello", index }),
+      on: {},
+    });
+    const receiver = defineObjectNode({
+      name: "receiver",
+      create: () => ({ heard: [], winner: null }),
+      view: (self) => ({ ...view(self), winner: self.winner }),
+      on: { hello: ({ heard }, { index }) => heard.push(index) },
+      actions: { reveal: { enabled: ({ count, winner }) => count === 2 && winner === null, run: reveal } },
+    });
+    return modelOf(
+      actorSystem({ nodes: { sender: [sender, sender], receiver: [receiver] }, network: fifo() }),
+      property,
+    );
+  }
+
+  const showWinner = (self) => {
+    self.winner = self.heard[0];
+  };
+  const neverWins = (index) =>
+    always("never-wins", ({ nodes }) => (nodes.receiver[0].winner === index ? violation("it wins") : undefined));
+
+  test("is an error that shows both histories, the step and its results", async () => {
+    const error = await check(racing({ reveal: showWinner })).catch((thrown) => thrown);
+    expect(error.code).toBe("SYN042");
+    expect(`${error.message}\n${error.hint}`).toMatchInlineSnapshot(`
+      "the view of receiver 0 omits something that affects its steps
+      after
+        1  hello (index 0) from sender 0
+        2  hello (index 1) from sender 1
+      and after
+        1  hello (index 1) from sender 1
+        2  hello (index 0) from sender 0
+      the view is the same, but then reveal
+        in the first case leaves winner = 0
+        in the second leaves winner = 1
+      Add what tells the two objects apart to the view, such as the library's own encoding of its whole state."
+    `);
+  });
+
+  test.each([0, 1])("gives no verdict on a property that fails if sender %i wins", async (index) => {
+    for (const engine of ["explicit", "diagrams"])
+      await expect(check(racing({ reveal: showWinner }, neverWins(index)), { engine })).rejects.toMatchObject({
+        code: "SYN042",
+      });
+  });
+
+  test.each([
+    ["its messages", ({ heard }, { send }) => send("sender 0", { type: "won", index: heard[0] })],
+    ["its facts", ({ heard }, { record }) => record(heard[0])],
+    [
+      "its options",
+      (self, { choose }) => {
+        self.winner = choose(self.heard[0] === 0 ? [0] : [0, 1]);
+      },
+    ],
+    [
+      "an exception",
+      (self) => {
+        self.winner = self.heard[0] === 0 ? 0 : JSON.parse("{");
+      },
+    ],
+  ])("is noticed by %s", async (_, reveal) => {
+    await expect(check(racing({ reveal }))).rejects.toMatchObject({ code: "SYN042" });
+  });
+
+  test("is accepted if the hidden part has no effect", async () => {
+    expect(
+      (
+        await check(
+          racing({
+            reveal: (self) => {
+              self.winner = 0;
+            },
+          }),
+        )
+      ).verdict,
+    ).toBe("held");
+  });
+
+  test("is fixed by showing the hidden part", async () => {
+    const view = ({ heard }) => ({ count: heard.length, heard });
+    expect((await check(racing({ view, reveal: showWinner }, neverWins(1)))).verdict).toBe("violated");
+  });
+
+  test.each(["uniform", "paced", "guided", "in-place"])("does not let %s runs pass a violation", async (strategy) => {
+    for (const index of [0, 1]) {
+      const model = racing({ reveal: showWinner }, neverWins(index));
+      const outcome = await simulate(model, { seed: 1, runs: 40, strategy }).then(
+        ({ failures }) => failures.map(({ counterexample }) => counterexample.steps[0].event.message.index),
+        ({ code }) => code,
+      );
+      expect([[index], "SYN042"]).toContainEqual(outcome);
+    }
+  });
+
+  test("is noticed if a crash loses what the view hides", async () => {
+    const changes = {
+      create: () => ({ count: 0, isWarm: true }),
+      save: ({ count }) => count,
+      load: (count) => ({ count, isWarm: false }),
+      ...adding((self) => {
+        self.count += self.isWarm ? 1 : 2;
+      }),
+    };
+    await expect(check(counterModel(changes, { faults: { restart: 1 } }))).rejects.toMatchObject({ code: "SYN042" });
+  });
+});
+
+describe("a mistake in an object node", () => {
+  let created = 0;
+
+  test.each([
+    ["an id from a shared counter", { create: () => ({ count: -created++ }) }, "SYN013"],
+    [
+      "a random number",
+      adding((self) => {
+        self.count += 1 + Math.random();
+      }),
+      "SYN013",
+    ],
+    [
+      "a change to an immutable object",
+      {
+        ...adding((self, { choose }) => {
+          self.count += choose([1, 2]);
+        }),
+        immutable: true,
+      },
+      "SYN013",
+    ],
+    ["a view that changes the object", { view: (self) => ({ count: self.count++ }) }, "SYN013"],
+    ["a view with an instance", { view: (self) => ({ self }) }, "SYN012"],
+    ["a view that is a string", { view: String }, "SYN017"],
+    ["no object", { create: () => undefined }, "SYN017"],
+    ["an asynchronous handler", adding(async (self) => void self.count++), "SYN017"],
+    ["an unrelated result", adding(() => new Map()), "SYN017"],
+    ["an exception", adding(() => JSON.parse("{")), "SYN010"],
+    ["`save` without `load`", { save: () => 0 }, "SYN006"],
+    ["an action without `run`", { actions: { add: {} } }, "SYN006"],
+    [
+      "a message from `view`",
+      {
+        create: (context) => ({ count: 0, context }),
+        view: ({ count, context }) => ({ count, sent: context.send("counter 0", { type: "late" }) ?? null }),
+      },
+      "SYN006",
+    ],
+  ])("is refused: %s", async (_, changes, code) => {
+    await expect((async () => await check(counterModel(changes)))()).rejects.toMatchObject({ code });
+  });
+});
