@@ -10,9 +10,9 @@ export interface Difference {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Whether a description is compared field by field. Arrays, Maps and Sets are compared as a whole. */
+/** Whether a description is compared field by field. Arrays, Maps, Sets and bytes are compared as a whole. */
 export function isPartial(description: unknown): description is Fields {
-  return isObject(description) && !(description instanceof Map || description instanceof Set);
+  return isObject(description) && ![Map, Set, Uint8Array].some((whole) => description instanceof whole);
 }
 
 /** Compiles a partial description into a predicate, since the same description is matched against many events. */

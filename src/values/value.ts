@@ -4,7 +4,6 @@
  * (functions, NaN, class instances, dates, cycles) has no canonical string and causes an error that gives its path.
  */
 
-import { types } from "node:util";
 import { isDraft, isDraftable } from "immer";
 import { SynodError } from "../errors.ts";
 import { classOfBytes, copyOfBytes, isBytes, isSnapshot, textOfBytes } from "./bytes.ts";
@@ -46,7 +45,7 @@ function shapeOfObject(value: object, path: Path): Shape {
   if (isBytes(value)) return "bytes";
   const name = value.constructor?.name ?? "a class";
   if (isDraft(value)) throw notAValue(`an instance of ${name}`, path, FROZEN_DRAFT);
-  if (ArrayBuffer.isView(value) || types.isAnyArrayBuffer(value))
+  if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer)
     throw notAValue(`an instance of ${name}`, path, FOR_BINARY_DATA);
   const isBuiltIn = name in globalThis && Reflect.get(globalThis, name) === value.constructor;
   throw notAValue(`an instance of ${name}`, path, isBuiltIn ? PLAIN_DATA : `${PLAIN_DATA} ${FOR_CLASSES}`);

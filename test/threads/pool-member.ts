@@ -6,7 +6,8 @@ import { joinPool } from "../../src/threads/worker-pool.ts";
 /** What happens to one work item, on whichever thread processes it. */
 export interface Fate {
   readonly at: number;
-  readonly is: "deadly" | "thrown" | "unsendable" | "endless";
+  readonly is: "deadly" | "thrown" | "unsendable" | "endless" | "echoed";
+  readonly echo?: unknown;
 }
 
 /** A thread's input. The thread waits until the first of these numbers is 1, which means that all have started. */
@@ -27,6 +28,8 @@ joinPool<unknown, string>(async (piece, tell, signal) => {
       throw new Error("it cannot be made");
     case "unsendable":
       return () => piece;
+    case "echoed":
+      return fate.echo;
     case "endless":
       tell("begun");
       await new Promise((resolve) => void signal.addEventListener("abort", resolve));

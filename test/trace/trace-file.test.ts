@@ -49,6 +49,18 @@ test("round-trips arbitrary values", () => {
   fc.assert(same, { numRuns: 200, seed: 12 });
 });
 
+test("a field that is named like the tag of bytes stays a field, even unescaped in format 1", () => {
+  const event = {
+    kind: "action",
+    action: "go",
+    args: { one: { "#bytes": "AQ==" }, other: { "#buffer": "" } },
+  } as const;
+  writeTrace(path, { ...trace, steps: [{ event, choice: 0 }] });
+  expect(readTrace(path)).toMatchObject({ formatVersion: 2, steps: [{ event }] });
+  writeFileSync(path, JSON.stringify({ ...trace, formatVersion: 1, steps: [{ event, choice: 0 }] }));
+  expect(readTrace(path).steps[0]?.event).toStrictEqual(event);
+});
+
 test("round-trips values that JSON cannot represent, at any position", () => {
   // biome-ignore lint/suspicious/noSparseArray: it is what this is about
   const gap = [, "a"];

@@ -29,6 +29,7 @@ function tagged(value: unknown): unknown {
   if (typeof value === "bigint") return ["bigint", String(value)];
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return [0, ...Array.from(value, tagged)];
+  if (value instanceof Uint8Array) return [Buffer.isBuffer(value) ? "buffer" : "bytes", ...value];
   if (value instanceof Set) return ["set", ...sorted(value).map(tagged)];
   if (value instanceof Map) return ["map", ...sorted(value).map(tagged)];
   const fields = Object.entries(value).filter(([, field]) => field !== undefined);
@@ -49,6 +50,8 @@ function untagged(value: unknown): unknown {
     return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, untagged(field)]));
   const [kind, ...items] = value.map(untagged);
   if (kind === "bigint") return BigInt(items[0] as string);
+  if (kind === "bytes") return Uint8Array.from(items as number[]);
+  if (kind === "buffer") return Buffer.from(items as number[]);
   if (kind === "set") return new Set(items);
   if (kind === "map") return new Map(items as [unknown, unknown][]);
   return kind === undefined ? undefined : items;
@@ -68,6 +71,7 @@ export function reversed<T>(value: T): T;
 export function reversed(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map((each) => reversed(each));
+  if (value instanceof Uint8Array) return Buffer.isBuffer(value) ? Buffer.from(value) : value.slice();
   if (value instanceof Set) return new Set(reversed([...value]).reverse());
   if (value instanceof Map) return new Map(reversed([...value]).reverse());
   return Object.fromEntries(reversed(Object.entries(value)).reverse());

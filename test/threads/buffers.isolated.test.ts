@@ -1,0 +1,22 @@
+// Structured cloning turns a Buffer into a Uint8Array, which is another value.
+import { pathToFileURL } from "node:url";
+import { canonicalText } from "synod";
+import { expect, test } from "vitest";
+import { WorkerPool } from "../../src/threads/worker-pool.ts";
+import { bundled } from "../bundled.ts";
+import { temporaryFolder } from "../folder.ts";
+import type { Told } from "./pool-member.ts";
+
+const entry = pathToFileURL(await bundled(new URL("./pool-member.ts", import.meta.url), temporaryFolder("buffers")));
+
+test("bytes keep their class on the way to a worker and back", async () => {
+  const echo = { pooled: Buffer.from("ab"), within: new Map([[Buffer.of(1), new Set([Uint8Array.of(1)])]]) };
+  const sent = canonicalText(echo);
+  const start = new Int32Array(new SharedArrayBuffer(4)).fill(1);
+  const data: Told = { start, fate: { at: 0, is: "echoed", echo } };
+  const pool = new WorkerPool<unknown>({ members: 1, entry, data }, 1);
+  while (pool.isLoading) await new Promise((resolve) => setTimeout(resolve, 1));
+  const returned = await pool.piece(0);
+  await pool.dismiss();
+  expect(canonicalText(returned)).toBe(sent);
+});
