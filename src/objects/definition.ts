@@ -47,8 +47,10 @@ export interface ObjectNodeDefinition<Held, View, M extends Message, Recorded = 
       context: NoInfer<ObjectContext<M, Recorded>> & { readonly from: Address },
     ) => Successor<NoInfer<Held>>;
   };
-  readonly actions?: NoInfer<Readonly<Record<string, ObjectAction<Held, View, M, Recorded>>>>;
-  readonly timers?: NoInfer<Readonly<Record<string, ObjectTimer<Held, View, M, Recorded>>>>;
+  readonly actions?: Readonly<
+    Record<string, ObjectAction<NoInfer<Held>, NoInfer<View>, NoInfer<M>, NoInfer<Recorded>>>
+  >;
+  readonly timers?: Readonly<Record<string, ObjectTimer<NoInfer<Held>, NoInfer<View>, NoInfer<M>, NoInfer<Recorded>>>>;
   /**
    * Returns the plain data that a crash would leave. It is called after every step, and its result is the hidden field
    * `saved` of the state. Without it, the node never crashes.

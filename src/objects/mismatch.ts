@@ -1,111 +1,53 @@
-/** The errors for objects that were expected to behave alike, but do not. */
-import { plural } from "../base/numbers.ts";
-import { printable } from "../base/printable.ts";
-import { reasonOf, SynodError } from "../errors.ts";
-import { showValue } from "../trace/describe.ts";
-import { sameValue, type Value } from "../values/value.ts";
-import { type History, type Input, inputsOf } from "./history.ts";
-import type { Output, Step, Stepper } from "./stepper.ts";
+/** Finds out why two histories with one view have taken a step differently. */
+import type { SynodError } from "../errors.ts";
+import { extended, type History, type Input, inputsOf } from "./history.ts";
+import { type Behaviour, incompleteView, notDeterministic } from "./messages.ts";
+import { builtAfresh } from "./pool.ts";
+import { digestOfResult, keyOf, resultOf } from "./result.ts";
+import type { Stepper } from "./stepper.ts";
 
-/** A step, with the state that it has left unless it has thrown. */
-export interface Result extends Omit<Step, "after"> {
-  readonly state: object | undefined;
+/** The limit on the attempts to shorten one history. */
+const MOST_ATTEMPTS = 100;
+
+interface Trial extends Behaviour {
+  /** It stands for both the view before the step and the step's result. */
+  readonly digest: string;
 }
 
-export interface Behaviour {
-  readonly history: History;
-  readonly result: Result;
+/** Repeats both steps on new objects, so that the view is blamed only if the histories alone make the difference. */
+export function mismatchOf(stepper: Stepper, input: Input, one: History, other: History): SynodError {
+  function trialOf(history: History): Trial {
+    const before = builtAfresh(stepper, history);
+    const view = keyOf(stepper.stateOf(before));
+    const step = stepper.take(before, input.cause, { chose: input.chose, notesOutputs: true });
+    const result = resultOf(stepper, step);
+    stepper.dispose(step.after);
+    return { history, result, digest: `${view} ${digestOfResult(result, result.state && keyOf(result.state))}` };
+  }
+
+  const [first, second] = [trialOf(one), trialOf(other)];
+  const isRepeatable = [first, second].every(({ history, digest }) => trialOf(history).digest === digest);
+  if (!isRepeatable || first.digest === second.digest)
+    return notDeterministic(stepper, "a step has another result when it is repeated on a new object");
+  return incompleteView(stepper, input, shortened(first, trialOf), shortened(second, trialOf));
 }
 
-export function notDeterministic({ identity, definition }: Stepper, problem: string): SynodError {
-  const cause = definition.immutable ? " It is declared `immutable`, so no handler may change it either." : "";
-  return new SynodError("impure", `the object of ${identity.self} is not deterministic: ${problem}`, {
-    hint: `Give the library fixed ids, a fixed clock and fixed random numbers, and share nothing between objects.${cause}`,
-  });
-}
-
-/** Returns the first field in which two states differ, with both of its values. */
-export function fieldDifference(a: object, b: object): string {
-  const [field = "", first, second] = differingFields(a, b)[0] ?? [];
-  return `${field} is ${valueText(first)}, and then ${valueText(second)}`;
-}
-
-export function incompleteView({ identity }: Stepper, input: Input, first: Behaviour, second: Behaviour): SynodError {
-  const shared = sharedLength(first.history, second.history);
-  const lines = [
-    ...historyLines("after", first.history, shared),
-    ...historyLines("and after", second.history, shared),
-    `the view is the same, but then ${inputText(input)}`,
-    `  in the first case ${resultText(first.result, second.result)}`,
-    `  in the second ${resultText(second.result, first.result)}`,
-    "Add what tells the two objects apart to the view, such as the library's own encoding of its whole state.",
-  ];
-  return new SynodError("incompleteView", `the view of ${identity.self} omits something that affects its steps`, {
-    hint: lines.join("\n"),
-  });
-}
-
-/** The limits on the steps that are shown of each history, and on the characters of a value. */
-const MOST = { steps: 6, characters: 70 };
-
-const stepsOf = (history: History): Input[] => inputsOf(history).filter((each) => inputText(each) !== "create");
-
-function sharedLength(a: History, b: History): number {
-  const others = stepsOf(b);
-  const at = stepsOf(a).findIndex((each, position) => !sameValue(each, others[position]));
-  return at < 0 ? Math.min(stepsOf(a).length, others.length) : at;
-}
-
-/** A long history is shown from where it departs from the other one. */
-function historyLines(title: string, history: History, shared: number): string[] {
-  const all = stepsOf(history);
-  const from = Math.max(0, Math.min(shared, all.length - MOST.steps));
-  const shown = all.slice(from, from + MOST.steps);
-  const rest = all.length - from - shown.length;
-  return [
-    all.length === 0 ? `${title} no step` : title,
-    ...(from > 0 ? [`  …  ${plural(from, "step")} that both have`] : []),
-    ...shown.map((input, at) => `  ${from + at + 1}  ${inputText(input)}`),
-    ...(rest > 0 ? [`  …  ${plural(rest, "more step")}`] : []),
-  ];
-}
-
-function inputText({ cause, chose }: Input): string {
-  const choices = chose.length === 0 ? "" : ` choosing ${chose.map(valueText).join(", ")}`;
-  if (cause.kind === "deliver") return `${messageText(cause.message)} from ${cause.from}${choices}`;
-  if (cause.kind === "load") return `a crash, and load of ${valueText(cause.saved)}${choices}`;
-  return `${cause.kind === "create" ? "create" : printable(cause.name)}${choices}`;
-}
-
-function messageText({ type, ...fields }: { readonly type: string }): string {
-  return Object.keys(fields).length === 0 ? printable(type) : `${printable(type)} ${valueText(fields)}`;
-}
-
-const valueText = (value: Value): string => printable(showValue(value), MOST.characters);
-
-/** Describes only what the other result does not have. */
-function resultText(own: Result, other: Result): string {
-  const outputs = own.outputs.filter((each) => !other.outputs.some((theirs) => sameValue(each, theirs)));
-  if (own.state === undefined && outputs.length === 0) return `throws: ${printable(reasonOf(own.thrown))}`;
-  const fields = own.state && other.state ? differingFields(own.state, other.state) : [];
-  const parts = [
-    ...fields.map(([field, value]) => `leaves ${field} = ${valueText(value)}`),
-    ...outputs.map(outputText),
-  ];
-  if (parts.length > 0) return parts.slice(0, 2).join(", and ");
-  return sameValue(own.outputs, other.outputs) || own.outputs.length < other.outputs.length
-    ? "does not"
-    : own.outputs.slice(0, 3).map(outputText).join(", then ");
-}
-
-function outputText(output: Output): string {
-  if (output.kind === "sends") return `sends ${messageText(output.message)} to ${output.to}`;
-  if (output.kind === "offers") return `offers ${printable((output.value as string[]).join(", "), MOST.characters)}`;
-  return `${output.kind} ${valueText(output.value)}`;
-}
-
-function differingFields(a: object, b: object): (readonly [field: string, ofFirst: Value, ofSecond: Value])[] {
-  return Object.keys({ ...a, ...b })
-    .map((field) => [printable(field), Reflect.get(a, field), Reflect.get(b, field)] as const)
-    .filter(([, first, second]) => !sameValue(first, second));
+/** Removes ever smaller groups of steps, as long as the trial ends as before. */
+function shortened(trial: Trial, trialOf: (history: History) => Trial): Trial {
+  let shortest = trial;
+  let attempts = 0;
+  for (let size = inputsOf(trial.history).length >> 1; size > 0; size >>= 1)
+    // The first input creates the object.
+    for (let from = inputsOf(shortest.history).length - size; from > 0 && attempts < MOST_ATTEMPTS; from -= size) {
+      attempts++;
+      const inputs = inputsOf(shortest.history).toSpliced(from, size);
+      const history = inputs.reduce<History | undefined>((before, input) => extended(before, input), undefined);
+      try {
+        const shorter = trialOf(history as History);
+        if (shorter.digest === trial.digest) shortest = shorter;
+      } catch {
+        // The remaining steps may need those that were removed.
+      }
+    }
+  return shortest;
 }

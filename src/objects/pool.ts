@@ -1,6 +1,6 @@
 /** Keeps the objects of recent histories, and builds any other object again. */
 import { type History, inputsOf } from "./history.ts";
-import { notDeterministic } from "./mismatch.ts";
+import { notDeterministic } from "./messages.ts";
 import type { Live, Stepper } from "./stepper.ts";
 
 /** The limit on the objects that are kept for one node. */

@@ -5,11 +5,10 @@
  *
  * The simulator never returns to an earlier state. It keeps one live object, and adds nothing to the table.
  */
-import { hash } from "node:crypto";
 import { memoised } from "../base/memo.ts";
 import type { NodeRun } from "../define/host.ts";
-import { reasonOf, SynodError } from "../errors.ts";
-import { canonicalText, sameValue } from "../values/value.ts";
+import { SynodError } from "../errors.ts";
+import { sameValue } from "../values/value.ts";
 import { SAVED } from "./definition.ts";
 import {
   type Cause,
@@ -21,9 +20,11 @@ import {
   isSameHistory,
   textOfInput,
 } from "./history.ts";
-import { fieldDifference, incompleteView, notDeterministic, type Result } from "./mismatch.ts";
+import { fieldDifference, notDeterministic } from "./messages.ts";
+import { mismatchOf } from "./mismatch.ts";
 import { builtAfresh, Pool } from "./pool.ts";
-import type { EngineContext, Live, Output, Step, Stepper } from "./stepper.ts";
+import { digestOfResult, keyOf, type Result, resultOf } from "./result.ts";
+import type { EngineContext, Live, Stepper } from "./stepper.ts";
 
 interface Entry {
   readonly key: string;
@@ -33,10 +34,18 @@ interface Entry {
   readonly steps: Map<string, Known>;
 }
 
+/**
+ * How a twin has come to its view:
+ * - `merged`: from another view, or by a run that is being confirmed;
+ * - `silent`: by one step of the representative that leaves the view as it is, but may have filled a buffer;
+ * - `next`: by one step of a twin of those kinds, where a difference that was hidden may show later;
+ * - `later`: by more steps than that.
+ */
+type Kind = "merged" | "silent" | "next" | "later";
+
 interface Twin {
   readonly history: History;
-  /** The steps that it has taken since it first had the view of another history. */
-  readonly age: number;
+  readonly kind: Kind;
 }
 
 /** A step from a view, the history that took it first, and the digest of its result. */
@@ -52,15 +61,19 @@ interface Position {
   readonly state: object;
 }
 
-/**
- * Each twin repeats all steps from its view. So a view gets only one new twin and one that is a step older, once a node
- * has had so many comparisons. Until then it gets twice as many, of any age.
- */
+/** Each twin repeats all steps from its view, so a view gets fewer of them once its node has had many comparisons. */
 const THOROUGH_COMPARISONS = 5000;
 
-/** The views are not kept, since a digest takes far less memory. */
-const digestOf = (text: string): string => hash("sha256", text, "base64");
-const keyOf = (state: object): string => digestOf(canonicalText(state));
+const MOST_TWINS: Record<"atFirst" | "afterwards", Record<Kind, number>> = {
+  atFirst: { merged: 2, silent: 32, next: 2, later: 1 },
+  afterwards: { merged: 1, silent: 1, next: 1, later: 0 },
+};
+
+/** `source` is undefined for a step of the representative. */
+function kindAfter(source: Kind | undefined, isSilent: boolean): Kind {
+  if (source === undefined) return isSilent ? "silent" : "merged";
+  return (source === "merged" || source === "silent") && !isSilent ? "next" : "later";
+}
 
 export class Views {
   private readonly stepper: Stepper;
@@ -92,8 +105,8 @@ export class Views {
     const entry = isCreation(cause) ? undefined : this.entryOf(state);
     const before = entry && this.objectFor(entry.representative, entry.key);
     const step = this.stepper.take(before, cause, { engine, notesOutputs: true });
-    const result = this.resultOf(step);
-    const history = this.note(entry, entry?.representative, result, 0);
+    const result = resultOf(this.stepper, step);
+    const history = this.note(entry, entry?.representative, result);
     this.release(history, step.after);
     this.compareTwins();
     if (result.state === undefined) throw result.thrown;
@@ -134,8 +147,8 @@ export class Views {
       const entry = isCreation(input.cause) ? undefined : this.entryOf(state);
       if (entry === undefined) stepper.dispose(live);
       const step = stepper.take(entry && live, input.cause, { chose: input.chose, notesOutputs: true });
-      const result = this.resultOf(step);
-      const next = this.note(entry, history, result, 0);
+      const result = resultOf(this.stepper, step);
+      const next = this.note(entry, history, result);
       live = step.after;
       if (result.state === undefined || result.isCutOff) break;
       history = next ?? extended(history, input, textOfInput(input));
@@ -144,7 +157,7 @@ export class Views {
     stepper.dispose(live);
     if (!isContinuation) this.confirmed = { history, state };
     // A verdict on how the run goes on rests on the steps that it has not taken.
-    this.addTwin(this.entryOf(state), { history, age: 0 }, "in any case");
+    this.addTwin(this.entryOf(state), { history, kind: "merged" }, "in any case");
     this.compareTwins();
   }
 
@@ -181,10 +194,6 @@ export class Views {
     this.fail(notDeterministic(this.stepper, `after the same steps, ${fieldDifference(expected, state)}`));
   }
 
-  private resultOf({ after, ...step }: Step): Result {
-    return { ...step, state: after && this.stepper.stateOf(after) };
-  }
-
   /** Keeps an object only if the table has its history. */
   private release(history: History | undefined, live: Live | undefined): void {
     if (history !== undefined && live !== undefined) this.pool.keep(history, live);
@@ -199,7 +208,7 @@ export class Views {
     from: Entry | undefined,
     history: History | undefined,
     result: Result,
-    age: number,
+    source?: Kind,
   ): History | undefined {
     const { input, state, isCutOff } = result;
     const text = textOfInput(input);
@@ -213,28 +222,27 @@ export class Views {
       this.entries.set(key, newEntry(key, next));
       return next;
     }
-    // Many steps leave the view as it is, and must not use up the room for histories that really differ.
-    return this.addTwin(to, { history: next, age: to === from ? age + 2 : age }) ? next : undefined;
+    return this.addTwin(to, { history: next, kind: kindAfter(source, to === from) }) ? next : undefined;
   }
 
   private learn(entry: Entry, text: string, step: Known): void {
     const known = entry.steps.get(text);
     if (known === undefined) {
       entry.steps.set(text, step);
-      for (const twin of [{ history: entry.representative, age: 0 }, ...entry.twins])
+      for (const twin of [{ history: entry.representative, kind: "merged" } as const, ...entry.twins])
         if (!isSameHistory(twin.history, step.history)) this.pending.push([entry, twin, step]);
     }
     // If one history gives two results, the audit can say better why.
     else if (known.digest !== step.digest && known.history !== step.history)
-      this.fail(this.mismatchOf(step.input, known.history, step.history));
+      this.fail(mismatchOf(this.stepper, step.input, known.history, step.history));
   }
 
   private addTwin(entry: Entry, twin: Twin, when: "if there is room" | "in any case" = "if there is room"): boolean {
     const { representative, twins, steps } = entry;
     if ([representative, ...twins.map(({ history }) => history)].some((each) => isSameHistory(each, twin.history)))
       return false;
-    const alike = twins.filter(({ age }) => (age === 0) === (twin.age === 0));
-    const room = this.comparisons < THOROUGH_COMPARISONS ? 2 : Number(twin.age <= 1);
+    const alike = twins.filter(({ kind }) => kind === twin.kind);
+    const room = MOST_TWINS[this.comparisons < THOROUGH_COMPARISONS ? "atFirst" : "afterwards"][twin.kind];
     if (alike.length >= room && when === "if there is room") return false;
     if (alike.length > room) twins.splice(twins.indexOf(alike.at(-1) as Twin), 1);
     twins.push(twin);
@@ -244,26 +252,12 @@ export class Views {
 
   private compareTwins(): void {
     for (let next = this.pending.pop(); next !== undefined; next = this.pending.pop()) {
-      const [entry, { history, age }, { input }] = next;
+      const [entry, { history, kind }, { input }] = next;
       this.comparisons++;
       const before = this.objectFor(history, entry.key);
       const step = this.stepper.take(before, input.cause, { chose: input.chose, notesOutputs: true });
-      this.release(this.note(entry, history, this.resultOf(step), age + 1), step.after);
+      this.release(this.note(entry, history, resultOf(this.stepper, step), kind), step.after);
     }
-  }
-
-  /** Repeats both steps on new objects, so that the view is blamed only if the histories alone make the difference. */
-  private mismatchOf(input: Input, one: History, other: History): SynodError {
-    const { stepper } = this;
-    const behaviourOf = (history: History) => {
-      const step = stepper.take(builtAfresh(stepper, history), input.cause, { chose: input.chose, notesOutputs: true });
-      const result = this.resultOf(step);
-      return { history, result, digest: digestOfResult(result, result.state && keyOf(result.state)) };
-    };
-    const [first, second] = [behaviourOf(one), behaviourOf(other)];
-    const isRepeatable = [first, second].every(({ history, digest }) => behaviourOf(history).digest === digest);
-    if (isRepeatable && first.digest !== second.digest) return incompleteView(stepper, input, first, second);
-    return notDeterministic(stepper, "a step has another result when it is repeated on a new object");
   }
 
   private fail(failure: SynodError): never {
@@ -278,12 +272,3 @@ const newEntry = (key: string, representative: History): Entry => ({
   twins: [],
   steps: new Map(),
 });
-
-/** Networks keep only the order of the messages to one receiver. */
-function digestOfResult({ outputs, thrown }: Result, key: string | undefined): string {
-  const receiverOf = (output: Output) => (output.kind === "sends" ? output.to : "");
-  const sorted = outputs.toSorted((a, b) =>
-    receiverOf(a) < receiverOf(b) ? -1 : Number(receiverOf(a) > receiverOf(b)),
-  );
-  return digestOf(`${key ?? reasonOf(thrown)} ${canonicalText(sorted)}`);
-}

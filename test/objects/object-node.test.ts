@@ -266,6 +266,22 @@ describe("an incomplete view", () => {
     }
   });
 
+  test("is noticed if one of many steps that leave it as it is fills a buffer", async () => {
+    const touch = (self, { choose }) => {
+      self.isBuffered ||= choose([1, 2, 3, 4, 5, 6, 7, 8]) === 6;
+    };
+    const add = { ...COUNTER.actions.add, run: (self) => ({ count: self.count + (self.isBuffered ? 2 : 1) }) };
+    const model = counterModel({ create: () => ({ count: 0 }), actions: { touch: { run: touch }, add } });
+    await expect(check(model)).rejects.toMatchObject({ code: "SYN042", hint: expect.stringContaining("choosing 6") });
+  });
+
+  test("is shown without the steps that make no difference", async () => {
+    const changes = { create: () => ({ count: 0, ticks: 0 }), optional: ["tick"] };
+    const tick = { run: (self, { record }) => record(self.count === 3 && self.ticks++ > 0) };
+    const error = await check(counterModel({ ...changes, actions: { ...COUNTER.actions, tick } })).catch((e) => e);
+    expect(error.hint.match(/\d {2}tick/g)).toHaveLength(1);
+  });
+
   test("is noticed if a crash loses what the view hides", async () => {
     const changes = {
       create: () => ({ count: 0, isWarm: true }),

@@ -24,7 +24,8 @@ const LETTERS = "abcdefghijklmnopqr";
 
 /** Only the first is complete. The others show how Synod answers a mistake. */
 const ENCODINGS = {
-  document: (doc: Y.Doc) => Y.encodeStateAsUpdate(doc),
+  // In 13.5.10, the encoding lacks the updates that wait for an earlier one.
+  document: (doc: Y.Doc) => [Y.encodeStateAsUpdate(doc), doc.store.pendingStructs?.update ?? null, doc.store.pendingDs],
   "state-vector": (doc: Y.Doc) => Y.encodeStateVector(doc),
   nothing: () => null,
 };
@@ -47,7 +48,7 @@ function client(limit: number, shows: keyof typeof ENCODINGS) {
         enabled: ({ edits }) => edits < limit,
         run(self, { index, choose }) {
           const text = self.doc.getText();
-          const letter = LETTERS.charAt(index * limit + self.edits++);
+          const letter = LETTERS.charAt(index * 9 + self.edits++);
           const how = choose(text.length > 0 ? ["append", "prepend", "delete"] : ["append"]);
           if (how === "delete") text.delete(0, 1);
           else text.insert(how === "append" ? text.length : 0, letter);
@@ -97,13 +98,14 @@ export default defineModel({
   name: "yjs",
   about: "Yjs with a server that merges updates",
   parameters: {
-    edits: integer({ default: 2, min: 1, max: 9, about: "edits per client" }),
+    edits: integer({ default: 2, max: 9, about: "edits of client 0" }),
+    rival: integer({ default: 1, max: 9, about: "edits of client 1" }),
     shows: choice({ default: "document", of: ["document", "state-vector", "nothing"], about: "the rest of the view" }),
     checks: choice({ default: "converges", of: ["converges", "no-repeated-letter"], about: "the property" }),
   },
-  build: ({ edits, shows, checks }) => ({
+  build: ({ edits, rival, shows, checks }) => ({
     system: actorSystem({
-      nodes: { client: [client(edits, shows), client(edits, shows)], server: [server] },
+      nodes: { client: [client(edits, shows), client(rival, shows)], server: [server] },
       network: bag({ noop: "consume" }),
       faults: { loss: 1, duplication: 1, timeout: 1 },
     }),
