@@ -1,3 +1,4 @@
+// @ts-nocheck: many of these nodes have mistakes that the types refuse. set-of-letters.ts tests the types.
 import * as fc from "fast-check";
 import {
   actorSystem,

@@ -40,7 +40,7 @@ async function expectResult(command: string, code: number, text: RegExp): Promis
 }
 
 describe.each([
-  { name: "yjs", set: "--set edits=1", violates: /✗ converges .* after 4 steps/, states: /15,690 states/ },
+  { name: "yjs", set: "--set faults=0", violates: /✗ converges .* after 4 steps/, states: /750 states/ },
   { name: "codemirror", set: "--set faults=0", violates: /✗ nothing-lost .* after 8 steps/, states: /7,137 states/ },
   { name: "prosemirror", set: "--set edits=3", violates: /✗ same-doc .* after 11 steps/, states: /held/ },
 ])("$name", ({ name, set, violates, states }) => {

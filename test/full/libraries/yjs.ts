@@ -100,15 +100,17 @@ export default defineModel({
   parameters: {
     edits: integer({ default: 2, max: 9, about: "edits of client 0" }),
     rival: integer({ default: 1, max: 9, about: "edits of client 1" }),
+    faults: integer({ default: 1, max: 9, about: "duplications and timeouts, besides one loss" }),
     shows: choice({ default: "document", of: ["document", "state-vector", "nothing"], about: "the rest of the view" }),
     checks: choice({ default: "converges", of: ["converges", "no-repeated-letter"], about: "the property" }),
   },
-  build: ({ edits, rival, shows, checks }) => ({
+  build: ({ edits, rival, faults, shows, checks }) => ({
     system: actorSystem({
       nodes: { client: [client(edits, shows), client(rival, shows)], server: [server] },
       network: bag({ noop: "consume" }),
-      faults: { loss: 1, duplication: 1, timeout: 1 },
+      faults: { loss: 1, duplication: faults, timeout: faults },
     }),
     properties: [PROPERTIES[checks]],
+    idle: faults > 0 ? [] : ["client: reconnect", "client: welcome", "server: hello"],
   }),
 });
