@@ -4,6 +4,7 @@ import { Extension } from "../base/extension.ts";
 import { memoised } from "../base/memo.ts";
 import type { Time } from "../define/durations.ts";
 import type { Address, Event, Message, OfType } from "../define/event.ts";
+import type { Scope } from "../define/host.ts";
 import { addedTo, type Inbox, type Network } from "../define/network.ts";
 import type { NodeDefinition } from "../define/node.ts";
 import { printedAs, printedAsRead, type Show } from "../define/shown.ts";
@@ -145,8 +146,7 @@ export interface Identity {
   readonly address: Address;
   readonly index: number;
   readonly addressesOf: (role: string) => readonly Address[];
-  /** See `Host`. */
-  readonly scope?: object;
+  readonly scope?: Scope;
 }
 
 /** A node instance within a system. */

@@ -1,6 +1,6 @@
 /** Hands a run to the nodes whose state only stands for something else. */
 import { roleOf } from "../define/event.ts";
-import { CONFIRM, type Confirmation } from "../define/host.ts";
+import { CONFIRM, type Confirmation, type Scope } from "../define/host.ts";
 import type { System } from "../define/system.ts";
 import type { Node } from "./actors.ts";
 
@@ -8,17 +8,18 @@ const confirmOf = ({ definition }: Node): Confirmation | undefined => Reflect.ge
 
 export const standsForObject = (node: Node): boolean => confirmOf(node) !== undefined;
 
-export function confirmationOf(nodes: readonly Node[], scope: object): Pick<System<unknown>, "confirmation"> {
+export function confirmationOf(nodes: readonly Node[], scope: Scope): Pick<System<unknown>, "confirmation"> {
   const confirming = nodes.filter(standsForObject);
   if (confirming.length === 0) return {};
   return {
     confirmation: {
+      scope,
       roles: [...new Set(confirming.map(({ identity }) => roleOf(identity.address)))],
-      confirm(start, all, isContinuation = false) {
+      confirm(start, all, extent = "run") {
         for (const node of confirming) {
           const { address } = node.identity;
           const events = all.filter((event) => "node" in event && event.node === address);
-          confirmOf(node)?.({ scope, address, state: start[node.local], events, isContinuation });
+          confirmOf(node)?.({ scope, address, state: start[node.local], events, extent });
         }
       },
     },

@@ -13,7 +13,7 @@ import type { Identity } from "./actors.ts";
 export type HandlerContext = Delivery & Environment & Peers & Exchanging & { readonly [HOST]: Host };
 
 /** Receives what a handler does. */
-export interface Effects extends Pick<Host, "isLinear"> {
+export interface Effects extends Pick<Host, "currentRun"> {
   /** Names the node and the event. */
   what(): string;
   /** Returns a message or event in its stored form, which later changes to the original do not affect. */
@@ -44,7 +44,7 @@ export function handlerContext(identity: Identity, from: Address, effects: Effec
 
   return {
     [EXCHANGED]: effects.listExchanged,
-    [HOST]: { scope: identity.scope, isLinear: effects.isLinear },
+    [HOST]: { scope: identity.scope, currentRun: effects.currentRun },
     from,
     self: address,
     index,

@@ -10,6 +10,7 @@ import type { Counterexample, PropertyResult } from "../analysis/result.ts";
 import { revised } from "../analysis/revised.ts";
 import { NEVER_WAITED } from "../define/continuations.ts";
 import { isReached } from "../define/evaluate.ts";
+import { takeStatesFrom } from "../define/host.ts";
 import { type BuiltStage, type Checkable, propertyNamed } from "../define/model.ts";
 import type { Property } from "../define/property.ts";
 import { begunAt, type System } from "../define/system.ts";
@@ -148,6 +149,8 @@ export async function searchInStages<State>(
 /** Returns a stage's system, starting from the end of `run`. Properties see its states as states of the full model. */
 function systemOf<State>(model: Checkable<State>, part: System<State>, run: Events | undefined): System<State> {
   const { system } = model;
+  takeStatesFrom(part, system);
+  takeStatesFrom(system, part);
   if (run === undefined) return shownWhole(system, part, system.initial[0] ?? []);
   const end = inWhole(model, (whole) => replay(whole, run.initial, run.steps)).states.at(-1) ?? [];
   const values = part.components.map(({ name, isBudget = false }, position) => {

@@ -2,30 +2,44 @@
  * What a node may learn about the engine that runs it, and offer to that engine. Only nodes that keep something outside
  * their state need this (src/objects/). The symbols are registered, because a model may import its own copy of Synod.
  */
+import type { SynodError } from "../errors.ts";
 import type { Value } from "../values/value.ts";
 import type { Address, Event } from "./event.ts";
+
+/** It is the same object for a system and all of its copies, which exchange their states. */
+export interface Scope {
+  /** That of another system, whose states this one is given. */
+  source?: Scope;
+  /** An engine may catch this error and go on, but no later result can be trusted. */
+  failure?: SynodError;
+}
 
 /** The key of the `Host` in a handler's context. */
 export const HOST = Symbol.for("synod.host");
 
 export interface Host {
-  /** It is the same object for a system and all of its copies, which exchange their states. */
-  readonly scope?: object | undefined;
-  /** Set if the engine goes on only from the state that the node's last step has left, or else starts again. */
-  readonly isLinear?: boolean | undefined;
+  readonly scope?: Scope | undefined;
+  /** Set if the engine never returns to an earlier state within a run. It returns another object in each run. */
+  readonly currentRun?: (() => object) | undefined;
 }
 
 /** The key of the `Confirmation` in a node's definition. */
 export const CONFIRM = Symbol.for("synod.confirm");
 
+/**
+ * - `run`: the events from an initial state;
+ * - `continuation`: the events from the end of the last run that was confirmed;
+ * - `dead end`: a run whose verdict rests on all the states that can follow it.
+ */
+export type Extent = "run" | "continuation" | "dead end";
+
 /** A node's part in a run. */
 export interface NodeRun {
-  readonly scope: object;
+  readonly scope: Scope;
   readonly address: Address;
   readonly state: Value;
   readonly events: readonly Event[];
-  /** Whether it goes on from the end of the last run that was confirmed, instead of an initial state. */
-  readonly isContinuation: boolean;
+  readonly extent: Extent;
 }
 
 /** Throws unless what the node really does in a run agrees with what the engines have computed from its states. */
@@ -33,8 +47,25 @@ export type Confirmation = (run: NodeRun) => void;
 
 /** The same for all nodes of a system. */
 export interface RunConfirmation {
+  readonly scope: Scope;
   /** The roles of the nodes that need it. */
   readonly roles: readonly string[];
   /** `start` has the value of each component. */
-  confirm(start: readonly Value[], events: readonly Event[], isContinuation?: boolean): void;
+  confirm(start: readonly Value[], events: readonly Event[], extent?: Extent): void;
+}
+
+interface Confirming {
+  readonly confirmation?: RunConfirmation;
+}
+
+/** Lets a system find the objects behind the states that it is given from another one. */
+export function takeStatesFrom(system: Confirming, source: Confirming): void {
+  const [own, other] = [system.confirmation?.scope, source.confirmation?.scope];
+  if (own !== undefined && other !== undefined && own !== other) own.source = other;
+}
+
+/** Returns the roles whose views a result assumes to be complete. Throws if one of them is known not to be. */
+export function assumedViewsOf({ confirmation }: Confirming): { readonly assumedViews?: readonly string[] } {
+  if (confirmation?.scope.failure !== undefined) throw confirmation.scope.failure;
+  return confirmation === undefined ? {} : { assumedViews: confirmation.roles };
 }

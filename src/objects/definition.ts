@@ -12,7 +12,7 @@ export interface ObjectContext<M extends Message = Message, Recorded = unknown>
     Peers<M>,
     Pick<Environment, "choose" | "resetTimer"> {}
 
-/** A handler changes its object, or returns the one that replaces it. Any other value must be a primitive. */
+/** A handler changes its object or, if that is `immutable`, returns the one that replaces it. */
 // biome-ignore lint/suspicious/noConfusingVoidType: a handler with a block body returns void
 type Successor<Held> = Held | void | null | boolean | number | string;
 
@@ -59,8 +59,8 @@ export interface ObjectNodeDefinition<Held, View, M extends Message, Recorded = 
   /** Returns the object after a crash. Like `create`, it may send messages. */
   load?(saved: Saved, context: NoInfer<ObjectContext<M, Recorded>>): NoInfer<Held>;
   /**
-   * Promises that no handler changes or invalidates the object that it gets. Synod then takes many steps from one
-   * object, instead of building it again for each.
+   * Declares that a handler returns the next object, and neither changes nor invalidates the one that it gets. Synod
+   * then takes many steps from one object, instead of building it again for each.
    */
   readonly immutable?: boolean;
   /** Frees what the garbage collector cannot, such as WebAssembly memory. It is not called for an immutable object. */

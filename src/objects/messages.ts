@@ -13,9 +13,11 @@ export interface Behaviour {
   readonly result: Result;
 }
 
+export class Mismatch extends SynodError {}
+
 export function notDeterministic({ identity, definition }: Stepper, problem: string): SynodError {
   const cause = definition.immutable ? " It is declared `immutable`, so no handler may change it either." : "";
-  return new SynodError("impure", `the object of ${identity.self} is not deterministic: ${problem}`, {
+  return new Mismatch("impure", `the object of ${identity.self} is not deterministic: ${problem}`, {
     hint: `Give the library fixed ids, a fixed clock and fixed random numbers, and share nothing between objects.${cause}`,
   });
 }
@@ -36,7 +38,7 @@ export function incompleteView({ identity }: Stepper, input: Input, first: Behav
     `  in the second ${resultText(second.result, first.result)}`,
     "Add what tells the two objects apart to the view, such as the library's own encoding of its whole state.",
   ];
-  return new SynodError("incompleteView", `the view of ${identity.self} omits something that affects its steps`, {
+  return new Mismatch("incompleteView", `the view of ${identity.self} omits something that affects its steps`, {
     hint: lines.join("\n"),
   });
 }

@@ -7,7 +7,7 @@ import { memoised } from "../base/memo.ts";
 import type { Address, Message } from "../define/event.ts";
 import { type Fields, validateFields } from "../define/fields.ts";
 import { extraArgument, requireForm } from "../define/form.ts";
-import { CONFIRM, type Confirmation, HOST, type Host } from "../define/host.ts";
+import { CONFIRM, type Confirmation, HOST, type Host, type Scope } from "../define/host.ts";
 import { type NodeDefinition, withWarningsOfNode } from "../define/node.ts";
 import { SynodError } from "../errors.ts";
 import { requireKind, sameValue, type Value } from "../values/value.ts";
@@ -80,13 +80,16 @@ type State = Record<string, Value>;
 
 function nodeAround(definition: AnyObjectNode) {
   const { name, on, actions = {}, timers = {}, save, optional = [], hidden = [] } = definition;
-  const tables = new Tables(definition);
+  // A test may call a handler with a context of its own.
+  const withoutSystem: Scope = {};
 
   function step(self: State, cause: Cause, context: EngineContext): void {
-    const { scope = definition, isLinear }: Host = Reflect.get(context, HOST) ?? {};
-    const views = tables.of(scope, context);
+    const { scope = withoutSystem, currentRun }: Host = Reflect.get(context, HOST) ?? {};
+    const views = tableOf(definition, scope, context);
     const before = isDraft(self) ? (original(self) as State) : self;
-    const after = (isLinear ? views.stepInRun(before, cause, context) : views.step(before, cause, context)) as State;
+    const after = (
+      currentRun ? views.stepInRun(currentRun(), before, cause, context) : views.step(before, cause, context)
+    ) as State;
     for (const field of Object.keys(before)) if (!Object.hasOwn(after, field)) delete self[field];
     for (const field of Object.keys(after)) if (!sameValue(before[field], after[field])) self[field] = after[field];
   }
@@ -99,7 +102,7 @@ function nodeAround(definition: AnyObjectNode) {
         return [name, { ...each, run: (self: State, context: EngineContext) => step(self, { kind, name }, context) }];
       }),
     );
-  const confirm: Confirmation = (run) => tables.known(run.scope, run.address)?.confirm(run);
+  const confirm: Confirmation = (run) => tables.get(run.scope)?.get(run.address)?.confirm(run);
   return {
     name,
     // `create` needs the node's address, and may send messages, so the real state comes from `start`.
@@ -119,38 +122,13 @@ function nodeAround(definition: AnyObjectNode) {
   };
 }
 
-/** The tables of all systems that are still in use, with the name of their node. */
-const inUse = new Map<WeakRef<Views>, string>();
-const whenCollected = new FinalizationRegistry<WeakRef<Views>>((table) => inUse.delete(table));
+/** Each node of a system has a table, which lives as long as that system. */
+const tables = new WeakMap<Scope, Map<Address, Views>>();
 
-/** A definition has a table for each system and address, which lives as long as that system. */
-class Tables {
-  private readonly definition: AnyObjectNode;
-  private readonly byScope = new WeakMap<object, Map<Address, Views>>();
-
-  constructor(definition: AnyObjectNode) {
-    this.definition = definition;
-  }
-
-  known(scope: object, address: Address): Views | undefined {
-    return this.byScope.get(scope)?.get(address);
-  }
-
-  of(scope: object, context: EngineContext): Views {
-    const tables = memoised(this.byScope, scope, () => new Map<Address, Views>());
-    return tables.get(context.self) ?? memoised(tables, context.self, () => this.newTable(context));
-  }
-
-  /** A later stage, or the `system` of `recovers`, begins in the state of another system. Its history is portable. */
-  private newTable(context: EngineContext): Views {
-    const node = `${this.definition.name} at ${context.self}`;
-    const table = new Views(new Stepper(this.definition, context), (key) => {
-      const others = [...inUse].filter(([, other]) => other === node).map(([each]) => each.deref());
-      return others.map((each) => each?.historyFor(key)).findLast((history) => history !== undefined);
-    });
-    const reference = new WeakRef(table);
-    inUse.set(reference, node);
-    whenCollected.register(table, reference);
-    return table;
-  }
+function tableOf(definition: AnyObjectNode, scope: Scope, context: EngineContext): Views {
+  const address = context.self;
+  const ofScope = memoised(tables, scope, () => new Map<Address, Views>());
+  return memoised(ofScope, address, () => {
+    return new Views(new Stepper(definition, context), scope, (other) => tables.get(other)?.get(address));
+  });
 }

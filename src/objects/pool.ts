@@ -3,56 +3,48 @@ import { type History, inputsOf } from "./history.ts";
 import { notDeterministic } from "./messages.ts";
 import type { Live, Stepper } from "./stepper.ts";
 
-/** The limit on the objects that are kept for one node. */
-const MOST_OBJECTS = 500;
+/** The limit on the objects that a thread keeps. Those of a finished check make room for the next one. */
+const MOST_OBJECTS = 2000;
 
-export class Pool {
-  private readonly stepper: Stepper;
-  /** The oldest comes first. */
-  private readonly objects = new Map<History, Live>();
+/** The oldest comes first. Two systems may share a history, but not its object. */
+const kept = new Map<History, { readonly stepper: Stepper; readonly live: Live }>();
 
-  constructor(stepper: Stepper) {
-    this.stepper = stepper;
+function discard(history: History): void {
+  const entry = kept.get(history);
+  kept.delete(history);
+  entry?.stepper.dispose(entry.live);
+}
+
+export function keepObject(stepper: Stepper, history: History, live: Live): void {
+  discard(history);
+  kept.set(history, { stepper, live });
+  if (kept.size > MOST_OBJECTS) discard(kept.keys().next().value as History);
+}
+
+/** Returns an object for one step. `verify` gets it if it had to be built. */
+export function objectAfter(stepper: Stepper, history: History, verify: (live: Live) => void): Live {
+  const { immutable } = stepper.definition;
+  const known = borrowed(stepper, history);
+  if (known !== undefined) return known;
+  const missing: History[] = [];
+  let live: Live | undefined;
+  for (let at: History | undefined = history; at !== undefined && live === undefined; at = at.before) {
+    // A mutable object is more useful to the history that it has.
+    live = immutable ? borrowed(stepper, at) : undefined;
+    if (live === undefined) missing.push(at);
   }
+  for (const { input } of missing.reverse()) live = repeated(stepper, live, input);
+  verify(live as Live);
+  if (immutable) keepObject(stepper, history, live as Live);
+  return live as Live;
+}
 
-  keep(history: History, live: Live): void {
-    const { objects } = this;
-    objects.set(history, live);
-    if (objects.size <= MOST_OBJECTS) return;
-    for (const oldest of objects.keys()) {
-      this.stepper.dispose(this.remove(oldest));
-      break;
-    }
-  }
-
-  /** Returns an object for one step. `verify` gets it if it had to be built. */
-  take(history: History, verify: (live: Live) => void): Live {
-    const known = this.borrow(history);
-    if (known !== undefined) return known;
-    const missing: History[] = [];
-    let live: Live | undefined;
-    for (let at: History | undefined = history; at !== undefined && live === undefined; at = at.before) {
-      // A mutable object is more useful to the history that it has.
-      live = this.stepper.definition.immutable ? this.borrow(at) : undefined;
-      if (live === undefined) missing.push(at);
-    }
-    for (const { input } of missing.reverse()) live = repeated(this.stepper, live, input);
-    verify(live as Live);
-    if (this.stepper.definition.immutable) this.keep(history, live as Live);
-    return live as Live;
-  }
-
-  private borrow(history: History): Live | undefined {
-    const live = this.remove(history);
-    if (live !== undefined && this.stepper.definition.immutable) this.objects.set(history, live);
-    return live;
-  }
-
-  private remove(history: History): Live | undefined {
-    const live = this.objects.get(history);
-    this.objects.delete(history);
-    return live;
-  }
+function borrowed(stepper: Stepper, history: History): Live | undefined {
+  const entry = kept.get(history);
+  if (entry?.stepper !== stepper) return undefined;
+  kept.delete(history);
+  if (stepper.definition.immutable) kept.set(history, entry);
+  return entry.live;
 }
 
 /** Returns a new object that has had exactly these inputs. */

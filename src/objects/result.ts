@@ -1,6 +1,6 @@
 /** What a step of an object has done, in a form that can be compared. */
 import { hash } from "node:crypto";
-import { reasonOf } from "../errors.ts";
+import { reasonOf, SynodError } from "../errors.ts";
 import { canonicalText } from "../values/value.ts";
 import type { Output, Step, Stepper } from "./stepper.ts";
 
@@ -10,7 +10,13 @@ export interface Result extends Omit<Step, "after"> {
 }
 
 export function resultOf(stepper: Stepper, { after, ...step }: Step): Result {
-  return { ...step, state: after && stepper.stateOf(after) };
+  try {
+    return { ...step, state: after && stepper.stateOf(after) };
+  } catch (thrown) {
+    // An exception from `view` or `save` is a result of the step too.
+    if (thrown instanceof SynodError) throw thrown;
+    return { ...step, state: undefined, thrown };
+  }
 }
 
 /** A digest takes far less memory than a view. */

@@ -5,7 +5,16 @@ import { isRecord } from "../define/views.ts";
 import { SynodError } from "../errors.ts";
 import { requireFinished } from "../values/purity/call.ts";
 import { freeze } from "../values/purity/freeze.ts";
-import { asKept, canonicalText, deepCopy, pathFrom, requireValue, type Value, whatIs } from "../values/value.ts";
+import {
+  asKept,
+  canonicalText,
+  deepCopy,
+  pathFrom,
+  requireValue,
+  sameValue,
+  type Value,
+  whatIs,
+} from "../values/value.ts";
 import { type AnyObjectNode, type ObjectContext, SAVED } from "./definition.ts";
 import { type Cause, type Input, isCreation } from "./history.ts";
 
@@ -100,16 +109,12 @@ class Channel {
 
   private choose<Option>(self: Address, given: Iterable<Option>): Option {
     const running = this.runningAt(self);
-    const { engine, chose = [], taken } = running;
     // The engine reports anything that is not a collection.
     const options = typeof given === "object" && given !== null && Symbol.iterator in given ? [...given] : given;
-    const chosen = engine && { option: askEngine(running, ({ choose }) => choose(options)) };
-    const texts = chosen && !running.notesOutputs ? [] : [...options].map((each) => canonicalText(each));
-    if (running.notesOutputs) running.outputs.push({ kind: "offers", value: texts.toSorted() });
-    const at = chosen || taken.length >= chose.length ? -1 : texts.indexOf(canonicalText(chose[taken.length]));
-    if (chosen === undefined && at < 0) throw NOT_OFFERED;
-    const option = chosen ? chosen.option : ([...options][at] as Option);
-    taken.push(deepCopy(option));
+    const asked = running.engine && { option: askEngine(running, ({ choose }) => choose(options)) };
+    if (running.notesOutputs) running.outputs.push({ kind: "offers", value: [...options].map(textOf).sort() });
+    const option = asked === undefined ? chosenBefore(running, [...options]) : asked.option;
+    running.taken.push(deepCopy(option));
     return option;
   }
 
@@ -119,6 +124,14 @@ class Channel {
       hint: "A callback must run before the handler returns, and not in `view`, `save`, a promise or a timer. If the library defers it, collect its work in the object, and do that in an action.",
     });
   }
+}
+
+const textOf = (option: unknown): string => canonicalText(option);
+
+function chosenBefore<Option>({ chose = [], taken }: Running, options: readonly Option[]): Option {
+  const at = taken.length < chose.length ? options.findIndex((each) => sameValue(each, chose[taken.length])) : -1;
+  if (at < 0) throw NOT_OFFERED;
+  return options[at] as Option;
 }
 
 function askEngine<Result>(running: Running, ask: (engine: EngineContext) => Result): Result {
@@ -191,9 +204,16 @@ export class Stepper {
     const what = `${this.identity.self}: ${name}`;
     requireFinished(what, returned);
     if (typeof returned !== "object" || returned === null || returned === object) return object;
-    if (isAlike(object, returned)) return returned;
-    throw new SynodError("badReturn", `${what} returns something other than a new version of its object`, {
-      hint: "Either change the object and return nothing, or return one of the same class with all of its fields. An arrow function that returns nothing needs braces.",
+    const { immutable = false } = this.definition;
+    const mayReplace = isAlike(object, returned);
+    if (immutable && mayReplace) return returned;
+    if (!immutable && !mayReplace) return object;
+    if (immutable)
+      throw new SynodError("badReturn", `${what} returns something other than a new version of its object`, {
+        hint: "Return either nothing, or an object of the same class with all of its fields.",
+      });
+    throw new SynodError("badReturn", `${what} returns another object, but its node is not \`immutable\``, {
+      hint: "If the old object stays valid, declare `immutable: true`. Otherwise keep the current one in a field, as in `self.doc = change(self.doc)`, and return nothing. An arrow function needs braces for that.",
     });
   }
 

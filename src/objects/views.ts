@@ -3,10 +3,11 @@
  * first history that has led to it. That is sound only if the view is complete, so other histories that lead to the
  * same view become its *twins*, and must take each of its steps with the same result.
  *
- * The simulator never returns to an earlier state. It keeps one live object, and adds nothing to the table.
+ * The simulator never returns to an earlier state, so its steps use one live object, and add nothing to the table.
  */
 import { memoised } from "../base/memo.ts";
-import type { NodeRun } from "../define/host.ts";
+import type { Event } from "../define/event.ts";
+import type { NodeRun, Scope } from "../define/host.ts";
 import { SynodError } from "../errors.ts";
 import { sameValue } from "../values/value.ts";
 import { SAVED } from "./definition.ts";
@@ -20,16 +21,16 @@ import {
   isSameHistory,
   textOfInput,
 } from "./history.ts";
-import { fieldDifference, notDeterministic } from "./messages.ts";
+import { fieldDifference, Mismatch, notDeterministic } from "./messages.ts";
 import { mismatchOf } from "./mismatch.ts";
-import { builtAfresh, Pool } from "./pool.ts";
+import { builtAfresh, keepObject, objectAfter } from "./pool.ts";
 import { digestOfResult, keyOf, type Result, resultOf } from "./result.ts";
 import type { EngineContext, Live, Stepper } from "./stepper.ts";
 
 interface Entry {
   readonly key: string;
   readonly representative: History;
-  readonly twins: Twin[];
+  twins: Twin[];
   /** By the text of their input. */
   readonly steps: Map<string, Known>;
 }
@@ -39,9 +40,10 @@ interface Entry {
  * - `merged`: from another view, or by a run that is being confirmed;
  * - `silent`: by one step of the representative that leaves the view as it is, but may have filled a buffer;
  * - `next`: by one step of a twin of those kinds, where a difference that was hidden may show later;
- * - `later`: by more steps than that.
+ * - `later`: by more steps than that;
+ * - `in the dead end`: by any number of steps after the latest dead end.
  */
-type Kind = "merged" | "silent" | "next" | "later";
+type Kind = "merged" | "silent" | "next" | "later" | "in the dead end";
 
 interface Twin {
   readonly history: History;
@@ -65,80 +67,90 @@ interface Position {
 const THOROUGH_COMPARISONS = 5000;
 
 const MOST_TWINS: Record<"atFirst" | "afterwards", Record<Kind, number>> = {
-  atFirst: { merged: 2, silent: 32, next: 2, later: 1 },
-  afterwards: { merged: 1, silent: 1, next: 1, later: 0 },
+  atFirst: { merged: 2, silent: 32, next: 2, later: 1, "in the dead end": 1 },
+  afterwards: { merged: 1, silent: 1, next: 1, later: 0, "in the dead end": 1 },
 };
 
 /** `source` is undefined for a step of the representative. */
 function kindAfter(source: Kind | undefined, isSilent: boolean): Kind {
   if (source === undefined) return isSilent ? "silent" : "merged";
+  if (source === "in the dead end") return source;
   return (source === "merged" || source === "silent") && !isSilent ? "next" : "later";
 }
 
 export class Views {
   private readonly stepper: Stepper;
-  private readonly pool: Pool;
+  private readonly scope: Scope;
+  /** Returns the same node's table in another system. */
+  private readonly tableIn: (scope: Scope) => Views | undefined;
   private readonly entries = new Map<string, Entry>();
-  /** Returns a history that another system has for a view. */
-  private readonly elsewhere: (key: string) => History | undefined;
   private readonly pending: (readonly [Entry, Twin, Known])[] = [];
   private comparisons = 0;
   /** Where the simulator is, and where the last confirmed run has ended. */
-  private current: Position | undefined;
+  private current: (Position & { readonly run: object }) | undefined;
   private confirmed: Position | undefined;
-  /** An engine may swallow an error and try again, but no later result can be trusted. */
-  private failure: SynodError | undefined;
 
-  constructor(stepper: Stepper, elsewhere: Views["elsewhere"]) {
+  constructor(stepper: Stepper, scope: Scope, tableIn: Views["tableIn"]) {
     this.stepper = stepper;
-    this.pool = new Pool(stepper);
-    this.elsewhere = elsewhere;
-  }
-
-  historyFor(key: string): History | undefined {
-    return this.entries.get(key)?.representative;
+    this.scope = scope;
+    this.tableIn = tableIn;
   }
 
   /** Takes a step for an engine, and returns the new state. Rethrows what the user's code throws. */
   step(state: object, cause: Cause, engine: EngineContext): object {
-    if (this.failure !== undefined) throw this.failure;
-    const entry = isCreation(cause) ? undefined : this.entryOf(state);
-    const before = entry && this.objectFor(entry.representative, entry.key);
-    const step = this.stepper.take(before, cause, { engine, notesOutputs: true });
-    const result = resultOf(this.stepper, step);
-    const history = this.note(entry, entry?.representative, result);
-    this.release(history, step.after);
-    this.compareTwins();
+    const result = this.guarded(() => {
+      const entry = isCreation(cause) ? undefined : this.entryOf(state);
+      const before = entry && this.objectFor(entry.representative, entry.key);
+      const step = this.stepper.take(before, cause, { engine, notesOutputs: true });
+      const result = resultOf(this.stepper, step);
+      this.release(this.note(entry, entry?.representative, result), step.after);
+      this.compareTwins();
+      return result;
+    });
     if (result.state === undefined) throw result.thrown;
     return result.state;
   }
 
   /** Like `step`, but with the object that has had the very run of the simulator. */
-  stepInRun(state: object, cause: Cause, engine: EngineContext): object {
-    if (this.failure !== undefined) throw this.failure;
-    const position = isCreation(cause) ? undefined : this.positionOf(state);
-    const before = position && this.pool.take(position.history, (live) => this.requireState(live, position.state));
-    const step = this.stepper.take(before, cause, { engine, notesOutputs: false });
-    if (step.after === undefined) throw step.thrown;
-    const after = this.stepper.stateOf(step.after);
-    // The engine discards a step that has reached a bound.
-    if (step.isCutOff && !sameValue(after, state)) this.stepper.dispose(step.after);
-    else {
-      this.current = { history: extended(position?.history, step.input), state: after };
-      this.pool.keep(this.current.history, step.after);
-    }
-    return after;
+  stepInRun(run: object, state: object, cause: Cause, engine: EngineContext): object {
+    return this.guarded(() => {
+      const { stepper, current } = this;
+      const isCurrent = current?.run === run && sameValue(current.state, state);
+      const history = isCreation(cause) ? undefined : isCurrent ? current.history : this.entryOf(state).representative;
+      const before = history && objectAfter(stepper, history, (live) => this.requireState(live, state));
+      const step = stepper.take(before, cause, { engine, notesOutputs: false });
+      if (step.after === undefined) throw step.thrown;
+      const after = stepper.stateOf(step.after);
+      // The engine discards a step that has reached a bound.
+      if (step.isCutOff && !sameValue(after, state)) stepper.dispose(step.after);
+      else {
+        this.current = { run, history: extended(history, step.input), state: after };
+        keepObject(stepper, this.current.history, step.after);
+      }
+      return after;
+    });
   }
 
   /** Gives a new object exactly the node's events, and compares each of its steps with what is known of that view. */
-  confirm({ state: start, events, isContinuation }: NodeRun): void {
-    if (this.failure !== undefined) throw this.failure;
-    const { stepper, confirmed } = this;
-    let state = start as object;
-    let history =
-      isContinuation && confirmed && sameValue(confirmed.state, state)
-        ? confirmed.history
-        : this.entryOf(state).representative;
+  confirm({ state, events, extent }: NodeRun): void {
+    this.guarded(() => {
+      const isAtStart = (position: Position | undefined) => position !== undefined && sameValue(position.state, state);
+      const earlier = extent === "continuation" ? this.related.map((table) => table.confirmed) : [];
+      const history = earlier.find(isAtStart)?.history ?? this.entryOf(state as object).representative;
+      const end = this.follow({ history, state: state as object }, events);
+      if (extent !== "continuation") this.confirmed = end;
+      if (extent === "dead end")
+        for (const entry of this.entries.values())
+          entry.twins = entry.twins.filter(({ kind }) => kind !== "in the dead end");
+      // A verdict on how the run goes on rests on the steps that it has not taken.
+      const kind = extent === "dead end" ? "in the dead end" : "merged";
+      this.addTwin(this.entryOf(end.state), { history: end.history, kind }, "in any case");
+      this.compareTwins();
+    });
+  }
+
+  private follow({ history, state }: Position, events: readonly Event[]): Position {
+    const { stepper } = this;
     let live: Live | undefined = builtAfresh(stepper, history);
     this.requireState(live, state);
     for (const event of events) {
@@ -147,7 +159,7 @@ export class Views {
       const entry = isCreation(input.cause) ? undefined : this.entryOf(state);
       if (entry === undefined) stepper.dispose(live);
       const step = stepper.take(entry && live, input.cause, { chose: input.chose, notesOutputs: true });
-      const result = resultOf(this.stepper, step);
+      const result = resultOf(stepper, step);
       const next = this.note(entry, history, result);
       live = step.after;
       if (result.state === undefined || result.isCutOff) break;
@@ -155,48 +167,62 @@ export class Views {
       state = result.state;
     }
     stepper.dispose(live);
-    if (!isContinuation) this.confirmed = { history, state };
-    // A verdict on how the run goes on rests on the steps that it has not taken.
-    this.addTwin(this.entryOf(state), { history, kind: "merged" }, "in any case");
-    this.compareTwins();
+    return { history, state };
   }
 
-  private positionOf(state: object): Position {
-    const { current } = this;
-    if (current !== undefined && sameValue(current.state, state)) return current;
-    return { history: this.entryOf(state).representative, state };
+  /** This system's scope, and those that its states may come from. */
+  private get scopes(): Scope[] {
+    const scopes = new Set([this.scope]);
+    for (const { source } of scopes) if (source !== undefined) scopes.add(source);
+    return [...scopes];
+  }
+
+  private get related(): Views[] {
+    return this.scopes.flatMap((scope) => this.tableIn(scope) ?? []);
+  }
+
+  /** Remembers that objects have behaved differently, since an engine may catch the error. */
+  private guarded<Returned>(work: () => Returned): Returned {
+    if (this.scope.failure !== undefined) throw this.scope.failure;
+    try {
+      return work();
+    } catch (thrown) {
+      if (thrown instanceof Mismatch) for (const scope of this.scopes) scope.failure = thrown;
+      throw thrown;
+    }
   }
 
   private entryOf(state: object): Entry {
     const key = keyOf(state);
     return memoised(this.entries, key, () => {
-      const { current } = this;
-      const history = current && sameValue(current.state, state) ? current.history : this.elsewhere(key);
-      if (history !== undefined) return newEntry(key, history);
+      for (const { current, entries } of this.related) {
+        const history = current && sameValue(current.state, state) ? current.history : entries.get(key)?.representative;
+        if (history !== undefined) return newEntry(key, history);
+      }
       throw new SynodError("badDefinition", `${this.stepper.identity.self} has a state that no object of it has had`, {
-        hint: "Only the handlers of an object node can change its state, so neither extendNode nor a test can.",
+        hint: "Only the handlers of an object node can make or change its state.",
       });
     });
   }
 
   private objectFor(history: History, key: string): Live {
-    return this.pool.take(history, (live) => {
+    return objectAfter(this.stepper, history, (live) => {
       if (keyOf(this.stepper.stateOf(live)) === key) return;
       const state = this.stepper.stateOf(builtAfresh(this.stepper, history));
       this.requireState(live, state);
-      this.fail(notDeterministic(this.stepper, "the same steps lead to another view than before"));
+      throw notDeterministic(this.stepper, "the same steps lead to another view than before");
     });
   }
 
   private requireState(live: Live, expected: object): void {
     const state = this.stepper.stateOf(live);
     if (sameValue(state, expected)) return;
-    this.fail(notDeterministic(this.stepper, `after the same steps, ${fieldDifference(expected, state)}`));
+    throw notDeterministic(this.stepper, `after the same steps, ${fieldDifference(expected, state)}`);
   }
 
   /** Keeps an object only if the table has its history. */
   private release(history: History | undefined, live: Live | undefined): void {
-    if (history !== undefined && live !== undefined) this.pool.keep(history, live);
+    if (history !== undefined && live !== undefined) keepObject(this.stepper, history, live);
     else this.stepper.dispose(live);
   }
 
@@ -230,18 +256,20 @@ export class Views {
     if (known === undefined) {
       entry.steps.set(text, step);
       for (const twin of [{ history: entry.representative, kind: "merged" } as const, ...entry.twins])
-        if (!isSameHistory(twin.history, step.history)) this.pending.push([entry, twin, step]);
+        if (twin.kind === "in the dead end" || !isSameHistory(twin.history, step.history))
+          this.pending.push([entry, twin, step]);
     }
     // If one history gives two results, the audit can say better why.
     else if (known.digest !== step.digest && known.history !== step.history)
-      this.fail(mismatchOf(this.stepper, step.input, known.history, step.history));
+      throw mismatchOf(this.stepper, step.input, known.history, step.history);
   }
 
   private addTwin(entry: Entry, twin: Twin, when: "if there is room" | "in any case" = "if there is room"): boolean {
     const { representative, twins, steps } = entry;
-    if ([representative, ...twins.map(({ history }) => history)].some((each) => isSameHistory(each, twin.history)))
-      return false;
     const alike = twins.filter(({ kind }) => kind === twin.kind);
+    // Within a dead end, even a known history is followed again, since its successors may have had no room.
+    const known = twin.kind === "in the dead end" ? [] : [representative, ...twins.map(({ history }) => history)];
+    if (known.some((each) => isSameHistory(each, twin.history))) return false;
     const room = MOST_TWINS[this.comparisons < THOROUGH_COMPARISONS ? "atFirst" : "afterwards"][twin.kind];
     if (alike.length >= room && when === "if there is room") return false;
     if (alike.length > room) twins.splice(twins.indexOf(alike.at(-1) as Twin), 1);
@@ -258,11 +286,6 @@ export class Views {
       const step = this.stepper.take(before, input.cause, { chose: input.chose, notesOutputs: true });
       this.release(this.note(entry, history, resultOf(this.stepper, step), kind), step.after);
     }
-  }
-
-  private fail(failure: SynodError): never {
-    this.failure = failure;
-    throw failure;
   }
 }
 

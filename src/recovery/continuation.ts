@@ -10,6 +10,7 @@ import { memoised } from "../base/memo.ts";
 import type { Zone } from "../define/clocks.ts";
 import { currentTally } from "../define/continuations.ts";
 import type { Address } from "../define/event.ts";
+import { takeStatesFrom } from "../define/host.ts";
 import type { Projection, Read, System } from "../define/system.ts";
 import { frozen } from "../define/views.ts";
 import { SynodError } from "../errors.ts";
@@ -170,6 +171,7 @@ export function continuing<State, Outcome extends object>(setupFor: (source: Sys
     if (known.get(system)?.cluster.isFull) known.delete(system);
     const continuation = memoised(known, system, () => new Continuation<State, Outcome>(setupFor(system)));
     const { work } = continuation.cluster;
+    takeStatesFrom(continuation.cluster.system, system);
     continuation.begin(read, stopped);
     try {
       return run(continuation);

@@ -14,9 +14,9 @@ export function uncheckedTexts(unchecked: readonly UncheckedProperty[]): string[
 
 const isPass = ({ verdict }: Result): boolean => verdict === "held" || verdict === "no-failure";
 
-/** Lists the properties that a pass has not checked, and what its bounds leave out. Other results have no such list. */
+/** Lists what a pass has not checked, and what it assumes. An incomplete view may also have hidden a witness. */
 export function omissionTexts(result: Result): string[] {
-  if (!isPass(result)) return [];
+  if (!isPass(result)) return result.verdict === "inconclusive" ? present(assumedViewsText(result)) : [];
   const { unchecked = [], leavesOut } = result;
   return present(
     ...uncheckedTexts(unchecked),

@@ -59,7 +59,7 @@ export function snapshotOfBytes(bytes: Uint8Array): Uint8Array {
 }
 
 /** Like `snapshotOfBytes`, but always returns a new object. */
-export function newSnapshot(bytes: Uint8Array): Uint8Array {
+function newSnapshot(bytes: Uint8Array): Uint8Array {
   const snapshot = copyOfBytes(bytes);
   registry.snapshots.set(snapshot, presentText(snapshot));
   return snapshot;

@@ -3,15 +3,23 @@ import * as fc from "fast-check";
 import {
   actorSystem,
   always,
+  alwaysEventually,
   bag,
   check,
+  defineModel,
   defineNode,
   defineObjectNode,
+  endsOnlyWhen,
+  extendNode,
   fifo,
+  integer,
+  possible,
+  recovers,
   scenario,
   schedules,
   shrink,
   simulate,
+  sometimes,
   step,
   violation,
 } from "synod";
@@ -128,9 +136,64 @@ describe("an object node", () => {
     expect(await check(model)).toMatchObject({ verdict: "held", distinct: 3 });
   });
 
-  test.each([false, true])("may return its next object (immutable: %s)", async (immutable) => {
+  test("returns its next object if it is immutable", async () => {
     const run = ({ count }, { choose }) => Object.assign(new Counter(), { count: count + choose([1, 2]) });
-    expect(await check(counterModel({ ...adding(run), immutable }))).toMatchObject({ verdict: "held", distinct: 5 });
+    expect(await check(counterModel({ ...adding(run), immutable: true }))).toMatchObject({
+      verdict: "held",
+      distinct: 5,
+    });
+  });
+
+  test("may return an unrelated result of its library", async () => {
+    const model = counterModel(adding((self) => new Map([["count", self.count++]])));
+    expect(await check(model)).toMatchObject({ verdict: "held", distinct: 4 });
+  });
+
+  test("gets a new object in each simulated run", async () => {
+    let most = 0;
+    const create = () => ({ count: 0, steps: 0 });
+    const run = (self) => {
+      most = Math.max(most, ++self.steps);
+      self.count = 1 - self.count;
+    };
+    await simulate(counterModel({ create, actions: { flip: { run } } }), {
+      seed: 1,
+      runs: 20,
+      depth: 10,
+      strategy: "in-place",
+    });
+    expect(most).toBeLessThan(20);
+  });
+
+  test("recovers in another system with its own histories", async () => {
+    const systemFor = (by) => {
+      const timers = { finish: { run: (self) => Object.assign(self, { count: -1 }) } };
+      const add = {
+        enabled: ({ count }) => count >= 0 && count < 8,
+        run: (self) => Object.assign(self, { count: self.count + by }),
+      };
+      return counterModel({ actions: { add }, timers }).system;
+    };
+    const isFinished = ({ nodes }) => nodes.counter[0].count < 0;
+    const models = [1, 2].map((by) => modelOf(systemFor(by), recovers("ends", isFinished, { system: systemFor(by) })));
+    for (const model of models.toReversed()) expect((await check(model)).verdict).toBe("held");
+  });
+
+  test("takes its objects from one stage to the next", async () => {
+    const model = defineModel({
+      name: "staged",
+      about: "a counter in two stages",
+      parameters: { most: integer({ default: 6, max: 9, about: "the last count" }) },
+      configurations: [{ name: "", about: "staged", stages: [{ set: { most: 3 }, reach: "two" }, {}] }],
+      build({ most }) {
+        const add = { ...COUNTER.actions.add, enabled: ({ count }) => count < most };
+        const two = sometimes("two", ({ nodes }) => nodes.counter[0].count === 2);
+        const small = always("small", ({ nodes }) => (nodes.counter[0].count < 5 ? undefined : violation("large")));
+        return { system: counterModel({ actions: { add } }).system, properties: [two, small] };
+      },
+    });
+    const { properties } = await check(model.configured(""));
+    expect(properties[0].counterexample.steps).toHaveLength(5);
   });
 
   test("may keep and change its message", async () => {
@@ -159,9 +222,9 @@ describe("an object node", () => {
       expect(live.has(self)).toBe(true);
       self.count = self.count * 2 + choose([1, 2]);
     };
-    const actions = { add: { enabled: ({ count }) => count < 511, run } };
-    expect(await check(counterModel({ create, dispose, actions }))).toMatchObject({ verdict: "held", distinct: 1023 });
-    expect(most).toBeLessThan(510);
+    const actions = { add: { enabled: ({ count }) => count < 4095, run } };
+    expect(await check(counterModel({ create, dispose, actions }))).toMatchObject({ verdict: "held", distinct: 8191 });
+    expect(most).toBeLessThan(2010);
   });
 });
 
@@ -271,7 +334,10 @@ describe("an incomplete view", () => {
     const touch = (self, { choose }) => {
       self.isBuffered ||= choose([1, 2, 3, 4, 5, 6, 7, 8]) === 6;
     };
-    const add = { ...COUNTER.actions.add, run: (self) => ({ count: self.count + (self.isBuffered ? 2 : 1) }) };
+    const add = {
+      ...COUNTER.actions.add,
+      run: (self) => Object.assign(self, { count: self.count + (self.isBuffered ? 2 : 1) }),
+    };
     const model = counterModel({ create: () => ({ count: 0 }), actions: { touch: { run: touch }, add } });
     await expect(check(model)).rejects.toMatchObject({ code: "SYN042", hint: expect.stringContaining("choosing 6") });
   });
@@ -281,6 +347,57 @@ describe("an incomplete view", () => {
     const tick = { run: (self, { record }) => record(self.count === 3 && self.ticks++ > 0) };
     const error = await check(counterModel({ ...changes, actions: { ...COUNTER.actions, tick } })).catch((e) => e);
     expect(error.hint.match(/\d {2}tick/g)).toHaveLength(1);
+  });
+
+  /** A correct node hides a token, tells its peer, and finishes some steps later when the peer echoes it. */
+  function echoing() {
+    const pick = (self, { choose, send }) => {
+      Object.assign(self, { phase: 1, token: choose([1, 2, 3, 4, 5, 6, 7, 8]) === 8 });
+      send("peer 0", { type: "tell", token: self.token });
+    };
+    const tick = (self, { send }) => ++self.phase === 4 && send("peer 0", { type: "ask" });
+    const node = defineObjectNode({
+      name: "node",
+      create: () => ({ phase: 0, token: false }),
+      view: ({ phase }) => ({ phase }),
+      actions: { pick: { enabled: ({ phase }) => phase === 0, run: pick } },
+      timers: { tick: { enabled: ({ phase }) => phase > 0 && phase < 4, run: tick } },
+      on: { echo: (self, { token }) => token === self.token && self.phase++ },
+    });
+    const peer = defineNode({
+      name: "peer",
+      initial: () => ({ token: false }),
+      on: {
+        tell(self, { token }) {
+          self.token = token;
+        },
+        ask: ({ token }, _, { send }) => send("node 0", { type: "echo", token }),
+      },
+    });
+    return actorSystem({ nodes: { node: [node], peer: [peer] }, network: fifo() });
+  }
+
+  const isIdle = ({ nodes }) => [0, 5].includes(nodes.node[0].phase);
+
+  test.each([
+    ["possible", () => possible("idle", isIdle)],
+    ["endsOnlyWhen", () => endsOnlyWhen("idle", isIdle)],
+    ["alwaysEventually", () => alwaysEventually("idle", isIdle)],
+    ["recovers", () => recovers("idle", isIdle)],
+    ["recovers in another system", () => recovers("idle", isIdle, { system: echoing() })],
+  ])("does not make a correct node violate %s", async (_, property) => {
+    await expect(check(modelOf(echoing(), property()))).rejects.toMatchObject({ code: "SYN042" });
+  });
+
+  test("is reported even if only the advice on the timeout budget has found it", async () => {
+    const pick = (self, { choose }) => Object.assign(self, { count: 1, hidden: choose([1, 2]) });
+    const reveal = (self) => Object.assign(self, { count: 1 + self.hidden });
+    const changes = {
+      optional: ["reveal"],
+      actions: { pick: { enabled: ({ count }) => count === 0, run: pick } },
+      timers: { reveal: { enabled: ({ count }) => count === 1, run: reveal } },
+    };
+    await expect(check(counterModel(changes, { faults: { timeout: 0 } }))).rejects.toMatchObject({ code: "SYN042" });
   });
 
   test("is noticed if a crash loses what the view hides", async () => {
@@ -298,6 +415,10 @@ describe("an incomplete view", () => {
 
 describe("a mistake in an object node", () => {
   let created = 0;
+
+  test("is refused: an extension", () => {
+    expect(() => extendNode(defineObjectNode(COUNTER), {})).toThrow("cannot extend the object node counter");
+  });
 
   test.each([
     ["an id from a shared counter", { create: () => ({ count: -created++ }) }, "SYN013"],
@@ -323,7 +444,9 @@ describe("a mistake in an object node", () => {
     ["a view that is a string", { view: String }, "SYN017"],
     ["no object", { create: () => undefined }, "SYN017"],
     ["an asynchronous handler", adding(async (self) => void self.count++), "SYN017"],
-    ["an unrelated result", adding(() => new Map()), "SYN017"],
+    ["an unrelated result instead of the next object", { ...adding(() => new Map()), immutable: true }, "SYN017"],
+    ["a next object without `immutable`", adding(() => new Counter()), "SYN017"],
+    ["an exception in `view`", { view: ({ count }) => ({ count: JSON.parse(count > 0 ? "{" : "0") }) }, "SYN010"],
     ["an exception", adding(() => JSON.parse("{")), "SYN010"],
     ["`save` without `load`", { save: () => 0 }, "SYN006"],
     ["an action without `run`", { actions: { add: {} } }, "SYN006"],

@@ -15,7 +15,7 @@ import {
 export type Message = { type: "letters"; letters: string[] };
 
 /** A grow-only set, which reports its own changes to a listener. */
-export class Letters {
+class Letters {
   readonly #letters = new Set<string>();
   readonly #onAdded: (letters: string[]) => void;
 
@@ -68,7 +68,7 @@ function peer(savesAll: boolean) {
 
 type State = { nodes: { peer: readonly { text: string }[] } };
 
-export const converges = recovers<State>("converges", ({ nodes }) => nodes.peer[0]?.text === nodes.peer[1]?.text);
+const converges = recovers<State>("converges", ({ nodes }) => nodes.peer[0]?.text === nodes.peer[1]?.text);
 
 export default defineModel({
   name: "letters",

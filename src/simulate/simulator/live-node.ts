@@ -106,6 +106,8 @@ export class LiveNode {
   /** Each step replaces it. */
   state: Fields = {};
   random!: Random;
+  /** Each run replaces it. */
+  currentRun: object = {};
   private readonly definition: AnyNode;
   private readonly reducerNamed: (action: string) => Reducer;
   private readonly whatGuards: string;
@@ -249,7 +251,7 @@ export class LiveNode {
   }
 
   private readonly effects: Effects = {
-    isLinear: true,
+    currentRun: () => this.currentRun,
     what: () => this.address,
     keep: copy,
     send: (to, message, written) => {
