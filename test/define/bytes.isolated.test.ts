@@ -7,6 +7,7 @@ import {
   type Checkable,
   canonicalText,
   check,
+  type Draft,
   defineNode,
   type Failure,
   initialTransition,
@@ -19,7 +20,7 @@ import {
   transitionSystem,
   violation,
 } from "synod";
-import { describe, expect, test } from "vitest";
+import { describe, expect, expectTypeOf, test } from "vitest";
 import { bytesSystem, isolated, summed } from "../fixtures/bytes.ts";
 import { modelOf } from "../model-of.ts";
 
@@ -180,6 +181,10 @@ describe("a function that may only read gets SYN011 for changing bytes", () => {
     await expect(check(model(), { engine: "diagrams" })).rejects.toMatchObject(error);
     await expect(simulate(model(), { runs: 50, seed: 1 })).rejects.toMatchObject(error);
   });
+});
+
+test("the bytes of a draft can be passed to a library", () => {
+  expectTypeOf<Draft<{ data: Uint8Array; buffer: Buffer }>>().toExtend<{ data: Uint8Array; buffer: Buffer }>();
 });
 
 class Doc {}

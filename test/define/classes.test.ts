@@ -1,5 +1,4 @@
-// The error for a class instance in a state points to the docs on extracting a reducer.
-import { readFileSync } from "node:fs";
+// The error for a class instance in a state points to the guide on libraries.
 import { canonicalText, type SynodError } from "synod";
 import { expect, test } from "vitest";
 
@@ -11,15 +10,11 @@ function hintFor(value: unknown): string | undefined {
   }
 }
 
-test("the hint for a class instance links to a section that exists", () => {
+test("the hint for a class instance names defineObjectNode and its guide", () => {
   class Voter {}
-  const [, page, anchor] = /node_modules\/synod\/(docs\/\S+)#([\w-]+)/.exec(hintFor(new Voter()) ?? "") ?? [];
-  expect(page).toBeDefined();
-  const headings = readFileSync(new URL(`../../${page}`, import.meta.url), "utf8").match(/(?<=^#+ ).*/gm);
-  expect(headings?.map((heading) => heading.toLowerCase().replaceAll(" ", "-"))).toContain(anchor);
+  expect(hintFor(new Voter())).toMatch(/defineObjectNode: see node_modules\/synod\/docs\/guides\/libraries\.md$/);
 });
 
-test.each([new Date(0), /a/, new Uint8Array(1), Buffer.from("a"), new Error("a"), Number.NaN])(
-  "the hint for %o, which has no reducer to extract, does not",
-  (value) => expect(hintFor(value)).toMatch(/^Use null.*Map or Set\.$/),
+test.each([new Date(0), /a/, new Error("a"), Number.NaN])("the hint for %o, which is built in, does not", (value) =>
+  expect(hintFor(value)).toMatch(/^Use null.*Map, Set or Uint8Array\.$/),
 );

@@ -86,7 +86,7 @@ export const engineFaults: readonly CaughtByTest[] = [
   {
     what: "a guard in a random run saw copies of equal objects, and enabled a step that the search does not have",
     file: "src/walk/working-copy.ts",
-    right: "if (this.isReadOnly) return part?.value;",
+    right: "if (this.isReadOnly) return watchingBytes(part?.value);",
     wrong: "",
     test: "test/simulate/in-place.test.ts",
     name: "a guard that compares equal objects",
