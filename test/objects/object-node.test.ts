@@ -220,10 +220,10 @@ describe("an object node", () => {
     const dispose = (counter) => expect(live.delete(counter)).toBe(true);
     const run = (self, { choose }) => {
       expect(live.has(self)).toBe(true);
-      self.count = self.count * 2 + choose([1, 2]);
+      self.count = self.count * 50 + choose(Array.from({ length: 50 }, (_, at) => at + 1));
     };
-    const actions = { add: { enabled: ({ count }) => count < 4095, run } };
-    expect(await check(counterModel({ create, dispose, actions }))).toMatchObject({ verdict: "held", distinct: 8191 });
+    const actions = { add: { enabled: ({ count }) => count <= 50, run } };
+    expect(await check(counterModel({ create, dispose, actions }))).toMatchObject({ verdict: "held", distinct: 2551 });
     expect(most).toBeLessThan(2010);
   });
 });
@@ -393,7 +393,6 @@ describe("an incomplete view", () => {
     const pick = (self, { choose }) => Object.assign(self, { count: 1, hidden: choose([1, 2]) });
     const reveal = (self) => Object.assign(self, { count: 1 + self.hidden });
     const changes = {
-      optional: ["reveal"],
       actions: { pick: { enabled: ({ count }) => count === 0, run: pick } },
       timers: { reveal: { enabled: ({ count }) => count === 1, run: reveal } },
     };
