@@ -54,3 +54,17 @@ export class Prices {
     return { blocks: Math.min(blocks, WARM_UP), effects: Math.min(effects, WARM_UP) };
   }
 }
+
+/** Computing a step costs about as much as storing this many states one by one. */
+const STATES_PER_STEP = 32;
+/** The first steps of every model yield few states, because they have yet to be combined. */
+const ENOUGH_STEPS = 3000;
+
+/**
+ * Diagrams gain by applying a step to many states at once, but must compute every step, as the explicit search does. If
+ * that is most of the job, no order helps them, and being ahead means only that they took the steps in another order.
+ * The explicit search then finishes about as soon, and finds a violation sooner because it goes by depth.
+ */
+export function reusesSteps({ states, steps }: { readonly states: number; readonly steps: number }): boolean {
+  return steps < ENOUGH_STEPS || states >= STATES_PER_STEP * steps;
+}

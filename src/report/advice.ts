@@ -1,6 +1,7 @@
 /** Chooses what to advise after a search. Without `--verbose`, only one that has not finished gets any advice. */
 import { isSafety } from "../analysis/conclusion.ts";
 import { type CheckResult, isFromDiagrams, type Remedy } from "../analysis/result.ts";
+import { reusesSteps } from "../engine/costs.ts";
 import { growthTexts } from "./account.ts";
 import { indented, type Layout, printable } from "./parts/layout.ts";
 import { commandLines } from "./parts/trace-text.ts";
@@ -18,6 +19,8 @@ const REMEDIES: Readonly<Record<Remedy, string>> = {
   reduce: "add --reduce, which gives the same verdicts and may need fewer states",
   external: "add --external 2, which checks only safety, in the runs with at most 2 timeouts, actions and faults",
 };
+
+const OTHER_ENGINE = "add --engine explicit, since decision diagrams gain little on this model";
 
 const SMALLER_LEVEL =
   'make the level smaller with fewer requests, no losses, or `noop: "leave"` in the network; ' +
@@ -57,14 +60,17 @@ function nextSteps(result: CheckResult, check: string | undefined): NextStep[] {
   return [...kinds.flatMap((steps) => steps.slice(0, 1)), ...kinds.flatMap((steps) => steps.slice(1))];
 }
 
-function optionsFor({ remedies = [], engine, properties }: CheckResult): NextStep[] {
+function optionsFor({ remedies = [], engine, distinct, properties }: CheckResult): NextStep[] {
   const isGoodAdvice: Readonly<Record<Remedy, boolean>> = {
     // Only the explicit search can be reduced, which helps little once diagrams have overtaken it.
     reduce: !isFromDiagrams(engine),
     // Such a search passes without deciding the other kinds of property, and so would hide their violations.
     external: properties.every(isSafety),
   };
-  return remedies.filter((each) => isGoodAdvice[each]).map((each) => ({ text: REMEDIES[each] }));
+  const texts = remedies.filter((each) => isGoodAdvice[each]).map((each) => REMEDIES[each]);
+  // The other engine comes first, because it gives up no runs.
+  const isWrongEngine = isFromDiagrams(engine) && !reusesSteps({ states: distinct, steps: engine.effects });
+  return [...(isWrongEngine ? [OTHER_ENGINE] : []), ...texts].map((text) => ({ text }));
 }
 
 /** Returns the commands that go on with random runs, if the check has made some or has run out of time or memory. */

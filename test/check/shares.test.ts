@@ -36,13 +36,23 @@ test("diagrams lead in a large space, after the first random runs", () => {
 });
 
 test("after their trial, diagrams lead only while they find states faster", () => {
-  expect(leaderOf({ explicit: large, diagrams: { work: 6 * SECOND, states: 5e6 } })).toBe("diagrams");
-  expect(leaderOf({ explicit: large, diagrams: { work: 6 * SECOND, states: 1e5 } })).toBe("explicit");
+  expect(leaderOf({ explicit: large, diagrams: { work: 6 * SECOND, states: 5e6, steps: 1000 } })).toBe("diagrams");
+  expect(leaderOf({ explicit: large, diagrams: { work: 6 * SECOND, states: 1e5, steps: 1000 } })).toBe("explicit");
+});
+
+test("diagrams that find few states per step lose the lead, even during their trial, until that changes", () => {
+  const sharing = new Sharing(false);
+  const leaderAt = (seconds: number, states: number, steps: number) =>
+    leaderOf({ explicit: large, diagrams: { work: seconds * SECOND, states, steps } }, sharing);
+  expect(leaderAt(0.1, 500, 500)).toBe("diagrams");
+  expect(leaderAt(1, 40_000, 8000)).toBe("explicit");
+  expect(leaderAt(5, 2e6, 200_000)).toBe("explicit");
+  expect(leaderAt(6, 1e8, 200_000)).toBe("diagrams");
 });
 
 test("an explicit search that has become fast takes the lead, however slowly it began", () => {
   const sharing = new Sharing(false);
-  const diagrams = { work: 12 * SECOND, states: 2e6 };
+  const diagrams = { work: 12 * SECOND, states: 2e6, steps: 1000 };
   const leaderAt = (states: number, seconds: number) =>
     leaderOf({ explicit: searchOf(states, 1.5, seconds), diagrams }, sharing);
   expect([leaderAt(10_000, 4), leaderAt(1e6, 8)]).toEqual(["diagrams", "explicit"]);
@@ -52,7 +62,7 @@ test("no method starves in a long check, whatever the forecast", () => {
   const random = { work: 10 * SECOND, depth: 300 };
   for (const growth of [1.01, 1.5, 2.1, 4])
     for (const states of [0, 1e4, 1e7, 1e12]) {
-      const diagrams = { work: 20 * SECOND, states };
+      const diagrams = { work: 20 * SECOND, states, steps: 1000 };
       const explicit = searchOf(1e5, growth, 20);
       const shares = new Sharing(false).sharesFor({ explicit, diagrams, random });
       const slowdownOf = (share: number) => sum(Object.values(shares)) / share;
@@ -102,20 +112,20 @@ test("diagrams do not hold up an explicit search that is needed anyway", () => {
 test("random runs lead in a space that explodes, unless diagrams are far ahead", () => {
   const explicit = searchOf(200_000, 3, 1);
   expect(leaderOf({ explicit })).toBe("random");
-  expect(leaderOf({ explicit, diagrams: { work: SECOND, states: 1e12 } })).toBe("diagrams");
+  expect(leaderOf({ explicit, diagrams: { work: SECOND, states: 1e12, steps: 1000 } })).toBe("diagrams");
 });
 
 test("diagrams that were far ahead keep the lead after a restart, until they are the slower engine", () => {
   const explicit = searchOf(200_000, 3, 1);
   const sharing = new Sharing(false);
   const leaderAfter = (seconds: number) =>
-    leaderOf({ explicit, diagrams: { work: seconds * SECOND, states: 1e7 } }, sharing);
+    leaderOf({ explicit, diagrams: { work: seconds * SECOND, states: 1e7, steps: 1000 } }, sharing);
   expect([0.25, 3, 100].map(leaderAfter)).toEqual(["diagrams", "diagrams", "random"]);
 });
 
 test("slower diagrams take the lead in a space that explodes after more random runs", () => {
   const explicit = searchOf(200_000, 3, 1);
-  const diagrams = { work: 3 * SECOND, states: 1e7 };
+  const diagrams = { work: 3 * SECOND, states: 1e7, steps: 1000 };
   const leaderAfter = (seconds: number) =>
     leaderOf({ explicit, diagrams, random: { work: seconds * SECOND, depth: 300 } });
   expect([20, 40].map(leaderAfter)).toEqual(["random", "diagrams"]);

@@ -21,6 +21,11 @@ const linesOf = (result: CheckResult, verbose = false) =>
 test.each([
   ["an explicit search", {}, ["--reduce", "synod simulate m"]],
   ["decision diagrams", { engine: { ...held.engine, levels: 9 } }, ["--external", "synod simulate m"]],
+  [
+    "decision diagrams with few states per step",
+    { engine: { ...held.engine, levels: 9, effects: 60_000 }, distinct: 300_000 },
+    ["--engine explicit", "synod simulate m"],
+  ],
   ["a growing field", { growth: { ...growth, field: "term" } }, ["store less", "--reduce"]],
 ])("there are two next steps for %s", (_, change, steps) => {
   const expected = ["fastest growing", ...steps].map((text) => expect.stringContaining(text));
