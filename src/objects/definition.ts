@@ -53,7 +53,7 @@ export interface ObjectNodeDefinition<Held, View, M extends Message, Recorded = 
   readonly timers?: Readonly<Record<string, ObjectTimer<NoInfer<Held>, NoInfer<View>, NoInfer<M>, NoInfer<Recorded>>>>;
   /**
    * Returns the plain data that a crash would leave. It is called after every step, and its result is the hidden field
-   * `saved` of the state. Without it, the node never crashes.
+   * `saved` of the state. It must not change the object. Without it, the node never crashes.
    */
   save?(object: NoInfer<Held>): Saved;
   /** Returns the object after a crash. Like `create`, it may send messages. */

@@ -22,10 +22,26 @@ export function notDeterministic({ identity, definition }: Stepper, problem: str
   });
 }
 
+export function changedByView({ identity, definition }: Stepper, problem: string): SynodError {
+  const functions = definition.save === undefined ? "`view`" : "`view` or `save`";
+  return new Mismatch("impure", `${functions} changes the object of ${identity.self}: ${problem}`, {
+    hint: `The second value is that without the earlier calls of ${functions}. Use a method that only reads, and commit or flush in the handlers.`,
+  });
+}
+
 /** Returns the first field in which two states differ, with both of its values. */
-export function fieldDifference(a: object, b: object): string {
-  const [field = "", first, second] = differingFields(a, b)[0] ?? [];
-  return `${field} is ${valueText(first)}, and then ${valueText(second)}`;
+export function fieldDifference(a: object, b: object): string | undefined {
+  const [[field, first, second] = []] = differingFields(a, b);
+  return field && `${field} is ${valueText(first)}, and then ${valueText(second)}`;
+}
+
+/** Names the last steps of a history in one line. */
+export function stepsText(history: History): string {
+  const names = stepsOf(history).map(({ cause }) => {
+    return cause.kind === "deliver" ? cause.message.type : "name" in cause ? cause.name : cause.kind;
+  });
+  const shown = names.length > MOST.steps ? ["…", ...names.slice(-MOST.steps)] : names;
+  return `after ${printable(shown.join(", ")) || "create"}`;
 }
 
 export function incompleteView({ identity }: Stepper, input: Input, first: Behaviour, second: Behaviour): SynodError {
@@ -36,7 +52,7 @@ export function incompleteView({ identity }: Stepper, input: Input, first: Behav
     `the view is the same, but then ${inputText(input)}`,
     `  in the first case ${resultText(first.result, second.result)}`,
     `  in the second ${resultText(second.result, first.result)}`,
-    "Add what tells the two objects apart to the view, such as the library's own encoding of its whole state.",
+    "Add what tells the two objects apart to the view, such as buffered updates or the state of a session. If they only encode the same content differently, use a canonical encoding.",
   ];
   return new Mismatch("incompleteView", `the view of ${identity.self} omits something that affects its steps`, {
     hint: lines.join("\n"),

@@ -1,10 +1,17 @@
-/** Finds out why two histories with one view have taken a step differently. */
+/** Finds out why two objects that should be alike are not. */
 import type { SynodError } from "../errors.ts";
 import { extended, type History, type Input, inputsOf } from "./history.ts";
-import { type Behaviour, incompleteView, notDeterministic } from "./messages.ts";
+import {
+  type Behaviour,
+  changedByView,
+  fieldDifference,
+  incompleteView,
+  notDeterministic,
+  stepsText,
+} from "./messages.ts";
 import { builtAfresh } from "./pool.ts";
 import { digestOfResult, keyOf, resultOf } from "./result.ts";
-import type { Stepper } from "./stepper.ts";
+import type { Live, Stepper } from "./stepper.ts";
 
 /** The limit on the attempts to shorten one history. */
 const MOST_ATTEMPTS = 100;
@@ -12,6 +19,16 @@ const MOST_ATTEMPTS = 100;
 interface Trial extends Behaviour {
   /** It stands for both the view before the step and the step's result. */
   readonly digest: string;
+}
+
+/** Returns an object that has been built again, if it has the view that its history had at first. */
+export function requireView(stepper: Stepper, history: History, live: Live, key: string): Live {
+  const state = stepper.stateOf(live);
+  if (keyOf(state) === key) return live;
+  const viewed = stepper.stateOf(builtAfresh(stepper, history, (each) => stepper.stateOf(each)));
+  const difference = fieldDifference(viewed, state);
+  const problem = `${stepsText(history)}, ${difference ?? "its state is not what it was the first time"}`;
+  throw keyOf(viewed) === key ? changedByView(stepper, problem) : notDeterministic(stepper, problem);
 }
 
 /** Repeats both steps on new objects, so that the view is blamed only if the histories alone make the difference. */

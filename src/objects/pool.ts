@@ -47,9 +47,14 @@ function borrowed(stepper: Stepper, history: History): Live | undefined {
   return entry.live;
 }
 
-/** Returns a new object that has had exactly these inputs. */
-export function builtAfresh(stepper: Stepper, history: History): Live {
-  return inputsOf(history).reduce<Live | undefined>((live, input) => repeated(stepper, live, input), undefined) as Live;
+/** Returns a new object that has had exactly these inputs. `between` gets it before each step. */
+export function builtAfresh(stepper: Stepper, history: History, between?: (live: Live) => void): Live {
+  let live: Live | undefined;
+  for (const input of inputsOf(history)) {
+    if (live !== undefined) between?.(live);
+    live = repeated(stepper, live, input);
+  }
+  return live as Live;
 }
 
 function repeated(stepper: Stepper, before: Live | undefined, { cause, chose }: History["input"]): Live {

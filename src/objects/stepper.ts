@@ -20,7 +20,7 @@ import { type Cause, type Input, isCreation } from "./history.ts";
 
 export type EngineContext = HandlerContext<Message>;
 
-/** Something that a step does besides changing its object. The options of a choice count, since they are results too. */
+/** Something that a step does besides changing its object. The options of a choice count as well. */
 export type Output =
   | { readonly kind: "sends"; readonly to: Address; readonly message: Message }
   | { readonly kind: "records" | "reaches the bound" | "resets the timer" | "offers"; readonly value: Value };

@@ -21,8 +21,8 @@ import {
   isSameHistory,
   textOfInput,
 } from "./history.ts";
-import { fieldDifference, Mismatch, notDeterministic } from "./messages.ts";
-import { mismatchOf } from "./mismatch.ts";
+import { Mismatch } from "./messages.ts";
+import { mismatchOf, requireView } from "./mismatch.ts";
 import { builtAfresh, keepObject, objectAfter } from "./pool.ts";
 import { digestOfResult, keyOf, type Result, resultOf } from "./result.ts";
 import type { EngineContext, Live, Stepper } from "./stepper.ts";
@@ -117,7 +117,8 @@ export class Views {
       const { stepper, current } = this;
       const isCurrent = current?.run === run && sameValue(current.state, state);
       const history = isCreation(cause) ? undefined : isCurrent ? current.history : this.entryOf(state).representative;
-      const before = history && objectAfter(stepper, history, (live) => this.requireState(live, state));
+      const before =
+        history && objectAfter(stepper, history, (live) => requireView(stepper, history, live, keyOf(state)));
       const step = stepper.take(before, cause, { engine, notesOutputs: false });
       if (step.after === undefined) throw step.thrown;
       const after = stepper.stateOf(step.after);
@@ -151,13 +152,14 @@ export class Views {
 
   private follow({ history, state }: Position, events: readonly Event[]): Position {
     const { stepper } = this;
-    let live: Live | undefined = builtAfresh(stepper, history);
-    this.requireState(live, state);
+    // No view is taken while an object is built, so this shows whether that changes the object.
+    const afresh = () => requireView(stepper, history, builtAfresh(stepper, history), keyOf(state));
+    let live: Live | undefined = afresh();
     for (const event of events) {
       const input = inputFor(event, Reflect.get(state, SAVED));
       if (input === undefined) continue;
       const entry = isCreation(input.cause) ? undefined : this.entryOf(state);
-      if (entry === undefined) stepper.dispose(live);
+      if (entry === undefined) for (const each of [live, afresh()]) stepper.dispose(each);
       const step = stepper.take(entry && live, input.cause, { chose: input.chose, notesOutputs: true });
       const result = resultOf(stepper, step);
       const next = this.note(entry, history, result);
@@ -166,7 +168,7 @@ export class Views {
       history = next ?? extended(history, input, textOfInput(input));
       state = result.state;
     }
-    stepper.dispose(live);
+    for (const each of [live, afresh()]) stepper.dispose(each);
     return { history, state };
   }
 
@@ -206,18 +208,7 @@ export class Views {
   }
 
   private objectFor(history: History, key: string): Live {
-    return objectAfter(this.stepper, history, (live) => {
-      if (keyOf(this.stepper.stateOf(live)) === key) return;
-      const state = this.stepper.stateOf(builtAfresh(this.stepper, history));
-      this.requireState(live, state);
-      throw notDeterministic(this.stepper, "the same steps lead to another view than before");
-    });
-  }
-
-  private requireState(live: Live, expected: object): void {
-    const state = this.stepper.stateOf(live);
-    if (sameValue(state, expected)) return;
-    throw notDeterministic(this.stepper, `after the same steps, ${fieldDifference(expected, state)}`);
+    return objectAfter(this.stepper, history, (live) => requireView(this.stepper, history, live, key));
   }
 
   /** Keeps an object only if the table has its history. */
@@ -227,8 +218,8 @@ export class Views {
   }
 
   /**
-   * Compares a step with what is known of its view, which is undefined if it has created the object. Returns the history
-   * that it leads to, if the table has taken that.
+   * Compares a step with what is known of its view, which is undefined if it has created the object. Returns the
+   * history that it leads to, if the table has taken that.
    */
   private note(
     from: Entry | undefined,

@@ -270,7 +270,7 @@ describe("an incomplete view", () => {
       the view is the same, but then reveal
         in the first case leaves winner = 0
         in the second leaves winner = 1
-      Add what tells the two objects apart to the view, such as the library's own encoding of its whole state."
+      Add what tells the two objects apart to the view, such as buffered updates or the state of a session. If they only encode the same content differently, use a canonical encoding."
     `);
   });
 
@@ -414,6 +414,26 @@ describe("an incomplete view", () => {
 
 describe("a mistake in an object node", () => {
   let created = 0;
+
+  test("is refused, and not blamed on the object: a view that affects what a crash leaves", async () => {
+    const add = (self) => {
+      self.count++;
+      self.disk += self.isExported ? 0 : 1;
+    };
+    const changes = {
+      create: () => ({ count: 0, disk: 0, isExported: false }),
+      view: (self) => ({ count: Object.assign(self, { isExported: true }).count }),
+      save: ({ disk }) => disk,
+      load: (disk) => ({ count: disk, disk, isExported: false }),
+      actions: { add: { enabled: ({ count }) => count < 1, run: add } },
+    };
+    const keeps = step("keeps", (before, after) =>
+      after.nodes.counter[0].count < before.nodes.counter[0].count ? violation("it is lost") : undefined,
+    );
+    await expect(check(counterModel(changes, { faults: { restart: 1 } }, keeps))).rejects.toThrow(
+      "`view` or `save` changes the object of counter 0: after add, saved is 0, and then 1",
+    );
+  });
 
   test("is refused: an extension", () => {
     expect(() => extendNode(defineObjectNode(COUNTER), {})).toThrow("cannot extend the object node counter");
