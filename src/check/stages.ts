@@ -149,7 +149,7 @@ export async function searchInStages<State>(
 /** Returns a stage's system, starting from the end of `run`. Properties see its states as states of the full model. */
 function systemOf<State>(model: Checkable<State>, part: System<State>, run: Events | undefined): System<State> {
   const { system } = model;
-  takeStatesFrom(part, system);
+  // Properties see the states of the stage as those of the model.
   takeStatesFrom(system, part);
   if (run === undefined) return shownWhole(system, part, system.initial[0] ?? []);
   const end = inWhole(model, (whole) => replay(whole, run.initial, run.steps)).states.at(-1) ?? [];

@@ -220,7 +220,10 @@ export class Stepper {
   /** Returns the node's state, which shares nothing with the object. */
   stateOf({ object }: Live): object {
     const { definition } = this;
-    const what = `${this.identity.self}: view`;
+    const { self } = this.identity;
+    // In production no view is taken, so it must not come between a step and its saving.
+    const saved = definition.save && requireFinished(`${self}: save`, definition.save(object));
+    const what = `${self}: view`;
     const view = requireFinished(what, definition.view(object));
     if (!isRecord(view))
       throw new SynodError("badReturn", `${what} returns ${whatIs(view)}, not a plain object`, {
@@ -230,8 +233,7 @@ export class Stepper {
     if (definition.save === undefined) return snapshotOf(view);
     if (SAVED in view)
       throw new SynodError("badReturn", `${what} has a field called ${SAVED}, which is for the result of \`save\``);
-    const saved = requireFinished(`${this.identity.self}: save`, definition.save(object));
-    requireValue(saved, pathFrom(`${this.identity.self}: save`));
+    requireValue(saved, pathFrom(`${self}: save`));
     return snapshotOf({ ...view, [SAVED]: saved });
   }
 

@@ -24,6 +24,7 @@ import {
 import { Mismatch } from "./messages.ts";
 import { mismatchOf, requireView } from "./mismatch.ts";
 import { builtAfresh, keepObject, objectAfter } from "./pool.ts";
+import { rememberReplayed, replayedHistory } from "./replayed.ts";
 import { digestOfResult, keyOf, type Result, resultOf } from "./result.ts";
 import type { EngineContext, Live, Stepper } from "./stepper.ts";
 
@@ -155,6 +156,7 @@ export class Views {
     // No view is taken while an object is built, so this shows whether that changes the object.
     const afresh = () => requireView(stepper, history, builtAfresh(stepper, history), keyOf(state));
     let live: Live | undefined = afresh();
+    rememberReplayed(stepper.identity.self, keyOf(state), history);
     for (const event of events) {
       const input = inputFor(event, Reflect.get(state, SAVED));
       if (input === undefined) continue;
@@ -167,6 +169,7 @@ export class Views {
       if (result.state === undefined || result.isCutOff) break;
       history = next ?? extended(history, input, textOfInput(input));
       state = result.state;
+      rememberReplayed(stepper.identity.self, keyOf(state), history);
     }
     for (const each of [live, afresh()]) stepper.dispose(each);
     return { history, state };
@@ -201,6 +204,8 @@ export class Views {
         const history = current && sameValue(current.state, state) ? current.history : entries.get(key)?.representative;
         if (history !== undefined) return newEntry(key, history);
       }
+      const replayed = replayedHistory(this.stepper.identity.self, key);
+      if (replayed !== undefined) return newEntry(key, replayed);
       throw new SynodError("badDefinition", `${this.stepper.identity.self} has a state that no object of it has had`, {
         hint: "Only the handlers of an object node can make or change its state.",
       });

@@ -22,6 +22,12 @@ test("a failure from two workers has a page, and replays and shrinks in other pr
   expect((await synod(`shrink ${trace} letters.ts`)).text).toContain("3 steps");
 });
 
+test("the report tries the other properties from the states of a trace", async () => {
+  const { text } = await synod("check letters.ts --set most=1");
+  expect(text).toContain("a peer has too many letters");
+  expect(text).not.toContain("converges:");
+});
+
 test("a pass states what it assumes", async () => {
   const text = expect.stringContaining("assumes that objects with equal views behave alike");
   expect(await synod("check letters.ts --strict")).toMatchObject({ code: 0, text });
