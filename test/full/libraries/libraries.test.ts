@@ -42,11 +42,18 @@ async function expectResult(command: string, code: number, text: RegExp): Promis
 describe.each([
   { name: "yjs", set: "--set faults=0", violates: /✗ converges .* after 4 steps/, states: /750 states/ },
   { name: "codemirror", set: "--set faults=0", violates: /✗ nothing-lost .* after 8 steps/, states: /7,137 states/ },
-  { name: "prosemirror", set: "--set edits=3", violates: /✗ same-doc .* after 11 steps/, states: /held/ },
+  { name: "prosemirror", set: "--set edits=3", violates: /✗ same-doc .* after 11 steps/, states: /608,742 states/ },
 ])("$name", ({ name, set, violates, states }) => {
   test("has its known bug in the old version", () => expectResult(`check old-${name}.mjs ${set}`, 1, violates));
   test("holds in the new version", () => expectResult(`check ${name}.ts ${set} --strict`, 0, states));
 });
+
+test.each([
+  { name: "automerge", states: /1,101 states/ },
+  { name: "loro", states: /1,815 states/ },
+])("$name holds with a crash", ({ name, states }) =>
+  expectResult(`check ${join(import.meta.dirname, name)}.ts --strict`, 0, states),
+);
 
 describe("the divergence of @codemirror/collab 6.1.1", () => {
   const simulate = "simulate codemirror.ts --set edits=3 --set rebases=true --runs 5000";
