@@ -160,7 +160,10 @@ describe.each([[CHECK], [["check", "model.mjs/large", "--max-depth", "1"]]])("--
 });
 
 test("a model can accept the warning", async () => {
-  const folder = saved.invariant({ repeat: "resend", "[safe()]": '[safe()], acceptWarnings: { "stale-trace": "known" }' });
+  const folder = saved.invariant({
+    repeat: "resend",
+    "[safe()]": '[safe()], acceptWarnings: { "stale-trace": "known" }',
+  });
   const { code, stdout } = await run(folder, [...CHECK, "--strict"]);
   expect([code, stdout]).toEqual([0, expect.stringContaining("accepted warning: [stale-trace: traces/")]);
 });
