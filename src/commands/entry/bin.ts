@@ -4,6 +4,7 @@
  * code is running.
  */
 import { setTimeout } from "node:timers";
+import { requireNode } from "../../base/runtime.ts";
 import { type EndingSignal, EXIT } from "../shared/cli/exit.ts";
 import { startCommand } from "./supervisor.ts";
 
@@ -28,6 +29,7 @@ function giveUp({ message }: Error): never {
   process.exit(EXIT.error);
 }
 process.on("uncaughtException", giveUp);
+requireNode();
 
 const command = startCommand(() => setTimeout(tuneForLongCommand, LONG).unref());
 // A thread that waits for a debugger cannot respond to a signal, and a replay has no partial results to report.

@@ -5,6 +5,7 @@
 
 import { performance } from "node:perf_hooks";
 import { pollingWith } from "../../base/long-work.ts";
+import { requireNode } from "../../base/runtime.ts";
 import { SynodError } from "../../errors.ts";
 import { sameValue, type Value } from "../value.ts";
 import { largestCollectionIn, ordersFor, reordered } from "./orders.ts";
@@ -90,6 +91,8 @@ const laterDate = new Proxy(Date, {
   apply: (date) => new date(date.now() + LATER).toString(),
   get: (date, name) => (name === "now" ? () => date.now() + LATER : Reflect.get(date, name)),
 });
+
+requireNode();
 
 const clock: { now: Clock } = Object.getPrototypeOf(performance);
 const laterClock = new Proxy(clock.now, later);

@@ -22,6 +22,8 @@ const ENVIRONMENT = {
   GIT_TERMINAL_PROMPT: "0",
   // Some failures are recognised by their messages.
   LANGUAGE: "en",
+  // It would override the number of context lines.
+  GIT_DIFF_OPTS: undefined,
   // Hooks set these for their own working directory, which is not necessarily the model's.
   GIT_DIR: undefined,
   GIT_WORK_TREE: undefined,

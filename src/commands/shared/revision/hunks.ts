@@ -18,13 +18,24 @@ export async function hunksOf(repositories: readonly Repository[], path: string)
   if (repository === undefined) return [];
   const { root, commit, changed, files } = repository;
   const name = relative(root, path);
+  const isInRevision = files.some((file) => file.path === path);
   if (changed.includes(path)) {
-    const diff = ["--literal-pathspecs", "diff-index", "--unified=0", "--ignore-space-change", "--text"];
-    return hunksIn(await read(repository, [...diff, commit, "--", name]));
+    const former = isInRevision ? [] : await formerNamesOf(repository, name);
+    const diff = ["--literal-pathspecs", "diff-index", "--unified=0", "--ignore-space-change", "--text", RENAMES];
+    return hunksIn(await read(repository, [...diff, commit, "--", ...former, name]));
   }
-  if (files.some((file) => file.path === path)) return [];
+  if (isInRevision) return [];
   const isIgnored = (await answerOf(root, ["check-ignore", "--", name])) !== undefined;
   return isIgnored ? [] : [{ line: 1, added: linesOf(path), deleted: [] }];
+}
+
+const RENAMES = "--find-renames";
+
+/** Returns the name that a tracked file has in the revision, if it has been renamed since. */
+async function formerNamesOf(repository: Repository, name: string): Promise<string[]> {
+  const args = ["diff-index", RENAMES, "--diff-filter=R", "--name-status", "-z", repository.commit, "--"];
+  const renames = [...(await read(repository, args)).matchAll(/R\d+\0([^\0]*)\0([^\0]*)\0/g)];
+  return renames.flatMap(([, former = "", present]) => (present === name ? [former] : []));
 }
 
 function hunksIn(patch: string): Hunk[] {

@@ -16,11 +16,13 @@ export const linesOf = (file: string): string[] => readFileSync(file, "utf8").sp
 
 /** Returns the tokens that come from the user's files, in order. The helpers that a compiler adds have none. */
 export function tokensOf(path: string, code: string): Token[] {
-  const originAt = originsIn(path, code);
+  const { originAt, isMapped } = originsIn(path, code);
   const tokens: Token[] = [];
   let start = 0;
   for (const [at, text] of code.split("\n").entries()) {
-    for (const { index } of isCommentOrBlank(text) ? [] : text.matchAll(/[\w$]+|[(["'`]/g)) {
+    // A source map has no tokens in comments, and a minified module may follow the end of a licence on its line.
+    const isSkipped = !isMapped && isCommentOrBlank(text);
+    for (const { index } of isSkipped ? [] : text.matchAll(/[\w$]+|[(["'`]/g)) {
       const origin = originAt(at + 1, index + 1);
       if (origin !== undefined) tokens.push({ offset: start + index, ...origin });
     }
