@@ -4,6 +4,15 @@
  */
 import { hashOfText } from "../base/hash.ts";
 
+/** The page imports types that lead here, and is compiled without those of Node. It never meets any bytes. */
+declare const Buffer: {
+  readonly prototype: object;
+  isBuffer(value: unknown): boolean;
+  alloc(length: number): Uint8Array;
+  from(source: Uint8Array | string, encoding?: "hex"): Uint8Array & { toString(encoding: "hex" | "base64"): string };
+  compare(a: Uint8Array, b: Uint8Array): number;
+};
+
 interface Registry {
   /** Until this is set, nothing looks for bytes within values, so that other models do not pay for them. */
   areInUse: boolean;
@@ -45,6 +54,10 @@ export const encodedBytes = (bytes: Uint8Array, encoding: "hex" | "base64"): str
   Buffer.from(bytes).toString(encoding);
 
 export const classOfBytes = (bytes: Uint8Array): "buffer" | "bytes" => (Buffer.isBuffer(bytes) ? "buffer" : "bytes");
+
+export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
+  return classOfBytes(a) === classOfBytes(b) && Buffer.compare(a, b) === 0;
+}
 
 const presentText = (bytes: Uint8Array) => `${classOfBytes(bytes)}<${encodedBytes(bytes, "hex")}>`;
 

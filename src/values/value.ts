@@ -6,7 +6,7 @@
 
 import { isDraft, isDraftable } from "immer";
 import { SynodError } from "../errors.ts";
-import { classOfBytes, copyOfBytes, isBytes, isSnapshot, textOfBytes } from "./bytes.ts";
+import { copyOfBytes, isBytes, isSnapshot, sameBytes, textOfBytes } from "./bytes.ts";
 import { FROZEN_DRAFT } from "./frozen-drafts.ts";
 
 /** TypeScript has no plain-data type that accepts interfaces, so values are validated at run time when first seen. */
@@ -197,7 +197,7 @@ export function sameValue(a: Value, b: Value): boolean {
     if (isPlain(a) && isPlain(b)) return sameFields(a, b);
     if (a instanceof Map && b instanceof Map && isNamed(a.keys()) && isNamed(b.keys())) return sameEntries(a, b);
     if (a instanceof Set && b instanceof Set && isNamed(a) && isNamed(b)) return sameMembers(a, b);
-    if (isBytes(a) && isBytes(b)) return classOfBytes(a) === classOfBytes(b) && Buffer.compare(a, b) === 0;
+    if (isBytes(a) && isBytes(b)) return sameBytes(a, b);
   }
   return canonicalText(a) === canonicalText(b);
 }

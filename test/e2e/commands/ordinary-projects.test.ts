@@ -71,7 +71,7 @@ test("a source map with a sourceRoot", async () => {
 test("Bun is told to use Node", async () => {
   const { synod, write } = committed({});
   write({ "bun.cjs": 'process.versions.bun = "1.5.0";' });
-  expect(await synod(["check"], { NODE_OPTIONS: "--require ./bun.cjs" })).toMatchObject({
+  expect(await synod(["list"], { NODE_OPTIONS: "--require ./bun.cjs" })).toMatchObject({
     code: 2,
     stderr: expect.stringContaining("Synod needs Node"),
   });
