@@ -168,13 +168,15 @@ function add(self: Counter, send: Send, { length, at }: Defect, stops: boolean):
   else self.isDone = true;
 }
 
-function actionsFor({ from }: Defect) {
+/** The action is only there if the defect needs it. */
+function jamming<Run>({ from }: Defect, run: Run) {
   if (from === undefined) return {};
   const enabled = ({ count, isWrong, isDone }: Counter) => count >= from && !isWrong && !isDone;
-  const run = (self: Counter) => {
-    self.isWrong = true;
-  };
   return { jam: { enabled, run } };
+}
+
+function jam(self: Counter): void {
+  self.isWrong = true;
 }
 
 class CounterObject implements Counter {
@@ -189,20 +191,29 @@ export const NODES = {
       name: "counter",
       initial: newCounter,
       start: (_, { send }) => next(send),
-      actions: actionsFor(defect),
+      actions: jamming(defect, jam),
       on: { add: (self, _, { send }) => add(self, send, defect, stops) },
     }),
-  object: (defect: Defect, stops: boolean) =>
-    defineObjectNode<CounterObject, Counter, Add>({
+  object(defect: Defect, stops: boolean) {
+    // A mutable object is built again for each step, which takes too long in the longest runs.
+    const immutable = defect.length > 100;
+    const changed = (self: CounterObject, change: (own: Counter) => void) => {
+      const own = immutable ? Object.assign(new CounterObject(), self) : self;
+      change(own);
+      return own;
+    };
+    return defineObjectNode<CounterObject, Counter, Add>({
       name: "counter",
+      immutable,
       create({ send }) {
         next(send);
         return new CounterObject();
       },
       view: (self) => ({ ...self }),
-      actions: actionsFor(defect),
-      on: { add: (self, _, { send }) => add(self, send, defect, stops) },
-    }),
+      actions: jamming(defect, (self: CounterObject) => changed(self, jam)),
+      on: { add: (self, _, { send }) => changed(self, (own) => add(own, send, defect, stops)) },
+    });
+  },
 };
 
 interface Variations {
