@@ -112,10 +112,10 @@ export function expectedOf(each: Case): Expected {
 function pairsIn(each: Case): string[] {
   const values = Object.entries(each).map(([name, value]) => `${name}=${value}`);
   const pairs = values.flatMap((first, at) => values.slice(at + 1).map((second) => `${first} ${second}`));
-  const { kind, option, defect, method, route } = each;
+  const { kind, option, defect, method, node, route } = each;
   if (route === "--set") pairs.push(`${route} ${option} ${method}`);
   if (!["violated", "vacuous"].includes(expectedOf(each))) return pairs;
-  pairs.push(`${route} ${method} ${option === "simulateOnly"}`);
+  pairs.push(`${route} ${method} ${option === "simulateOnly"}`, `${route} ${node} finds it`);
   // On the other routes, a saved failure shows the defect.
   if (!ELSEWHERE.includes(route)) pairs.push(`${kind} ${defect} ${method}`);
   return pairs;
@@ -129,7 +129,9 @@ export function sampleOf(seed: number): Case[] {
   const random = new Random(seed);
   let candidates = allCases().map((each) => ({ each, pairs: pairsIn(each) }));
   const open = new Set(candidates.flatMap(({ pairs }) => pairs));
-  const gainOf = ({ pairs }: (typeof candidates)[number]) => pairs.filter((pair) => open.has(pair)).length;
+  // Objects are slower, so a plain node wins a tie.
+  const gainOf = ({ each, pairs }: (typeof candidates)[number]) =>
+    pairs.filter((pair) => open.has(pair)).length + (each.node === "plain" ? 0.5 : 0);
   const sample: Case[] = [];
   while (open.size > 0) {
     candidates = candidates.filter(({ pairs }) => pairs.some((pair) => open.has(pair)));
