@@ -1,6 +1,6 @@
 /**
  * Judges the violations that a property has created without returning any. A correct property may compute one and then
- * excuse it, so only one that the source code certainly discards makes the property vacuous. Code that only looks
+ * exempt it, so only one that the source code certainly discards makes the property vacuous. Code that only looks
  * like a check gets a warning here too.
  */
 import { memoised } from "../base/memo.ts";

@@ -103,10 +103,10 @@ function defineTests(model: unknown, given: TestModelOptions, called: Error): vo
   // The checks would share one thread, and count against each other's timeouts.
   const settings = { timeout, concurrent: false };
   const all = [...replays, ...inOrder(chosen)];
-  const judge = judgeOf(all.length, strict);
+  const conclude = conclusionOf(all.length, strict);
   for (const each of all)
     vitest.test(`${each.name}${variant}`, settings, async ({ task }) => {
-      const failure = await failureOf(each, model, { ...request, strict, judge }, task as RunningTest).catch(
+      const failure = await failureOf(each, model, { ...request, strict, conclude }, task as RunningTest).catch(
         (thrown) => {
           throw thrownAt(called, thrown);
         },
@@ -164,10 +164,10 @@ function wholeJobOf(model: Model, options: JobOptions, folder: string): Job {
 }
 
 /** Takes the account of a test, and returns whether it has passed. Throws if a gap in the job fails that test. */
-type Judge = (ledger: Ledger) => boolean;
+type Conclusion = (ledger: Ledger) => boolean;
 
 /** The last of a model's tests also answers for the job as a whole, provided that none was filtered out. */
-function judgeOf(tests: number, strict: boolean): Judge {
+function conclusionOf(tests: number, strict: boolean): Conclusion {
   const ledgers = new Map<string, Ledger>();
   return (ledger) => {
     const own = verdictOf({ models: [[ledger]], extent: "part", strict });
@@ -185,7 +185,7 @@ function judgeOf(tests: number, strict: boolean): Judge {
 async function failureOf(
   chosen: Chosen,
   whole: Model,
-  { strict, judge, ...request }: TestRequest & { readonly strict: boolean; readonly judge: Judge },
+  { strict, conclude, ...request }: TestRequest & { readonly strict: boolean; readonly conclude: Conclusion },
   test: RunningTest,
 ) {
   const { model, result, ledger, warnings } = await withEmittedWarnings(async () => {
@@ -193,7 +193,7 @@ async function failureOf(
     return { model, ...(await checkForTest(chosen, request, model, test)) };
   });
   const sentence = `${printable(result.name)}: ${accountOf(result).words}`;
-  const isTrue = judge(ledger);
+  const isTrue = conclude(ledger);
   const answer = { isTrue, sentence, result, model, drawn: chosen.drawn, limits: { strict } };
   const { pass, message } = await matcherResult({ isNot: false, task: test }, answer);
   if (!pass) return message();

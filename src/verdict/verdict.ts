@@ -74,7 +74,7 @@ export function withGaps<Result extends Warned>(result: Result, ledger: Ledger, 
 }
 
 /** Concludes a job that consists of one result. Throws if a gap fails it, or with `strict` any warning of a pass. */
-export function judgedAlone<Result extends Warned>(result: Result, ledger: Ledger, strict = false): Result {
+export function concludedAlone<Result extends Warned>(result: Result, ledger: Ledger, strict = false): Result {
   const verdict = verdictOf({ models: [[ledger]], extent: ledger.isOfShard ? "part" : "whole", strict });
   if (verdict.error !== undefined) throw verdict.error;
   if (ledger.outcome === "passed" && verdict.outcome !== "passed")

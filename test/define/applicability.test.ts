@@ -90,7 +90,7 @@ test("a property is only named if the user has left it out, by a parameter or a 
   ).toMatchObject(named);
 });
 
-test("setting a parameter does not excuse a property that would be skipped anyway", async () => {
+test("setting a parameter does not exempt a property that would be skipped anyway", async () => {
   const model = countingIn([ONE]).withProperties(below(9, only(7)));
   await expect(check(model({ most: 3 }))).rejects.toThrow("no configuration checks");
 });
