@@ -4,6 +4,7 @@
  * states.
  */
 
+import { memoised } from "../base/memo.ts";
 import { count } from "../base/numbers.ts";
 import type { Inbox } from "../define/network.ts";
 import { type Bound, type Component, type System, zoneComponentOf } from "../define/system.ts";
@@ -11,7 +12,7 @@ import { isRecord } from "../define/views.ts";
 import { Inboxes } from "../engine/inboxes.ts";
 import type { Domain } from "../engine/interner.ts";
 import type { Learned, Space } from "../engine/space.ts";
-import type { Value } from "../values/value.ts";
+import { canonicalText, type Value } from "../values/value.ts";
 import type { Growth } from "./result.ts";
 
 /** The minimum number of distinct values worth reporting: for a field, and for a whole node, inbox or variable. */
@@ -118,19 +119,20 @@ function fieldsOf({ name }: Component, domain: Domain): Grown[] {
   }
   const values = domain.examples;
   if (values.length < NOTABLE_VALUES) return [];
-  const fields = new Map<string | undefined, { readonly took: Growth["took"]; readonly met: Set<unknown> }>();
+  const fields = new Map<string | undefined, Value[]>();
   for (const value of values)
-    for (const [field, part] of isRecord(value) ? Object.entries(value as object) : [[undefined, value] as const]) {
-      const length = lengthOf(part);
-      const known = fields.get(field) ?? { took: length === undefined ? "values" : "lengths", met: new Set() };
-      known.met.add(length ?? part);
-      fields.set(field, known);
-    }
-  return [...fields].flatMap(([field, { took, met }]) =>
-    met.size < NOTABLE_VALUES
-      ? []
-      : [{ component: name, ...(field !== undefined && { field }), took, count: met.size }],
-  );
+    for (const [field, part] of isRecord(value) ? Object.entries(value as object) : [[undefined, value] as const])
+      memoised(fields, field, () => []).push(part);
+  const isString = ([first]: readonly Value[]) => typeof first === "string";
+  // A string with many values, such as a document, is often derived from a short array with even more.
+  const hasRichString = [...fields.values()].some((parts) => isString(parts) && new Set(parts).size >= NOTABLE_VALUES);
+  return [...fields].flatMap(([field, parts]) => {
+    const isCollection = lengthOf(parts[0]) !== undefined;
+    const took = isCollection && !hasRichString ? "lengths" : "values";
+    const keyOf = (part: Value) => (took === "lengths" ? (lengthOf(part) ?? part) : canonicalText(part));
+    const count = new Set(parts.map(keyOf)).size;
+    return count < NOTABLE_VALUES ? [] : [{ component: name, ...(field !== undefined && { field }), took, count }];
+  });
 }
 
 /** Returns the length of a collection. */
@@ -149,8 +151,9 @@ function inNodes(
   if (!components.some(({ inboxOf }) => inboxOf === name))
     return `store less in ${name}: keep only what properties read`;
   if (field === undefined) return `reset the fields that ${name} no longer needs`;
-  if (took === "lengths") return `store less in ${field}: drop entries that are no longer needed`;
   const value = isRecord(last) ? (last as Readonly<Record<string, Value>>)[field] : undefined;
+  if (took === "lengths" || lengthOf(value) !== undefined)
+    return `store less in ${field}: drop entries that are no longer needed`;
   return typeof value === "number"
     ? `give ${field} a bound, and call reached("${field}") when a handler hits it`
     : `reset ${field} when it is no longer needed`;

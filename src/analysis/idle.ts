@@ -1,8 +1,11 @@
 /** The actions that a model declares idle, so that it is no vacuity if they are never enabled. */
+
+import type { AnyNode } from "../actors/actors.ts";
 import { FAULTS } from "../actors/faults.ts";
 import { warning } from "../base/warning.ts";
+import { type Address, roleOf } from "../define/event.ts";
 import { insteadOf } from "../define/names.ts";
-import type { StoppedTimer } from "../define/system.ts";
+import type { StoppedTimer, System } from "../define/system.ts";
 import type { Inconclusive } from "./result.ts";
 
 /** Returns whether an action is declared idle. `server: vote` matches the message, timer and action of that name. */
@@ -10,11 +13,24 @@ export function isIdle(action: string, idle: readonly string[]): boolean {
   return idle.includes(action) || idle.includes(action.replace(/ \(\w+\)$/, ""));
 }
 
+/** Returns the roles whose nodes lose nothing in a crash, and have no handler for it. */
+export function durableRolesIn({ components, initial }: System<unknown>): string[] {
+  const nodes = components.flatMap(({ name, definition }, at) => {
+    if (definition === undefined) return [];
+    const { durable = [], restart, unsynced } = definition as Pick<AnyNode, "durable" | "restart" | "unsynced">;
+    const keepsAll = Object.keys(Object(initial[0]?.[at])).every((field) => durable.includes(field));
+    return { role: roleOf(name as Address), isDurable: keepsAll && (restart ?? unsynced) === undefined };
+  });
+  const roles = new Set(nodes.map(({ role }) => role));
+  return [...roles].filter((role) => nodes.every((node) => node.role !== role || node.isDurable));
+}
+
 /** Describes a vacuous result. `stoppedTimers` is called only if some action was never enabled. */
 export function vacuity(
   witnesses: readonly string[],
   actions: readonly string[],
   stoppedTimers: () => readonly StoppedTimer[] = () => [],
+  durableRoles: readonly string[] = [],
 ): Extract<Inconclusive, { readonly kind: "vacuous" }> {
   const timers = actions.length === 0 ? [] : stoppedTimers();
   const stopped = actions.flatMap((name) => {
@@ -22,12 +38,16 @@ export function vacuity(
     const alike = timers.filter((timer) => timer.name === name);
     return alike.length === 0 ? [] : [{ name, isTurnedOff: alike.every(({ isTurnedOff }) => isTurnedOff) }];
   });
+  const durable = durableRoles.filter((role) => actions.includes(`${role}: restart`));
+  // No timeout can give the crash of such a node an effect.
+  const isOutOfTimeouts = durable.length < actions.length && timers.some(({ isTurnedOff }) => !isTurnedOff);
   return {
     kind: "vacuous",
     witnesses,
     actions,
     ...(stopped.length > 0 && { stoppedTimers: stopped }),
-    ...(timers.some(({ isTurnedOff }) => !isTurnedOff) && { isOutOfTimeouts: true }),
+    ...(isOutOfTimeouts && { isOutOfTimeouts }),
+    ...(durable.length > 0 && { durableRoles: durable }),
   };
 }
 

@@ -125,3 +125,21 @@ test("inspects a running search after 30 seconds and then at increasing interval
   const toldAt = [1, 29, 30, 31, 59, 60, 61, 119, 121].filter((seconds) => long.isDue(seconds));
   expect(toldAt).toEqual([30, 60, 121]);
 });
+
+test("blames a short array rather than the string that is derived from it", async () => {
+  const node = defineNode<{ inputs: string[]; doc: string }, Message>({
+    name: "node",
+    initial: () => ({ inputs: [], doc: "" }),
+    on: {},
+    actions: {
+      type: {
+        run(self, { choose }) {
+          self.inputs.push(choose(["a", "b", "c"]));
+          self.doc = self.inputs.toSorted().join("");
+        },
+      },
+    },
+  });
+  const { growth } = await searched(actorSystem({ nodes: { node: [node] }, network: bag({ noop: "leave" }) }));
+  expect(growth).toMatchObject({ field: "inputs", advice: [expect.stringContaining("store less in inputs")] });
+});

@@ -54,21 +54,24 @@ describe.each([
     ]);
   });
 
-  test("a crash that loses nothing gets an explanation before the offer", async () => {
+  test("a crash that loses nothing gets an explanation before the offer, and no advice on timeouts", async () => {
     const server = defineNode<{ leads: boolean; hasBeaten: boolean }, never>({
       name: "server",
       initial: () => ({ leads: false, hasBeaten: false }),
       durable: ["leads", "hasBeaten"],
       on: {},
-      actions: { lead: { run: (self) => ({ ...self, leads: true }) } },
+      timers: { flip: { run: (self) => ({ ...self, leads: !self.leads }) } },
     });
     const system = actorSystem({
       nodes: { server: [server] },
       network: bag({ noop: "leave" }),
-      faults: { restart: 1 },
+      faults: { restart: 1, timeout: 1 },
     });
     expect(gapsIn(await examine({ ...electing(1), system }))).toEqual([
-      { message: expect.stringContaining("`durable` lists only"), code: ['idle: ["server: restart"]'] },
+      {
+        message: expect.stringMatching(/every field of server is durable.*`durable` lists only/),
+        code: ['idle: ["server: restart"]'],
+      },
     ]);
   });
 

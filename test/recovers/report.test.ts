@@ -84,3 +84,33 @@ test.each(["replay", "explain"])("%s shows an undecided run", async (command) =>
   expect(stdout).toMatch(/^\? done .* undecided after.* is lost/s);
   expect(code).toBe(3);
 });
+
+test.each([
+  ["goes round in circles", 3, false],
+  ["keeps reaching new states", 10_000, true],
+])("`within` is suggested only if it can help a cluster that %s", async (_, length, isSuggested) => {
+  const node = defineNode<{ turn: number }, never>({
+    name: "node",
+    initial: () => ({ turn: 0 }),
+    on: {},
+    timers: { tick: { run: (self) => void Object.assign(self, { turn: (self.turn + 1) % length }) } },
+  });
+  // These have too many combinations of states for a proof that the cluster is stuck.
+  const ticker = defineNode<{ ticks: number }, never>({
+    name: "ticker",
+    initial: () => ({ ticks: 0 }),
+    on: {},
+    timers: { tick: { run: (self) => void Object.assign(self, { ticks: (self.ticks + 1) % 3 }) } },
+  });
+  const nodes = { node: [node], ticker: Array.from({ length: 7 }, () => ticker) };
+  const system = actorSystem({ nodes, network: bag({ noop: "leave" }), faults: { timeout: 0 } });
+  const { properties } = await check(
+    modelOf(
+      system,
+      recovers("done", ({ nodes }) => nodes.node[0]?.turn === -1),
+    ),
+  );
+  const { message } = properties[0]?.counterexample?.evidence ?? {};
+  expect(message).toContain("only `ticks`, `turn` changed");
+  expect(message?.includes("raise `within`")).toBe(isSuggested);
+});

@@ -56,6 +56,7 @@ interface Outline extends Defined, Inventory, Pick<SimulationResult, Given | "se
   readonly stoppedBy: LimitKind | undefined;
   /** Returns the timers that only the timeout budget may have kept from firing. */
   readonly stoppedTimers: () => readonly StoppedTimer[];
+  readonly durableRoles: readonly string[];
 }
 
 /** Builds the result and the verdict from the completed rounds. */
@@ -200,7 +201,7 @@ function decisiveFailures(expected: string | undefined, failures: readonly RunFa
 
 /** A decisive failure is conclusive even if a limit was reached. Any other verdict requires all runs to finish. */
 function whyInconclusive(
-  { expected, stoppedTimers }: Outline,
+  { expected, stoppedTimers, durableRoles }: Outline,
   { runs, failures, properties, witnesses, rounds }: ReturnType<typeof aggregate>,
 ): SimulationInconclusive | undefined {
   if (decisiveFailures(expected, failures).length > 0) return undefined;
@@ -214,7 +215,7 @@ function whyInconclusive(
   // As in `check`, the result is vacuous if every property quantified over an empty array.
   if (properties.every(({ isEmpty }) => isEmpty)) unmet.push(...properties.map(({ name }) => name));
   const never = rounds.actions.filter(({ isIdle, round }) => !isIdle && round === undefined).map(({ name }) => name);
-  return unmet.length + never.length === 0 ? undefined : vacuity(unmet, never, stoppedTimers);
+  return unmet.length + never.length === 0 ? undefined : vacuity(unmet, never, stoppedTimers, durableRoles);
 }
 
 /** Adds to the result any saved failures that still reproduce and that no random run found. */
@@ -237,9 +238,7 @@ export function withSavedRuns(result: SimulationResult, retried: readonly Retrie
   return { ...rest, verdict: "violated", asExpected: expected !== undefined, failures };
 }
 
-function stoppedTimersIn({ inconclusive }: SimulationResult): readonly StoppedTimer[] {
-  return (inconclusive?.kind === "vacuous" && inconclusive.stoppedTimers) || [];
-}
+const vacuityIn = ({ inconclusive }: SimulationResult) => (inconclusive?.kind === "vacuous" ? inconclusive : undefined);
 
 /** `long-wait` is about every run, so a shard that has the property but not the warning refutes it. */
 function endsWait(part: SimulationResult, warning: NamedWarning): boolean {
@@ -296,7 +295,8 @@ export function merged(parts: readonly [SimulationResult, ...SimulationResult[]]
     draws: first.draws && parts.flatMap(({ draws }) => draws ?? []).reduce(addedTallies),
     definition: first.rounds.definition,
     stoppedBy: parts.flatMap(({ rounds }) => rounds.stoppedBy ?? [])[0],
-    stoppedTimers: () => parts.flatMap(stoppedTimersIn),
+    stoppedTimers: () => parts.flatMap((part) => vacuityIn(part)?.stoppedTimers ?? []),
+    durableRoles: vacuityIn(first)?.durableRoles ?? [],
     refuted,
     warned: mergedWarnings(parts, refuted),
     withoutSimulator: parts.flatMap(({ withoutSimulator }) => withoutSimulator ?? [])[0],
