@@ -81,6 +81,8 @@ export default defineConfig({
     env: {
       // Failures are compared with HEAD. Hide this repository, so that no test depends on uncommitted changes.
       GIT_CEILING_DIRECTORIES: import.meta.dirname,
+      // In a job of GitHub Actions, they would be compared with its base.
+      GITHUB_EVENT_NAME: "",
       // Naming the code of a failure takes a process, which would compile the sources again. Its tests switch it on.
       SYNOD_NO_SOURCE: "1",
     },

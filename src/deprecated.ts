@@ -9,7 +9,7 @@ export {
 export {
   /** @deprecated Only Synod's own code needs it. */
   elsewhere as withShiftedClocks,
-} from "./values/purity/audit.ts";
+} from "./values/purity/ambient.ts";
 export {
   /** @deprecated It turns the purity audit off, which can hide a wrong verdict. */
   trusted,

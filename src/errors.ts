@@ -50,17 +50,24 @@ export class SynodError extends Error {
   readonly kind: ErrorKind;
   readonly code: string;
   readonly hint: string | undefined;
+  /** Lines with the evidence, such as two results that should have been equal. */
+  declare readonly details?: readonly string[];
 
   constructor(
     kind: ErrorKind,
     message: string,
-    options: { readonly hint?: string | undefined; readonly cause?: unknown } = {},
+    options: {
+      readonly hint?: string | undefined;
+      readonly details?: readonly string[] | undefined;
+      readonly cause?: unknown;
+    } = {},
   ) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.name = "SynodError";
     this.kind = kind;
     this.code = CODES[kind];
     this.hint = options.hint;
+    if (options.details?.length) this.details = options.details;
   }
 
   /**
@@ -78,7 +85,9 @@ export const IMPURE = {
 };
 
 /** Reconstructs an error from its code, message and hint. */
-export function errorFrom(fields: Pick<SynodError, "code" | "message"> & Partial<Pick<SynodError, "hint">>): Error {
+export function errorFrom(
+  fields: Pick<SynodError, "code" | "message"> & Partial<Pick<SynodError, "hint" | "details">>,
+): Error {
   const kind = (Object.keys(CODES) as ErrorKind[]).find((each) => CODES[each] === fields.code);
   return kind === undefined ? new Error(fields.message) : new SynodError(kind, fields.message, fields);
 }

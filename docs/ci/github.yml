@@ -19,6 +19,9 @@ jobs:
         shard: [1, 2, 3, 4]
     steps:
       - uses: actions/checkout@v7
+        with:
+          # A failure is compared with the base of the pull request or push, to find the changed line that causes it.
+          fetch-depth: 50
       - uses: actions/setup-node@v7
         with:
           node-version: 22
@@ -64,7 +67,7 @@ jobs:
           merge-multiple: true
           # The project's directory. An artifact's file names are relative to it.
           path: ./
-      # Annotate violated properties, and write a job summary with the verdicts and a diagram of each failure.
+      # Annotate the failures, and write a job summary with the verdicts and a diagram of each failure.
       - run: npx --no-install synod merge reports/shard-*.json --reporter text,github,junit
       - run: npx --no-install tsc --noEmit
         if: ${{ !cancelled() }}

@@ -9,6 +9,9 @@ check:
   stage: check
   parallel: 4
   timeout: 1h
+  variables:
+    # A failure is compared with the base of the merge request or push, to find the changed line that causes it.
+    GIT_DEPTH: "50"
   script:
     # Stop before the deadline: a job that GitLab kills saves no results.
     - >-

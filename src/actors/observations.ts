@@ -3,7 +3,8 @@
 import type { Address, Message } from "../define/event.ts";
 import type { Activity, Component, Effect, Update } from "../define/system.ts";
 import { SynodError } from "../errors.ts";
-import { type AuditMode, audited, elsewhere } from "../values/purity/audit.ts";
+import { elsewhere } from "../values/purity/ambient.ts";
+import { type AuditMode, audited } from "../values/purity/audit.ts";
 import { callUserCode, requireFinished } from "../values/purity/call.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import { dependsOnUndefinedField } from "../values/purity/message-audit.ts";
@@ -150,12 +151,12 @@ export class Observations {
       const observed: Value = requireFinished(what, observe(watchingBytes(seen), watchingBytes(event)));
       return observed === undefined ? seen : observed;
     };
-    const run = ([seen]: readonly Value[]) => callUserCode(what, () => events.reduce(next, seen));
+    const run = (seen: Value) => callUserCode(what, () => events.reduce(next, seen));
     return (seen) => {
-      if (this.shared.mode !== "checked") return run([seen]);
-      if (this.calls.samples(name)) return audited(what, [seen], run);
-      const observed = run([seen]);
-      this.shared.skippedAudits.add(() => audited(what, [seen], run));
+      if (this.shared.mode !== "checked") return run(seen);
+      if (this.calls.samples(name)) return audited(what, seen, run);
+      const observed = run(seen);
+      this.shared.skippedAudits.add(() => audited(what, seen, run));
       return observed;
     };
   }

@@ -22,6 +22,7 @@ import { asWritten, toStoredForm } from "../values/purity/sent-forms.ts";
 import { changed, isTrusted } from "../values/purity/trusted.ts";
 import { isObject, pathFrom, requireValue, sameValue, type Value } from "../values/value.ts";
 import type { AnyNode, Identity } from "./actors.ts";
+import { hintOnChangedMessage, ONLY_SELF } from "./changed-message.ts";
 import { handlerContext } from "./context.ts";
 import {
   type Answers,
@@ -144,6 +145,7 @@ function reactionOf(
       runOnCopy(node, base, copy, { stimulus, answers, message: message as Message | undefined }),
     leaves: ({ local }) => [local],
     differenceBetween,
+    shown,
   });
   return reaction;
 }
@@ -169,14 +171,17 @@ function isSilent({ sent, recorded, requests }: Pick<ReducerResult, "sent" | "re
   return requests === undefined || requests.syncs.length + requests.resets.length === 0;
 }
 
-const BLAME = { hint: "It may change only `self`." };
+/** Runs the reducer on mutable copies, to see whether the frozen object has come from its message. */
+function hintOnMutation({ identity }: Reacting, base: object, stimulus: Stimulus, answers: Answers | undefined) {
+  const { heard, runWith } = stimulus;
+  if (heard === undefined || runWith === undefined) return ONLY_SELF;
+  return hintOnChangedMessage(base, heard, (self, message) =>
+    runWith(self, recorderOf(identity, stimulus, answers, () => self).context, message),
+  );
+}
 
-function runOnDraft(
-  { identity, definition }: Reacting,
-  base: object,
-  stimulus: Stimulus,
-  answers: Answers | undefined,
-): ReducerResult {
+function runOnDraft(node: Reacting, base: object, stimulus: Stimulus, answers: Answers | undefined): ReducerResult {
+  const { identity, definition } = node;
   const { what, run } = stimulus;
   let self: object | undefined;
   const { context, warnings, outcomeWith, listExchanged } = recorderOf(identity, stimulus, answers, () => self);
@@ -190,8 +195,9 @@ function runOnDraft(
   };
   const originals: Originals | undefined = holdsBytes(base) ? new Map() : undefined;
   const own = withPrivateBytes(base, originals);
+  const blame = { hint: () => hintOnMutation(node, base, stimulus, answers) };
   const produced = freeze(
-    callUserCode(what, () => produce(own, recipe), BLAME),
+    callUserCode(what, () => produce(own, recipe), blame),
     true,
   );
   const stored = withSnapshots(produced, originals);
@@ -312,6 +318,13 @@ function differenceBetween(a: ReducerResult, b: ReducerResult): string | undefin
   return "it made different choices, syncs or timer resets";
 }
 
+const shown = ({ answer, local, sent, recorded }: ReducerResult) => ({
+  answer,
+  ...(isObject(local) ? local : { self: local }),
+  "(sent)": byReceiver(sent),
+  "(recorded)": recorded,
+});
+
 function comparable({ choices, syncs, resets }: Requests = noRequests()): Value {
   const soFar = syncs.map(({ local, sent, recorded }) => [local, byReceiver(sent), recorded]);
   return [choices.map(({ count }) => count), soFar, new Set(resets)];
@@ -393,7 +406,7 @@ export function reactInFull(
 export function initialStateOf(definition: AnyNode, address: Address, index: number): Value {
   const { initial } = definition;
   const what = `${address}: initial`;
-  const state = audited(what, [], () => {
+  const state = audited(what, undefined, () => {
     const returned: Value = callUserCode(what, () => initial(index));
     if (typeof returned !== "object" || returned === null)
       throw new SynodError("badReturn", `${what} returns ${returned}, which is not a state`, {

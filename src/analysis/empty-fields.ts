@@ -10,7 +10,7 @@ import { filesIn, isOwnFile, type Sites } from "../base/site.ts";
 import { warning } from "../base/warning.ts";
 import type { Property, Viewed } from "../define/property.ts";
 import type { Read, System, ValuesOf } from "../define/system.ts";
-import { elsewhere } from "../values/purity/audit.ts";
+import { elsewhere } from "../values/purity/ambient.ts";
 import { callUserCode } from "../values/purity/call.ts";
 import type { Value } from "../values/value.ts";
 import { EACH, isBeyondFields, type Path, pathText } from "./field-paths.ts";

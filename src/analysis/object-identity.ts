@@ -13,7 +13,7 @@ import { frozen } from "../define/views.ts";
 import type { TrackedProperty } from "../engine/evaluation/evaluator.ts";
 import type { Space } from "../engine/space.ts";
 import type { Values } from "../trace/interpret.ts";
-import { elsewhere } from "../values/purity/audit.ts";
+import { elsewhere } from "../values/purity/ambient.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import { deepCopy, type Value } from "../values/value.ts";
 

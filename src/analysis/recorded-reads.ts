@@ -9,7 +9,7 @@ import type { Span } from "../define/evaluate.ts";
 import { nearest } from "../define/names.ts";
 import type { Viewed } from "../define/property.ts";
 import { isForMessage } from "../rewrite/value-flow.ts";
-import { elsewhere } from "../values/purity/audit.ts";
+import { elsewhere } from "../values/purity/ambient.ts";
 import { callUserCode } from "../values/purity/call.ts";
 import {
   ALL_MESSAGES,

@@ -1,4 +1,4 @@
-/** Lazily populated maps. */
+/** Lazily computed values, and lazily populated maps. */
 
 /** The methods that a Map, a WeakMap and a `LastEntry` have in common. */
 export interface Cache<Key, Made> {
@@ -14,6 +14,12 @@ export function memoised<Key, Made>(map: Cache<Key, Made>, key: Key, make: (key:
   const made = make(key);
   map.set(key, made);
   return made;
+}
+
+/** Returns a function that computes an object on its first call. */
+export function lazily<Made extends object>(make: () => Made): () => Made {
+  let made: Made | undefined;
+  return () => (made ??= make());
 }
 
 /** A cache that keeps only its latest entry. A WeakMap of short-lived keys slows down garbage collection. */

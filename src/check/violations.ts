@@ -9,15 +9,16 @@ import type { Counterexample, PropertyResult } from "../analysis/result.ts";
 import { revised } from "../analysis/revised.ts";
 import { setToIn } from "../define/instances.ts";
 import { type Checkable, propertyNamed } from "../define/model.ts";
+import { WorkAllowance } from "../shrink/allowance.ts";
 import { shrinkWithParameters } from "../shrink/drawn.ts";
 import { shrinkException } from "../shrink/exception.ts";
 import {
   counterexampleIn,
   type Effort,
   type Failure,
-  QUICK_EFFORT,
-  type ShrinkOptions,
+  type InternalOptions,
   shrinkWith,
+  WORK,
 } from "../shrink/shrink.ts";
 import type { MetFailure } from "../simulate/executor.ts";
 import { ModelError, ThrownAfter, withTrace } from "../trace/exception.ts";
@@ -25,8 +26,10 @@ import { resolved } from "../walk/resolved.ts";
 import type { CheckContext } from "./context.ts";
 import type { CheckOptions } from "./options.ts";
 
-/** The check's search has covered more than the shrinker's own would. Its other passes are bounded by steps. */
-const FULL_EFFORT: Effort = { maxStates: 1000, maxSteps: 1_000_000 };
+/** The effort that makes a trace fit to be shown, which takes a fraction of a second. */
+const QUICK_EFFORT: Effort = { isQuick: true };
+/** The check's search has covered more than the shrinker's own would. */
+const FULL_EFFORT: Effort = { maxStates: 1000 };
 /** Shrinking gets this many seconds even if the check has reached its time limit or was interrupted. */
 const GRACE = 1;
 
@@ -197,8 +200,9 @@ export async function withShortTraceInDraws(
 }
 
 /** Returns the limits for shrinking that starts now. */
-function limitsIn(context: CheckContext): ShrinkOptions {
+function limitsIn(context: CheckContext): InternalOptions {
   const { signal } = context;
-  if (context.deadline() === "interrupted") return { time: GRACE };
-  return { time: Math.max(GRACE, context.limits().time), ...(signal && { signal }) };
+  const allowance = new WorkAllowance(WORK);
+  if (context.deadline() === "interrupted") return { time: GRACE, allowance };
+  return { time: Math.max(GRACE, context.limits().time), allowance, ...(signal && { signal }) };
 }

@@ -18,7 +18,7 @@ import { replayLine } from "../report/trace/trace-of.ts";
 import { ModelError, reevaluate } from "../trace/exception.ts";
 import { retimedText } from "../trace/replay.ts";
 import { withoutExceptions } from "../trace/throwing.ts";
-import { compared, type NamedTrace, replayedFrom, showIfUndecided, traceNamed } from "./replay.ts";
+import { compared, type NamedTrace, replayedFrom, showIfUndecided, traceNamed, withRunOf } from "./replay.ts";
 import { EXIT } from "./shared/cli/exit.ts";
 import type { Options } from "./shared/cli/options.ts";
 import { exceptionTrace, layoutOf, type Terminal } from "./shared/cli/terminal.ts";
@@ -60,14 +60,20 @@ async function runText(terminal: Terminal, options: Options, named: NamedTrace, 
   switch (format) {
     case "text": {
       if (exception instanceof ModelError) return exceptionTrace(terminal, options, exception);
-      const replayed = await compared(replayedFrom(named, reevaluated), terminal, options, named, reevaluated);
+      const replayed = await compared(
+        replayedFrom(named, reevaluated),
+        terminal,
+        options,
+        named,
+        withRunOf(named, reevaluated),
+      );
       return `${replayText(replayed, layoutOf(terminal, options))}\n`;
     }
     case "html": {
       const verdict = exception !== undefined ? "threw" : evidence === undefined ? "holds" : "violated";
       const replay = replayLine(terminal.invocationOf("replay"), path, named);
       const picture = pictureOf({ model: whole, run, property, verdict, evidence, replay });
-      return pageOf(await compared(picture, terminal, options, named, reevaluated));
+      return pageOf(await compared(picture, terminal, options, named, withRunOf(named, reevaluated)));
     }
     case "mermaid":
       return mermaidOf({ ...run, ending: description });

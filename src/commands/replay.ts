@@ -12,13 +12,14 @@ import { isEvaluable } from "../define/property.ts";
 import { ignoringCutOffs } from "../define/undecided.ts";
 import { SynodError } from "../errors.ts";
 import { settingsText } from "../job/chosen.ts";
-import { explanationOf } from "../report/explanation.ts";
+import { explanationOf, explanationOfException } from "../report/explanation.ts";
 import { replayJson } from "../report/json.ts";
 import { type Confirmation, type Replayed, replayText, undecidedText } from "../report/parts/failure.ts";
 import { impossibleRunText } from "../report/parts/impossible-run.ts";
 import { present } from "../report/parts/layout.ts";
 import { briefSettings } from "../report/parts/trace-text.ts";
-import { nearLine } from "../report/trace/trace-of.ts";
+import { errorData } from "../report/run.ts";
+import { exceptionTraceOf, nearLine } from "../report/trace/trace-of.ts";
 import { ModelError, type Reevaluated, reevaluate, subjectOf, withCurrentVerdict } from "../trace/exception.ts";
 import { type Execution, executionsOf } from "../trace/executions.ts";
 import { KEPT } from "../trace/kept.ts";
@@ -38,6 +39,7 @@ import { loadModels, modelNamed } from "./shared/loading/models.ts";
 import { recheckLine } from "./shared/loading/recheck.ts";
 import { requireModelOf } from "./shared/loading/selection.ts";
 import { Comparison } from "./shared/revision/comparison.ts";
+import type { FailedRun } from "./shared/revision/covered-run.ts";
 
 export async function replayCommand(terminal: Terminal, given: Options): Promise<number> {
   const options = withLatestFailure(terminal, given);
@@ -55,8 +57,10 @@ export async function replayCommand(terminal: Terminal, given: Options): Promise
     printOutput(showsSteps ? executions.slice(0, 1) : executions, terminal);
     if ("run" in outcome) return await reportRun(outcome, executions, named, terminal, options);
     const { thrown } = outcome;
-    if (showsSteps && thrown instanceof ModelError) throw new ModelError(thrown, withOutput(thrown.run, executions));
-    return reportUnfinished(thrown, named, terminal, options);
+    if (!showsSteps || !(thrown instanceof ModelError)) return reportUnfinished(thrown, named, terminal, options);
+    const trace = exceptionTraceOf(named.trace.model, errorData(thrown), thrown.run);
+    const run = { ...withOutput(thrown.run, executions), explanation: explanationOfException(trace) };
+    throw new ModelError(thrown, await compared(run, terminal, options, named, trace));
   } finally {
     restoreConsole();
   }
@@ -110,7 +114,8 @@ async function reportRun(
   const replayed = replayedFrom(named, reevaluated);
   const exitCode = replayed.evidence === undefined ? EXIT.held : EXIT.violated;
   if (options.isText) {
-    const shown = withOutput(await compared(replayed, terminal, options, named, reevaluated), executions);
+    const explained = await compared(replayed, terminal, options, named, withRunOf(named, reevaluated));
+    const shown = withOutput(explained, executions);
     const confirmation = confirmationFor(named, terminal, options);
     terminal.stdout.write(`${replayText(shown, layoutOf(terminal, options), confirmation)}\n`);
   } else terminal.stdout.write(replayJson("replay", exitCode, replayed, terminal.folder));
@@ -168,19 +173,21 @@ export function replayedFrom({ whole, subject, trace }: NamedTrace, { run, evide
   return { ...run, model: whole.name, ...setToIn(whole), property, evidence, explanation, wasFine: trace.wasFine };
 }
 
-/** Adds the cause that a git revision shows to the explanation of a run, which was replayed or shrunk from a trace. */
+/** Returns a trace with the run that its replay has made, which may differ from the saved one. */
+export function withRunOf({ trace }: NamedTrace, { initial, run: { steps, loop } }: Reevaluated): FailedRun {
+  return { ...trace, initial, steps, loop };
+}
+
+/** Adds the code of a run that was replayed or shrunk from a trace, and the cause that a git revision shows. */
 export async function compared<Shown extends Pick<Replayed, "explanation">>(
   shown: Shown,
   terminal: Terminal,
   options: Options,
-  { file, whole, trace }: NamedTrace,
-  { initial, run: { steps, loop } }: { readonly initial: number; readonly run: Pick<Replayed, "steps" | "loop"> },
+  { file, whole: { parameters, definedAt } }: NamedTrace,
+  run: FailedRun,
 ): Promise<Shown> {
-  if (trace.verdict !== "violated") return shown;
-  const { parameters, definedAt } = whole;
   const comparison = new Comparison(terminal, options, (line) => terminal.stderr.write(`${line}\n`));
-  const request = { ...trace, parameters, initial, steps, loop };
-  const explained = await comparison.explain(shown, { file, definedAt }, request);
+  const explained = await comparison.explain(shown, { file, definedAt }, { ...run, parameters });
   await comparison.end();
   return explained;
 }

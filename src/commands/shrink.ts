@@ -18,21 +18,21 @@ import { briefSettings, commandLines, lengthText, type TraceView, traceText } fr
 import { replayLine, traceOf } from "../report/trace/trace-of.ts";
 import { shrinkWithParameters } from "../shrink/drawn.ts";
 import { shrinkThrowing } from "../shrink/exception.ts";
-import { type ShrinkOptions, type Shrunk, TIME } from "../shrink/shrink.ts";
+import { LONGEST, type ShrinkOptions, type Shrunk } from "../shrink/shrink.ts";
 import { digestOf } from "../trace/encoding.ts";
 import { reevaluate } from "../trace/exception.ts";
 import { recordLatestFailure } from "../trace/latest-failure.ts";
 import { textOfEvents } from "../trace/retrace.ts";
 import { readTrace, type Trace, writeTrace } from "../trace/trace-file.ts";
 import { sameValue } from "../values/value.ts";
-import { compared, type NamedTrace, traceNamed } from "./replay.ts";
+import { compared, type NamedTrace, traceNamed, withRunOf } from "./replay.ts";
 import { awaitSignal, EXIT, exitBy } from "./shared/cli/exit.ts";
 import type { Options } from "./shared/cli/options.ts";
 import { layoutOf, type Terminal } from "./shared/cli/terminal.ts";
 import { withLatestFailure } from "./shared/loading/latest-failure.ts";
 import { recheckLine } from "./shared/loading/recheck.ts";
 import { hasBetterTrace } from "./shared/session/better-trace.ts";
-import { pictureOfTrace, savePage } from "./shared/session/traces.ts";
+import { explainedTrace, pagePathOf, savePage } from "./shared/session/traces.ts";
 
 export async function shrinkCommand(terminal: Terminal, given: Options): Promise<number> {
   const options = withLatestFailure(terminal, given);
@@ -42,7 +42,7 @@ export async function shrinkCommand(terminal: Terminal, given: Options): Promise
   const { model, property, verdict } = trace;
   const failure = { ...trace, parameters: named.whole.parameters };
   const configured = { ...(drawingOfTrace(named.model, failure, options.set) ?? named.whole), name: model };
-  lookingAt(model, options.limits.time ?? TIME);
+  lookingAt(model, options.limits.time ?? LONGEST);
   const limits: ShrinkOptions = {
     ...options.limits,
     signal,
@@ -86,23 +86,25 @@ export async function shrinkCommand(terminal: Terminal, given: Options): Promise
   const failed = verdict === "violated" ? EXIT.violated : EXIT.error;
   const exitCode = shrunk.stoppedBy === "interrupted" ? exitBy(signal.reason) : failed;
   const replay = isNew ? replayLine(terminal.invocationOf("replay"), path, named) : undefined;
-  const plain = pictureOfTrace(() => whole, shorter, shrunk.steps);
-  const drawn =
-    plain && (await compared(plain, terminal, options, { ...named, whole }, { initial: shrunk.initial, run: shrunk }));
-  const picture = drawn && isNew ? savePage(folder, path, { ...drawn, replay }) : undefined;
+  const plain = explainedTrace(() => whole, shorter, shrunk.steps);
+  const drawn = plain && (await compared(plain, terminal, options, { ...named, whole }, shorter));
+  const page = drawn && isNew ? { ...drawn, replay, traces: [path] } : undefined;
+  const finish = (report: string) => {
+    stdout.write(report);
+    if (page !== undefined) savePage(folder, page, (line) => stderr.write(`${line}\n`));
+    return exitCode;
+  };
   if (!options.isText) {
     if (error !== undefined) stderr.write(`warning: ${printable(shrinkingErrorText(error))}\n`);
     const run = { ...shrunk, model, parameters, property, evidence: shorter.evidence };
-    stdout.write(replayJson("shrink", exitCode, run, terminal.folder, shrunk, isNew ? path : undefined));
-    return exitCode;
+    return finish(replayJson("shrink", exitCode, run, terminal.folder, shrunk, isNew ? path : undefined));
   }
   const { subject: about, verb } = wordsOf(verdict, shrunk.property);
   const effort = `${plural(shrunk.tries, "schedule")} tried in ${seconds(shrunk.seconds)}`;
   if (isOutdone) {
     const attempt = `this attempt reached ${plural(shrunk.steps.length, "step")}${isNew ? ` (${path})` : ""}`;
     const notes = [attempt, effort, certaintyOf(shrunk), shrinkingErrorText(error)];
-    stdout.write(`${traceText(await keptView(usual, named, terminal, options, notes), layout)}\n`);
-    return exitCode;
+    return finish(`${traceText(await keptView(usual, named, terminal, options, notes), layout)}\n`);
   }
   const view: TraceView = {
     ...shrunk,
@@ -113,10 +115,9 @@ export async function shrinkCommand(terminal: Terminal, given: Options): Promise
     ending: `${verb}${lengthText(shrunk)}, ${changeText(shrunk)}`,
     context: [effort, certaintyOf(shrunk), shrinkingErrorText(error), briefSettings(setToIn(whole))],
     notes: [remark],
-    commands: { replay, page: picture },
+    commands: { replay, page: page && pagePathOf(path) },
   };
-  stdout.write(`${traceText(view, layout)}\n`);
-  return exitCode;
+  return finish(`${traceText(view, layout)}\n`);
 }
 
 /** Shows the trace that an earlier, more successful attempt has left at `path`. */
@@ -131,9 +132,9 @@ async function keptView(
   const reevaluated = reevaluate(kept.whole, kept.subject, kept.trace);
   const { subject, verb } = wordsOf(kept.trace.verdict, kept.trace.property);
   const { run, evidence } = reevaluated;
-  const explanation = pictureOfTrace(() => kept.whole, kept.trace, run.steps)?.explanation;
+  const explanation = explainedTrace(() => kept.whole, kept.trace, run.steps)?.explanation;
   return {
-    ...(await compared({ ...run, evidence, explanation }, terminal, options, kept, reevaluated)),
+    ...(await compared({ ...run, evidence, explanation }, terminal, options, kept, withRunOf(kept, reevaluated))),
     mark: "✗",
     property: subject,
     model: kept.trace.model,
@@ -178,7 +179,7 @@ function shorterTrace({ trace, subject }: NamedTrace, shrunk: Shrunk): Trace {
 
 function certaintyOf({ isShortest, stoppedBy }: Shrunk): string {
   if (isShortest) return "no shorter trace exists";
-  if (stoppedBy === undefined) return "a shorter trace may exist (raise --max-states)";
+  if (stoppedBy === undefined) return "a shorter trace may exist (try a long --time, and raise --max-states)";
   const reasons = { time: "stopped by the time limit (--time)", memory: "stopped by the memory limit" };
   return `${stoppedBy === "interrupted" ? stoppedBy : reasons[stoppedBy]}: a shorter trace may exist`;
 }

@@ -19,6 +19,7 @@ export interface ComponentReader<T> {
   /** Returns the new component values for each alternative, keyed by component name. */
   leaves?(result: T): readonly object[];
   differenceBetween(one: T, other: T): string | undefined;
+  shown?(result: T): object;
 }
 
 export class ComponentAudit {
@@ -37,14 +38,14 @@ export class ComponentAudit {
   /** Wraps a reader's function so that its results are validated, and a sample of its calls is audited. */
   audited<T>(reader: ComponentReader<T>): (values: readonly Value[]) => T {
     const { audit } = this;
-    const { what, definition, names, leaves, differenceBetween } = reader;
+    const { what, definition, names, leaves, differenceBetween, shown } = reader;
     if (audit === undefined) return reader.run;
     const run = (state: Readonly<Record<string, Value>>) => reader.run(names.map((name) => state[name]));
     return (values) => {
       const result = reader.run(values);
       const state = this.stateOf(names, values);
       const isIdle = reader.isIdle?.(result) ?? false;
-      audit.audit({ what, definition, state, result, isIdle, run, leaves, differenceBetween });
+      audit.audit({ what, definition, state, result, isIdle, run, leaves, differenceBetween, ...(shown && { shown }) });
       return result;
     };
   }

@@ -8,6 +8,22 @@ export function sameEffects(effects: readonly Effect[], others: readonly Effect[
   return sameValue(effects.map(dataOf), others.map(dataOf));
 }
 
+/** Returns what effects write, by the names of the components, for a message that shows how two results differ. */
+export function shownEffects(effects: readonly Effect[], names: readonly string[]): object {
+  const shown = effects.map(({ writes, updates }) =>
+    Object.fromEntries([
+      ...writes.map(([component, value]) => [names[component], value]),
+      // The key of a blind write is ["becomes", value].
+      ...updates.map(([component, { key }]) =>
+        Array.isArray(key) && key[0] === "becomes"
+          ? [names[component], key[1]]
+          : [`the update of ${names[component]}`, key],
+      ),
+    ]),
+  );
+  return shown.length === 1 ? shown[0] : { outcomes: shown };
+}
+
 function dataOf({ event, writes, updates }: Effect): Value {
   return [event, writes, updates.map(([component, { key }]) => [component, key])];
 }

@@ -4,9 +4,11 @@
  * the difference appears only later and under a different call order.
  */
 
-import { sameEffects } from "../define/same-effects.ts";
-import type { Effect, System } from "../define/system.ts";
-import { elsewhere, notDeterministic, setNextRandom } from "../values/purity/audit.ts";
+import { sameEffects, shownEffects } from "../define/same-effects.ts";
+import type { Effect, Group, System } from "../define/system.ts";
+import type { SynodError } from "../errors.ts";
+import { elsewhere, HIGHEST_RANDOM, setNextRandom } from "../values/purity/ambient.ts";
+import { differsFromAudit, impurityOf } from "../values/purity/diagnosis.ts";
 import { isSampled, type Rate, SkippedAudits } from "../values/purity/sampling.ts";
 import type { Value } from "../values/value.ts";
 
@@ -28,6 +30,8 @@ export interface Answer {
   readonly what: string;
   /** Recomputes the answer on a copy of the system with empty caches, and returns whether it matches. */
   isSame(copy: System<unknown>): boolean;
+  /** Returns the error for an answer that has changed, if a cause can be found. */
+  diagnose(): SynodError | undefined;
 }
 
 export class FinalAudit {
@@ -53,7 +57,8 @@ export class FinalAudit {
   /** Records a group's steps for the given values. */
   noteSteps(group: number, values: readonly Value[], effects: readonly Effect[]): void {
     const isSame = ({ groups }: System<unknown>) => sameEffects(groups[group]?.expand(values) ?? [], effects);
-    this.note({ what: this.system.groups[group]?.name ?? "", isSame });
+    const what = this.system.groups[group]?.name ?? "";
+    this.note({ what, isSame, diagnose: () => impurityOfGroup(this.system, group, values) });
   }
 
   /** Runs the skipped audits of a complete search, if it is small. */
@@ -70,18 +75,31 @@ export class FinalAudit {
     for (let pass = 1; answers.length > 0 && pass <= passes; pass++) {
       const copy = this.system.fresh("trusting");
       // Alternate between the extremes of `Math.random`, so that a threshold test succeeds for one of them.
-      const luck = pass % 2 === 0 ? 0 : 0.999999;
+      const luck = pass % 2 === 0 ? 0 : HIGHEST_RANDOM;
       const isSame = (answer: Answer) => {
         setNextRandom(luck);
         return answer.isSame(copy);
       };
       for (const answer of inAnotherOrder(answers, pass)) {
         if (isOver()) return;
-        if (!elsewhere(() => isSame(answer)))
-          throw notDeterministic(answer.what, "run again on an equal state, it returns a different result");
+        if (elsewhere(() => isSame(answer))) continue;
+        throw answer.diagnose() ?? differsFromAudit(answer.what);
       }
     }
   }
+}
+
+function impurityOfGroup(system: System<unknown>, group: number, values: readonly Value[]): SynodError | undefined {
+  const { name: what, reads } = system.groups[group] as Group;
+  const names = system.components.map(({ name }) => name);
+  const read = reads.map((component) => names[component] as string);
+  return impurityOf({
+    what,
+    state: Object.fromEntries(read.map((name, at) => [name, values[at]])),
+    run: (state) => (system.fresh("trusting").groups[group] as Group).expand(read.map((name) => state[name])),
+    differenceBetween: (one, other) => (sameEffects(one, other) ? undefined : "it leads to another state"),
+    shown: (effects) => shownEffects(effects, names),
+  });
 }
 
 /** Shuffles items. The order depends only on the pass number, which keeps checks reproducible. */

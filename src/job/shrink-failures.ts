@@ -10,12 +10,14 @@ import type { Counterexample } from "../analysis/result.ts";
 import { lookingAt } from "../base/running.ts";
 import type { Checkable } from "../define/model.ts";
 import { failingIfUndecided } from "../define/undecided.ts";
+import { SECOND } from "../engine/costs.ts";
 import { reasonOf } from "../errors.ts";
 import { accountOf } from "../report/account.ts";
 import type { ShownFailure, ShownResult, ShrunkFailure } from "../report/run.ts";
+import { WorkAllowance } from "../shrink/allowance.ts";
 import { shrinkWithParameters } from "../shrink/drawn.ts";
 import { shrinkException } from "../shrink/exception.ts";
-import { counterexampleIn, type InternalOptions, QUICK_EFFORT, type ShrinkOptions, TIME } from "../shrink/shrink.ts";
+import { counterexampleIn, type InternalOptions, LONGEST, type ShrinkOptions, WORK } from "../shrink/shrink.ts";
 import { skip } from "../shrink/stages.ts";
 import type { SimulationResult } from "../simulate/results/result.ts";
 import { ModelError } from "../trace/exception.ts";
@@ -104,22 +106,24 @@ export async function shrunkError(
 /** The interval between progress reports, in milliseconds. */
 const TICK = 100;
 
-/** The time for shrinking: `--shrink-time`, or what the runs have left of `--time` if that is less. */
+/** The limit on shrinking: `--shrink-time`, or else counted work. It also ends with what the runs leave of `--time`. */
 class Budget {
   readonly timeOption: string;
   private readonly seconds: number;
-  private readonly otherLimits: ShrinkOptions;
+  private readonly otherLimits: InternalOptions;
   private readonly startedAt = performance.now();
 
-  constructor({ shrinkTime = TIME, limits }: JobOptions, secondsOfRuns: number, signal: AbortSignal) {
+  constructor({ shrinkTime, limits }: JobOptions, secondsOfRuns: number, signal: AbortSignal) {
     const { time = Number.POSITIVE_INFINITY, maxMemory } = limits;
-    this.seconds = Math.min(shrinkTime, Math.max(0, time - secondsOfRuns));
-    this.timeOption = this.seconds < shrinkTime ? "--time" : "--shrink-time";
-    this.otherLimits = { ...(maxMemory !== undefined && { maxMemory }), signal };
+    const asked = shrinkTime ?? LONGEST;
+    const allowance = new WorkAllowance(shrinkTime === undefined ? WORK : Number.POSITIVE_INFINITY);
+    this.seconds = Math.min(asked, Math.max(0, time - secondsOfRuns));
+    this.timeOption = this.seconds < asked ? "--time" : "--shrink-time";
+    this.otherLimits = { ...(maxMemory !== undefined && { maxMemory }), signal, allowance };
   }
 
   /** The limits for shrinking that starts now. */
-  get left(): ShrinkOptions {
+  get left(): InternalOptions {
     return { ...this.otherLimits, time: Math.max(0, this.seconds - this.elapsed) };
   }
 
@@ -139,8 +143,8 @@ class Budget {
   }
 }
 
-/** The seconds for shrinking an undecided run. Each attempt at it may go on until one of the limits of `recovers`. */
-const FOR_UNDECIDED = 3;
+/** The work for shrinking an undecided run. Each attempt at it may go on until one of the limits of `recovers`. */
+const FOR_UNDECIDED = 2 * SECOND;
 
 export async function withShortUndecidedRuns<Result extends SimulationResult>(
   model: Checkable,
@@ -151,12 +155,12 @@ export async function withShortUndecidedRuns<Result extends SimulationResult>(
   for (const [at, property] of properties.entries()) {
     const { name, undecidedRun } = property;
     if (undecidedRun === undefined) continue;
-    lookingAt(result.name, FOR_UNDECIDED);
+    lookingAt(result.name, LONGEST);
     const subjectOf = (instance: Checkable) => failingIfUndecided(instance, name);
     const shrunk = await shrinkWithParameters(
       model,
       undecidedRun,
-      { ...options, ...QUICK_EFFORT, time: FOR_UNDECIDED, subjectOf },
+      { ...options, isQuick: true, allowance: new WorkAllowance(FOR_UNDECIDED), subjectOf },
       skip,
     );
     if (shrunk !== undefined)

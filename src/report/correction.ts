@@ -7,7 +7,7 @@ import { type System, zoneComponentOf } from "../define/system.ts";
 import { type Enabled, enabledIn, type Values } from "../trace/interpret.ts";
 import type { TraceStep } from "../trace/replay.ts";
 import { canonicalText } from "../values/value.ts";
-import { evaluationsOf, isBroken } from "./page/evaluations.ts";
+import { evaluationsOf, isBroken, isCheap } from "./page/evaluations.ts";
 
 export interface Correction {
   /** The state before a step and its outcome in the correct model, or else only a corrected initial state. */
@@ -41,8 +41,9 @@ export function outcomesOf(system: System<unknown>, before: Values, event: Event
 export const withResultOf = (event: Event, outcomes: readonly Enabled[]): Enabled[] =>
   outcomes.filter((each) => sameEvent(withoutTurn(each.event), withoutTurn(event)));
 
+/** It does not evaluate `recovers` properties. */
 export function violatesNothing<State>(model: Checkable<State>, states: readonly Values[]): boolean {
-  return evaluationsOf(model, states).every(({ statuses }) => !statuses.some(isBroken));
+  return evaluationsOf(model, states, isCheap).every(({ statuses }) => !statuses.some(isBroken));
 }
 
 export class Corrections {

@@ -3,7 +3,9 @@
  * bug or that of a git revision, it also identifies the step that the bug changes.
  */
 
+import { lazily } from "../base/memo.ts";
 import { printable } from "../base/printable.ts";
+import type { Attempted } from "../define/continuations.ts";
 import { type Event, sameEvent } from "../define/event.ts";
 import type { Evidence } from "../define/evidence.ts";
 import type { Checkable } from "../define/model.ts";
@@ -19,6 +21,7 @@ import { initialTimerTexts, internalTexts, onlyIn } from "../trace/internal-effe
 import type { Enabled, Values } from "../trace/interpret.ts";
 import type { Replay } from "../trace/replay.ts";
 import { Flights, sendingTexts } from "../trace/sent.ts";
+import type { Trace } from "../trace/trace-file.ts";
 import { sameValue } from "../values/value.ts";
 import {
   type Consequence,
@@ -30,7 +33,7 @@ import {
 } from "./correction.ts";
 import { type LaterStep, nearestSteps, outcomesIn, stalledRun, withoutFaults } from "./later-steps.ts";
 import { NewFields } from "./new-fields.ts";
-import { evaluationsOf, isBroken } from "./page/evaluations.ts";
+import { evaluationsOf, isBroken, isCheap } from "./page/evaluations.ts";
 import type { Cause, Explanation } from "./page/picture.ts";
 import { propertyPlaceOf } from "./property-place.ts";
 
@@ -61,11 +64,16 @@ export function explanationOf<State>(
   };
 }
 
+/** Returns the explanation of a run that ends in an exception, to which only its code can be added. */
+export function explanationOfException({ steps, property, evidence }: Trace): Explanation {
+  return { breaks: [{ step: steps.length, property, message: evidence.message }] };
+}
+
 /** Returns the other properties that are violated before the end of a run, in the order of their first violations. */
 function earlierBreaksIn<State>(model: Checkable<State>, { states, steps, loop }: Replay, property: string) {
-  return evaluationsOf(model, states, property)
+  return evaluationsOf(model, states, (each) => each.name !== property && isCheap(each))
     .map(({ name, statuses, findings }) => ({ name, statuses, findings, step: statuses.findIndex(isBroken) }))
-    .filter(({ name, step }) => name !== property && step >= 0 && (step < steps.length || loop !== undefined))
+    .filter(({ step }) => step >= 0 && (step < steps.length || loop !== undefined))
     .sort((a, b) => a.step - b.step);
 }
 
@@ -77,8 +85,11 @@ interface Diagnosis {
   readonly differing?: readonly number[];
 }
 
+/** A run, and the fault-free run after it that violates a `recovers` property, if that is known already. */
+type Failed = Replay & { readonly stalled?: readonly Attempted[] | undefined };
+
 /** Finds the cause with a revision as the correct model. New fields count only if nothing else differs. */
-export function causeSince<State>(revision: Checkable, current: Checkable<State>, run: Replay, property: string) {
+export function causeSince<State>(revision: Checkable, current: Checkable<State>, run: Failed, property: string) {
   const model = { ...current, sound: () => revision };
   const fields = new NewFields();
   fields.addedTo(current.system, revision.system.initial[0] ?? [], current.system.initial[0] ?? [], []);
@@ -107,7 +118,7 @@ const MOST_STEPS = 3_000;
  */
 function causeOf<State>(
   model: Checkable<State>,
-  run: Replay,
+  run: Failed,
   property: string,
   newFields?: NewFields,
 ): Diagnosis | undefined {
@@ -120,7 +131,7 @@ function causeOf<State>(
     if (sound?.components.map(({ name }) => name).join() !== system.components.map(({ name }) => name).join())
       return undefined;
     const subject = properties.find(({ name }) => name === property);
-    const versions = { system, sound, history: new History(system, subject, states), newFields };
+    const versions = { system, sound, history: lazily(() => new History(system, subject, states)), newFields };
     const others = earlierBreaksIn(model, run, property);
     const broken = [property, ...others.map(({ name }) => name)];
     const until = others[0]?.step ?? steps.length;
@@ -135,7 +146,7 @@ function causeOf<State>(
         return [{ at, expected: alike[choice] ?? alike[0] ?? outcomes[0] ?? { event, after: before } }];
       });
     const early = differingIn(steps.slice(0, until));
-    // A property that looks ahead, such as a recovery, can be violated before any step differs.
+    // Another property can be violated before any step differs, by an older bug.
     const differing = early.length > 0 || until === steps.length ? early : differingIn(steps);
     // Correcting one step says little about a goal, since the bug is still present in all that follows.
     const isOfStates = subject !== undefined && isEvaluable(subject) && !isRecovery(subject);
@@ -170,8 +181,7 @@ function causeOf<State>(
     const step = steps[found?.at ?? -1];
     if (found === undefined || step === undefined) {
       // The correct model allows this run too. If the run also fails there, the bug is not the cause.
-      const own = right && evaluationsOf(right, states, property).find(({ name }) => name === property);
-      if (isBroken(own?.statuses.at(-1))) return undefined;
+      if (right !== undefined && failsAtEnd(right, states, property)) return undefined;
       const ofStall = subject && isRecovery(subject) ? causeInRecovery(versions, subject, run) : undefined;
       return ofStall ?? causeAmong(nearestSteps(system, sound, states.at(-1) as Values), versions, run);
     }
@@ -189,6 +199,12 @@ function causeOf<State>(
     // The correct model may throw on these states.
     return undefined;
   }
+}
+
+function failsAtEnd(model: Checkable, states: readonly Values[], name: string): boolean {
+  const property = model.properties.find((each) => each.name === name);
+  const last = states.slice(property?.kind === "step" ? -2 : -1);
+  return evaluationsOf(model, last, (each) => each === property).some(({ statuses }) => isBroken(statuses.at(-1)));
 }
 
 function comparable<State>(
@@ -227,7 +243,8 @@ function initialTimersAsCause<State>(
 interface Versions<State> {
   readonly system: System<State>;
   readonly sound: System<unknown>;
-  readonly history: History<State>;
+  /** Finding out what the property reads evaluates it once more. */
+  readonly history: () => History<State>;
   readonly newFields: NewFields | undefined;
 }
 
@@ -235,12 +252,12 @@ interface Versions<State> {
 type Otherwise = { readonly at: number; readonly expected: Enabled };
 
 /** A recovery has no budget of timeouts, and the step that differs may be too far away for a search. */
-function causeInRecovery<State>(versions: Versions<State>, property: Property<State>, run: Replay) {
+function causeInRecovery<State>(versions: Versions<State>, property: Property<State>, run: Failed) {
   const source = versions.system;
   const [system, sound] = [source, versions.sound].map(withoutFaults);
   if (system === undefined || sound === undefined) return undefined;
-  const history = new History(system, undefined, system.initial);
-  const later = outcomesIn(sound, stalledRun(source, sound, property, run));
+  const history = lazily(() => new History(system, undefined, system.initial));
+  const later = outcomesIn(sound, run.stalled ?? stalledRun(source, sound, property, run));
   return causeAmong(later, { ...versions, system, sound, history }, run);
 }
 
@@ -309,7 +326,8 @@ function contrast<State>(
 
 /** Describes how two outcomes differ in the observers that the property reads, or in the abstract state. */
 function historyContrast<State>(versions: Versions<State>, before: Values, outcomes: readonly Enabled[]): string[][] {
-  const { system, sound, history } = versions;
+  const { system, sound } = versions;
+  const history = versions.history();
   const observed = unlike(outcomes.map(({ after }) => history.observerChanges(before, after)));
   const abstract = unlike(outcomes.map(({ after }) => history.abstractChanges(before, after)));
   const changes = outcomes.map(({ event }, side) => [
@@ -329,10 +347,12 @@ function historyContrast<State>(versions: Versions<State>, before: Values, outco
 
 /** Describes how two outcomes differ in the events for hidden observers, whose values mean nothing to the user. */
 function recordContrast<State>(
-  { system, sound, history }: Versions<State>,
+  versions: Versions<State>,
   before: Values,
   outcomes: readonly [happened: Enabled, expected: Enabled],
 ): string[][] {
+  const { system, sound } = versions;
+  const history = versions.history();
   const recorded = outcomes.map((outcome, side) => {
     const events = history.recordedIn(side === 0 ? system : sound, before, outcome);
     return history.hiddenTexts(events, outcome.event, outcomes[0].after, outcomes[1].after);

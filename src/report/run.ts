@@ -30,6 +30,8 @@ export interface ErrorData {
   readonly code: string;
   readonly message: string;
   readonly hint?: string | undefined;
+  /** Lines with the evidence, such as two results that should have been equal. */
+  readonly details?: readonly string[];
   /** The source location of an exception in model code, such as `models/log.ts:12:9`. */
   readonly thrownAt?: string | undefined;
   /** The property that threw the exception, if any. */
@@ -130,6 +132,8 @@ export interface Exception extends ExceptionRun {
   readonly kept?: string | undefined;
   /** The path of the HTML page, if it was saved. */
   readonly picture?: string | undefined;
+  /** The code that the run has executed. */
+  readonly explanation?: Explanation | undefined;
 }
 
 export interface CommandRun<Done = Checked | Simulated> {
@@ -225,10 +229,11 @@ export function verdictOn(exitCode: number, { command, outcomes = [] }: Partial<
 export function errorData(thrown: unknown, folder = process.cwd()): ErrorData {
   if (!(thrown instanceof SynodError))
     return { code: "SYN999", message: thrown instanceof Error ? thrown.message : String(thrown) };
-  const { code, message, hint } = thrown;
-  if (!(thrown instanceof ModelError)) return { code, message, hint };
+  const { code, message, hint, details } = thrown;
+  const known = { code, message, hint, ...(details && { details }) };
+  if (!(thrown instanceof ModelError)) return known;
   const { thrownAt, property, start, steps } = thrown.run;
-  return { code, message, hint, thrownAt: placeIn(thrownAt, folder), property, start, steps: steps.length };
+  return { ...known, thrownAt: placeIn(thrownAt, folder), property, start, steps: steps.length };
 }
 
 /** Formats the innermost call site as `file:line:column`. */

@@ -4,7 +4,9 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import { PACKAGE, type Site } from "../base/site.ts";
+import { unlessThrown } from "../base/unless-thrown.ts";
 import type { Files, Trace } from "../trace/trace-file.ts";
+import { withOmission } from "./page/code.ts";
 import type { Picture } from "./page/picture.ts";
 
 export interface TestFailure extends Pick<Picture, "explanation"> {
@@ -17,21 +19,29 @@ export interface TestFailure extends Pick<Picture, "explanation"> {
 
 const MOST_SECONDS = 60;
 
-/** Returns what has been found within the given time, which may be nothing. */
+export const OUT_OF_TIME = "the test ran out of time; raise its timeout, or replay the trace";
+
+/** Returns what has been found within the given time. */
 export function explainedApart(failure: TestFailure, seconds: number): Pick<Picture, "explanation" | "source"> {
-  try {
-    // Load lazily, since every model imports this file through `schedules`.
-    const { spawnSync }: typeof processes = createRequire(import.meta.url)("node:child_process");
-    const { output } = spawnSync(process.execPath, [join(PACKAGE, "dist/comparing-for-test.js")], {
-      input: serialize(failure),
-      stdio: ["pipe", "ignore", "ignore", "pipe"],
-      // The replay must not count towards the coverage of the tests.
-      env: { ...process.env, NODE_V8_COVERAGE: "" },
-      timeout: Math.ceil(1000 * Math.min(seconds, MOST_SECONDS)),
-      maxBuffer: Number.POSITIVE_INFINITY,
-    });
-    return deserialize(output[3] as Buffer);
-  } catch {
-    return {};
-  }
+  // Load lazily, since every model imports this file through `schedules`.
+  const { spawnSync }: typeof processes = createRequire(import.meta.url)("node:child_process");
+  const { output, error } = spawnSync(process.execPath, [join(PACKAGE, "dist/comparing-for-test.js")], {
+    input: serialize(failure),
+    stdio: ["pipe", "ignore", "ignore", "pipe"],
+    // The replay must not count towards the coverage of the tests.
+    env: { ...process.env, NODE_V8_COVERAGE: "" },
+    timeout: Math.ceil(1000 * Math.min(seconds, MOST_SECONDS)),
+    maxBuffer: Number.POSITIVE_INFINITY,
+  });
+  const explained = unlessThrown(() => deserialize(output[3] as Buffer));
+  if (explained !== undefined) return explained;
+  const isLate = (error as NodeJS.ErrnoException | undefined)?.code === "ETIMEDOUT";
+  const reason = isLate ? OUT_OF_TIME : (error?.message ?? "the process that finds it has failed");
+  return withoutCode(failure, reason);
+}
+
+/** Returns an explanation that says why it lacks its code, unless the user has asked for none. */
+export function withoutCode({ explanation }: Pick<Picture, "explanation">, reason: string) {
+  if (explanation === undefined || process.env.SYNOD_NO_SOURCE) return { explanation };
+  return { explanation: withOmission(explanation, `code not shown: ${reason}`) };
 }

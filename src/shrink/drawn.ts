@@ -9,6 +9,7 @@ import { type Checkable, propertyNamed } from "../define/model.ts";
 import { SECOND } from "../engine/costs.ts";
 import { Runner } from "../simulate/runner.ts";
 import { addressesIn } from "../walk/interned-event.ts";
+import type { WorkAllowance } from "./allowance.ts";
 import { violable } from "./candidates.ts";
 import {
   type Checking,
@@ -17,12 +18,22 @@ import {
   lowerInstances,
   withLowerParameters,
 } from "./lower-parameters.ts";
-import { Deadline, type Failure, type InternalOptions, QUICK_EFFORT, type Shrunk, shrinkWith, TIME } from "./shrink.ts";
+import {
+  allowanceIn,
+  Deadline,
+  type Failure,
+  type InternalOptions,
+  LONGEST,
+  type Shrunk,
+  shrinkWith,
+} from "./shrink.ts";
 
 /** The work of the random runs that look for the same failure among fewer nodes. They find it soon or hardly ever. */
 const FOR_FEWER_NODES = SECOND / 2;
-/** The shares of the remaining time for those runs, and for the passes. The rest is for lowering the values again. */
+/** The shares of the remaining time and work for those runs, and for the passes. The rest lowers the values. */
 const SHARE = { fewerNodes: 0.5, passes: 0.8 };
+/** The share of the work for lowering the values of a run that one with fewer nodes may still replace. */
+const EARLY_LOWERING = 0.1;
 
 export interface DrawnOptions extends InternalOptions {
   /** Converts an instance to the model whose property is violated, such as that nothing throws. */
@@ -50,6 +61,7 @@ class DrawnShrinker {
   private readonly options: DrawnOptions;
   private readonly onException: ((thrown: unknown) => void) | undefined;
   private readonly deadline: Deadline;
+  private readonly allowance: WorkAllowance;
   private tries = 0;
 
   constructor(model: Checkable, failure: Failure, options: DrawnOptions, onException?: (thrown: unknown) => void) {
@@ -57,18 +69,19 @@ class DrawnShrinker {
     this.failure = failure;
     this.options = options;
     this.onException = onException;
-    this.deadline = new Deadline(options.time ?? TIME, options.signal, options.maxMemory);
+    this.deadline = new Deadline(options.time ?? LONGEST, options.signal, options.maxMemory);
+    this.allowance = allowanceIn(options);
   }
 
   async shrink(): Promise<Shrunk | undefined> {
     const { model, failure } = this;
     const startedAt = performance.now();
     const instance = instanceOf(model, failure.parameters);
-    const quick = await this.shortened({ ...failure, instance }, QUICK_EFFORT);
+    const quick = await this.shortened({ ...failure, instance }, "quick");
     if (quick === undefined) return undefined;
     this.options.onDraft?.(this.confirmed(quick));
     const smaller = await this.withFewerNodes(quick, instance);
-    const best = (await this.shortened(smaller, {})) ?? smaller;
+    const best = (await this.shortened(smaller, "full")) ?? smaller;
     const { isShortest = false, stoppedBy } = best;
     return {
       ...this.confirmed(best),
@@ -99,26 +112,30 @@ class DrawnShrinker {
   };
 
   /** Runs the passes, and then lowers the parameters as far as the resulting run allows. */
-  private async shortened(from: InstanceRun<unknown>, effort: InternalOptions): Promise<Best | undefined> {
+  private async shortened(
+    from: InstanceRun<unknown>,
+    effort: "quick" | "full",
+    allowance = this.allowance,
+  ): Promise<Best | undefined> {
     const { instance } = from;
     const { model, failure, deadline } = this;
     // An equal run that was confirmed in another instance has other states.
-    const options = { ...this.options, ...effort, time: SHARE.passes * deadline.left.time, confirmed: [] };
+    const options = { ...this.options, ...(effort === "quick" && { isQuick: true }), confirmed: [] };
+    const limits = { time: SHARE.passes * deadline.left.time, allowance: allowance.share(SHARE.passes) };
     const run = { ...from, property: failure.property };
     const shrunk = await shrinkWith(
       this.subjectOf(instance),
       run,
-      { ...options, onDraft: undefined },
+      { ...options, ...limits, onDraft: undefined },
       this.onException,
     );
     if (shrunk === undefined) return undefined;
     this.tries += shrunk.tries;
-    const lower = withLowerParameters(
-      model,
-      { ...shrunk, instance },
-      this.checking,
-      () => deadline.isSpent() || isAskedToEnd(),
-    );
+    const forLowering = effort === "quick" ? allowance.share(EARLY_LOWERING) : allowance;
+    const lower = withLowerParameters(model, { ...shrunk, instance }, this.checking, (work) => {
+      forLowering.spend(work);
+      return forLowering.left === 0 || deadline.isSpent() || isAskedToEnd();
+    });
     const stoppedBy = shrunk.stoppedBy ?? ((await deadline.isOver()) ? deadline.stoppedBy : undefined);
     return { ...lower, ...(stoppedBy && { stoppedBy }) };
   }
@@ -130,13 +147,14 @@ class DrawnShrinker {
   private async withFewerNodes(given: Best, drawn: Checkable): Promise<Best> {
     const { model } = this;
     const reserve = (1 - SHARE.fewerNodes) * this.deadline.left.time;
+    const allowance = this.allowance.share(SHARE.fewerNodes);
     let best = given;
     for (const name of Object.keys(model.draws!.values)) {
       const [lowest] = lowerInstances(model, best.instance.parameters, name);
       if (lowest === undefined || nodesIn(lowest) >= nodesIn(best.instance)) continue;
       const instance = this.withGenerousValues(lowest, drawn);
-      const found = await this.findFailure(instance, () => this.deadline.left.time < reserve);
-      const other = found && (await this.shortened(found, QUICK_EFFORT));
+      const found = await this.findFailure(instance, allowance, () => this.deadline.left.time < reserve);
+      const other = found && (await this.shortened(found, "quick", allowance));
       if (other !== undefined && nodesIn(other.instance) < nodesIn(best.instance)) best = other;
     }
     return best;
@@ -155,12 +173,15 @@ class DrawnShrinker {
     return generous;
   }
 
-  private async findFailure(instance: Checkable, isOver: () => boolean): Promise<InstanceRun<unknown> | undefined> {
+  private async findFailure(instance: Checkable, allowance: WorkAllowance, isOver: () => boolean) {
+    const most = Math.min(FOR_FEWER_NODES, allowance.left);
     try {
       const runner = new Runner(this.checking(instance), { seed: 1, audit: "none", isOfDraw: true, isOver });
-      for (let run = 0; runner.work + run < FOR_FEWER_NODES; run++) {
+      for (let run = 0; runner.work + run < most; run++) {
         if (isOver() || (await this.deadline.isOver())) break;
+        const { work } = runner;
         runner.play(run);
+        allowance.spend(runner.work - work);
         const [failure] = runner.failures;
         if (failure !== undefined) return { ...failure.schedule, loop: failure.loop, instance };
       }

@@ -11,7 +11,7 @@ import type { Events } from "../trace/retrace.ts";
 import { addressesIn } from "../walk/interned-event.ts";
 import { bisecting } from "./bisection.ts";
 import { withNames } from "./lower-numbers.ts";
-import { type Run, Runs, type Shrinkable } from "./runs.ts";
+import { type Run, Runs, type Shrinkable, STEP } from "./runs.ts";
 import { skip } from "./stages.ts";
 
 /** Of a parameter with more lower values than this, the lowest ones are tried, and then ever closer ones. */
@@ -55,34 +55,42 @@ export function instanceOrNothing<State>(model: Checkable<State>, values: Settin
   }
 }
 
-/** Yields what becomes of a run in another instance, whether or not it fails there. */
+const workOf = ({ stepsTried, workOfCalls }: Runs<unknown>) => STEP * stepsTried + workOfCalls;
+
+/** Yields what becomes of a run in another instance, whether or not it fails there, with the work of that. */
 export function* movedTo<State>(instance: Checkable<State>, from: InstanceRun<State>, checking: Checking<State>) {
   const { system, properties } = checking(instance);
   const initial = from.initial < system.initial.length ? from.initial : 0;
   const runs = new Runs(system.fresh("trusting"), properties, initial, { wants: "any", onException: skip });
   for (const names of mappingsOf(addressesIn(from.instance.system), addressesIn(instance.system))) {
+    const before = workOf(runs);
     const run = runs.candidate(withNames(runs, from.steps, names));
-    if (run !== undefined) yield { ...run, initial, instance } satisfies InstanceRun<State>;
+    if (run !== undefined) yield { ...run, initial, instance, work: workOf(runs) - before };
   }
 }
 
-/** Lowers the parameters of a failing run until it would no longer fail with a lower value of any one of them. */
+/**
+ * Lowers the parameters of a failing run until it would no longer fail with a lower value of any one of them.
+ * `isOverAfter` gets the work of each attempt.
+ */
 export function withLowerParameters<State>(
   model: Checkable<State>,
   given: InstanceRun<State>,
   checking: Checking<State>,
-  isOver = () => false,
+  isOverAfter: (work: number) => boolean = () => false,
 ): InstanceRun<State> {
+  let isOver = false;
   function lowered(from: InstanceRun<State>, name: string): InstanceRun<State> {
-    for (const instance of lowerInstances(model, from.instance.parameters, name))
-      for (const moved of movedTo(instance, from, checking)) {
+    for (const instance of isOver ? [] : lowerInstances(model, from.instance.parameters, name))
+      for (const { work, ...moved } of movedTo(instance, from, checking)) {
+        isOver = isOverAfter(work);
         if (moved.violated !== undefined) return moved;
-        if (isOver()) return from;
+        if (isOver) return from;
       }
     return from;
   }
   const lower = Object.keys(model.draws?.values ?? {}).reduce(lowered, given);
-  return lower === given || isOver() ? lower : withLowerParameters(model, lower, checking, isOver);
+  return lower === given || isOver ? lower : withLowerParameters(model, lower, checking, isOverAfter);
 }
 
 /**

@@ -8,7 +8,7 @@
 import type { InternedEvent } from "../walk/interned-event.ts";
 import { Random } from "../walk/random.ts";
 import { drawnFrom } from "../walk/step.ts";
-import { permutationsFor, withNames } from "./lower-numbers.ts";
+import { isBetter, permutationsFor, withNames } from "./lower-numbers.ts";
 import type { Run, Runs, Step } from "./runs.ts";
 
 /** The number of steps after which the search ends if it has not led to a shorter run, and in any case. */
@@ -70,9 +70,8 @@ export class Variations<State> {
     const found = runs.guarded(() => runs.run(edits.reduce((steps, edit) => edit(steps, random, runs), current)));
     if (found === undefined || found.steps.length > best.steps.length + SLACK) return;
     if (found.steps.length <= current.length || random.chance(UPHILL)) this.current = found.steps;
-    if (found.steps.length >= best.steps.length) return;
-    this.best = found;
-    this.improvedAt = runs.stepsTried;
+    if (isBetter(found.steps, best.steps)) this.best = found;
+    if (found.steps.length < best.steps.length) this.improvedAt = runs.stepsTried;
   }
 }
 

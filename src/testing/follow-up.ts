@@ -6,10 +6,11 @@ import { quoted } from "../base/shell.ts";
 import { definingSites, isAuthored, isOwnFile, PACKAGE, type Site, type Sites, shippedFile } from "../base/site.ts";
 import type { Checkable } from "../define/model.ts";
 import { reasonOf } from "../errors.ts";
+import { explanationOfException } from "../report/explanation.ts";
 import { pageOf } from "../report/page/page.ts";
 import { pictureOf } from "../report/page/picture-of.ts";
 import type { TraceView } from "../report/parts/trace-text.ts";
-import { explainedApart } from "../report/test-failure.ts";
+import { explainedApart, withoutCode } from "../report/test-failure.ts";
 import { replayLine, traceFileName } from "../report/trace/trace-of.ts";
 import { digestOf } from "../trace/encoding.ts";
 import { recordLatestFailure } from "../trace/latest-failure.ts";
@@ -78,10 +79,11 @@ interface Drawn extends Pick<TraceView, "explanation"> {
 export function savedPage(
   whole: Checkable,
   trace: Trace,
-  { path, files, commands }: Saved,
+  saved: Saved,
   seconds: number,
   checked: Checkable["properties"] = [],
 ): Drawn {
+  const { path, commands } = saved;
   const { initial, steps, loop, evidence, wasFine } = trace;
   const name = wasFine ? PREDICATE : trace.property;
   const own = whole.properties.find((each) => each.name === name);
@@ -93,8 +95,7 @@ export function savedPage(
     const plain = pictureOf({ model, run, property, verdict: "violated", evidence, replay: commands?.replay });
     // Only the test can evaluate a predicate or a property of its own, so no other model can show their cause.
     const explanation = own ? plain.explanation : plain.explanation && { ...plain.explanation, cause: undefined };
-    const sites = model.definedAt?.() ?? [];
-    const code = own && files && explainedApart({ explanation, files, sites, trace }, seconds);
+    const code = own && withCode(explanation, model, trace, saved, seconds);
     const picture = { ...plain, explanation, ...code };
     const page = path.replace(/json$/, "html");
     writeWhole(resolve(page), pageOf(picture));
@@ -103,6 +104,19 @@ export function savedPage(
     // Drawing runs more of the model's code than a search does, and must not hide the failure.
     return {};
   }
+}
+
+/** Explains a saved exception as a command would, within `seconds`. */
+export function explainedException(model: Checkable, trace: Trace, saved: Saved, seconds: number): Drawn {
+  return { explanation: withCode(explanationOfException(trace), model, trace, saved, seconds).explanation };
+}
+
+function withCode(explanation: Drawn["explanation"], model: Checkable, trace: Trace, saved: Saved, seconds: number) {
+  const { files, commands } = saved;
+  if (files !== undefined)
+    return explainedApart({ explanation, files, sites: model.definedAt?.() ?? [], trace }, seconds);
+  // A model that a command can load, but that has no file of the user's, is a bundled one.
+  return commands === undefined ? withoutCode({ explanation }, "only the test can load it") : { explanation };
 }
 
 /** Returns the command that runs a test again. That repeats a search, but not the random runs of fast-check. */
@@ -189,7 +203,7 @@ export function followUpOf(model: Checkable, trace: Trace): Pick<TraceView, "not
     const saved = savedTrace(model, trace, canonicalText(run));
     const { commands, note } = saved;
     const isException = trace.verdict !== "violated" && !trace.wasFine;
-    const { explanation, page } = isException ? {} : savedPage(model, trace, saved, WITHOUT_TEST);
+    const { explanation, page } = (isException ? explainedException : savedPage)(model, trace, saved, WITHOUT_TEST);
     return { explanation, commands: { ...commands, page }, notes: note === undefined ? [] : [note] };
   } catch (failure) {
     return { notes: [`the trace could not be saved: ${reasonOf(failure)}`] };

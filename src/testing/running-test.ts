@@ -127,9 +127,9 @@ export function errorAt(called: Error, name: string, message: string): Error {
   return error;
 }
 
-/** Vitest prints neither the code nor the hint of a SynodError, so this moves them into the message. */
+/** Vitest prints only the message of a SynodError, so this moves the rest into the message. */
 export function thrownAt(called: Error, thrown: unknown): unknown {
   if (!(thrown instanceof SynodError)) return thrown;
-  const { name, code, message, hint } = thrown;
-  return errorAt(called, name, `${code}: ${message}${hint === undefined ? "" : `\n${hint}`}`);
+  const { name, code, message, details = [], hint = [] } = thrown;
+  return errorAt(called, name, [`${code}: ${message}`, details, hint].flat().join("\n"));
 }

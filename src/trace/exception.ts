@@ -45,6 +45,8 @@ export interface ExceptionRun extends SetTo, Pick<Replay, "start" | "steps" | "r
   readonly property?: string | undefined;
   /** The stack frames in the user's code, innermost first. */
   readonly thrownAt: readonly Site[];
+  /** The details of the error, as they are at the end of this run. */
+  readonly details?: readonly string[];
   readonly random?: Chance | undefined;
   readonly initial: number;
   /** Set if this run is the result of shrinking. */
@@ -66,8 +68,8 @@ export interface Shrinking {
 export class ModelError extends SynodError {
   readonly run: ExceptionRun;
 
-  constructor({ kind, message, hint, cause, stack = "" }: SynodError, run: ExceptionRun) {
-    super(kind, message, { hint, cause });
+  constructor({ kind, message, hint, details, cause, stack = "" }: SynodError, run: ExceptionRun) {
+    super(kind, message, { hint, details, cause });
     this.stack = stack;
     this.run = run;
   }
@@ -83,8 +85,8 @@ export class ThrownAfter extends SynodError {
   readonly after: Start;
 
   constructor(thrown: unknown, after: Start) {
-    const { kind = "reducerThrew", hint } = thrown instanceof SynodError ? thrown : {};
-    super(kind, reasonOf(thrown), { hint, cause: thrown });
+    const { kind = "reducerThrew", hint, details } = thrown instanceof SynodError ? thrown : {};
+    super(kind, reasonOf(thrown), { hint, details, cause: thrown });
     this.thrown = thrown;
     this.after = after;
   }
@@ -141,7 +143,8 @@ function* exceptionsAt<State>(model: Checkable<State>, given: Start): Generator<
   const { start, retimed = given.retimed } = run;
   const found = (made: readonly ReplayedStep[], failure: unknown, property?: string): Found => {
     const thrownAt = authorsOf(failure instanceof SynodError ? (failure.cause ?? failure) : failure);
-    const known = { model: name, ...setToIn(model), thrownAt, property, random };
+    const { details } = failure instanceof SynodError ? failure : {};
+    const known = { model: name, ...setToIn(model), thrownAt, ...(details && { details }), property, random };
     return { failure, run: { ...known, initial, start, steps: made, ...(retimed !== undefined && { retimed }) } };
   };
   const end = thrownIn(run.states.at(-1) ?? []);

@@ -3,13 +3,14 @@
 import { callIn, type Event, withoutAlternative } from "../define/event.ts";
 import { sameEffects } from "../define/same-effects.ts";
 import type { Asked, Effect } from "../define/system.ts";
+import { differsFromAudit } from "../values/purity/diagnosis.ts";
 import { withFullAudits } from "../values/purity/sampling.ts";
 import type { Value } from "../values/value.ts";
 import { stepFrom } from "./choosing-step.ts";
 import { countBefore, type InternedEvent } from "./interned-event.ts";
 import { type Reader, ReadTree } from "./read-tree.ts";
 import { type Cells, NOTHING, type Step } from "./step.ts";
-import { askingOnlyFor, differsFromAudit, type GroupSteps, type Tables } from "./tables.ts";
+import { askingOnlyFor, type GroupSteps, type Tables } from "./tables.ts";
 
 /** The pending events in one state. A step is undefined until it is computed, and null if the event has none. */
 interface Block {

@@ -7,6 +7,7 @@ import { memoised } from "../base/memo.ts";
 import { sameEffects } from "../define/same-effects.ts";
 import { drawnIndex, type Selection } from "../define/selection.ts";
 import { type Asked, type Effect, selecting } from "../define/system.ts";
+import { differsFromAudit } from "../values/purity/diagnosis.ts";
 import { withFullAudits } from "../values/purity/sampling.ts";
 import type { Value } from "../values/value.ts";
 import { drawnOutcome } from "./drawn-outcome.ts";
@@ -14,7 +15,7 @@ import type { InternedEvent } from "./interned-event.ts";
 import type { Random } from "./random.ts";
 import { ReadTree } from "./read-tree.ts";
 import { type Cells, NOTHING, outcomesOf, type Step } from "./step.ts";
-import { askingOnlyFor, differsFromAudit, type Tables } from "./tables.ts";
+import { askingOnlyFor, type Tables } from "./tables.ts";
 
 /** A pending move in a state. `values` are those that its group reads. */
 export interface StepSource {

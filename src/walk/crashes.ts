@@ -8,12 +8,13 @@ import { memoised } from "../base/memo.ts";
 import type { Event } from "../define/event.ts";
 import { sameEffects } from "../define/same-effects.ts";
 import { type Asked, eventFilter } from "../define/system.ts";
+import { differsFromAudit } from "../values/purity/diagnosis.ts";
 import { countBefore, type InternedEvent } from "./interned-event.ts";
 import { LayerReads } from "./layer-reads.ts";
 import type { Random } from "./random.ts";
 import { type Reader, ReadTree } from "./read-tree.ts";
 import { type Cell, type Cells, NOTHING, Receive, Spend, type Step, Write } from "./step.ts";
-import { askingOnlyFor, differsFromAudit, type GroupSteps, type Tables } from "./tables.ts";
+import { askingOnlyFor, type GroupSteps, type Tables } from "./tables.ts";
 
 /** The weights of an outcome that tears a step, and of one with further crashes during the recovery. */
 const TORN = 4;

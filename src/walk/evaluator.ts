@@ -14,7 +14,7 @@ import { type Evaluable, isRecovery } from "../define/property.ts";
 import type { Projection, Read } from "../define/system.ts";
 import { frozen, requireNoViewInTheMaking } from "../define/views.ts";
 import { stateOf } from "../trace/interpret.ts";
-import { notDeterministic } from "../values/purity/audit.ts";
+import { notDeterministic } from "../values/purity/diagnosis.ts";
 import { watchingBytes } from "../values/purity/private-bytes.ts";
 import type { WalkAudit } from "./audit.ts";
 import type { InternedValue } from "./interned-value.ts";

@@ -8,6 +8,7 @@ import { memoised } from "../base/memo.ts";
 import type { Address, Event } from "../define/event.ts";
 import type { Effect, InPlace, Reacted } from "../define/system.ts";
 import { ambientCalls } from "../values/purity/ambient.ts";
+import { differsFromAudit } from "../values/purity/diagnosis.ts";
 import { withFullAudits } from "../values/purity/sampling.ts";
 import type { Value } from "../values/value.ts";
 import { ChoosingStep, stepFrom } from "./choosing-step.ts";
@@ -30,7 +31,7 @@ import {
   type Step,
   Write,
 } from "./step.ts";
-import { askingOnlyFor, differsFromAudit, type Tables } from "./tables.ts";
+import { askingOnlyFor, type Tables } from "./tables.ts";
 import { type Edits, type Field, WorkingCopy } from "./working-copy.ts";
 
 /** More changes than this come from more turns of a loop, and not from another path through the reducer. */

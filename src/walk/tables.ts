@@ -5,7 +5,6 @@ import { type Address, type Event, withoutAlternative } from "../define/event.ts
 import type { Inbox } from "../define/network.ts";
 import type { StepAudit } from "../define/step-audit.ts";
 import { type Asked, type Effect, type System, type Wiring, wiringOf } from "../define/system.ts";
-import { notDeterministic } from "../values/purity/audit.ts";
 import type { Value } from "../values/value.ts";
 import { addressesIn, countBefore, EventInterner, type InternedEvent } from "./interned-event.ts";
 import type { InternedValue } from "./interned-value.ts";
@@ -164,6 +163,3 @@ export function askingOnlyFor({ event: wanted }: InternedEvent, moves: EventInte
       : event.kind === wanted.kind;
   return (event) => event === wanted || (isLike(event) && moves.of(event).event === wanted);
 }
-
-export const differsFromAudit = (what: string) =>
-  notDeterministic(what, "run again on an equal state, it returns a different result");

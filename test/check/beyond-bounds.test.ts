@@ -17,10 +17,10 @@ import {
   type NodeDefinition,
   type Property,
   possible,
+  shrink,
   simulate,
 } from "synod";
 import { expect, test } from "vitest";
-import { shrink } from "../shrink/unhurried.ts";
 
 interface Caller {
   /** The number of calls made and whether the caller is waiting for a reply. */

@@ -13,6 +13,7 @@ import {
   possible,
   type System,
   scenario,
+  shrink,
   simulate,
   violation,
 } from "synod";
@@ -22,7 +23,6 @@ import { flightsOf } from "../../src/trace/sent.ts";
 import { traceIn } from "../../src/trace/trace-file.ts";
 import { summaryOf } from "../differential/diagrams.ts";
 import { sameInAllModes } from "../differential/random-runs.ts";
-import { shrink } from "../shrink/unhurried.ts";
 import { describeEvent, enabledIn, evidenceAtEnd, replay, stateOf } from "../steps.ts";
 import { type BankNode, bankWith, clientWith, type Paying, paying } from "./paying.ts";
 

@@ -102,7 +102,10 @@ describe("a handler must not mutate anything but its draft", () => {
     ["the message", (_, message) => void delete (message as { list?: unknown }).list],
   ])("%s", async (_, handler) => {
     const error = await refusal(handler);
-    expect(error).toMatchObject({ code: "SYN011", hint: "It may change only `self`." });
+    expect(error).toMatchObject({
+      code: "SYN011",
+      hint: expect.stringMatching(/only `self`. The object is message\b/),
+    });
     // Immer's errors contain only a number when NODE_ENV is "production".
     expect(error.message).not.toContain("Immer");
   });

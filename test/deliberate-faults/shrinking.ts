@@ -149,8 +149,8 @@ export const shrinkingFaults: readonly CaughtByTest[] = [
   {
     what: "the shrinker stopped at once unless it had a limit on steps",
     file: "src/shrink/shrink.ts",
-    right: "(await deadline.isOver()) || runs.stepsTried > maxSteps",
-    wrong: "(await deadline.isOver()) || runs.stepsTried < maxSteps",
+    right: "(await deadline.isOver()) || passes.allWork > allowance.left",
+    wrong: "(await deadline.isOver()) || passes.allWork < allowance.left",
     test: "test/shrink/seeded-bugs.test.ts",
     name: "shrinks to a near-minimal length",
   },

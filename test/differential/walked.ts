@@ -3,8 +3,8 @@
  * explorer.
  */
 import assert from "node:assert/strict";
+import { shrink } from "synod";
 import { type Claim, type Explored, explore, findingAcross, findingIn, type Known, known } from "../oracle/explorer.ts";
-import { shrink } from "../shrink/unhurried.ts";
 import { evidenceAtEnd, type Replay } from "../steps.ts";
 import { walk } from "../trace/walk.ts";
 import { MAX_STATES } from "./searched.ts";

@@ -15,8 +15,10 @@ import {
 } from "synod";
 import { describe, expect, test } from "vitest";
 import { resultOfSaved, withSaved } from "../../src/analysis/conclusion.ts";
-import { evaluationsOf } from "../../src/report/page/evaluations.ts";
+import { pictureOf } from "../../src/report/page/picture-of.ts";
 import { merged, withSavedRuns } from "../../src/simulate/results/conclusion.ts";
+import { choicesIn } from "../../src/trace/interpret.ts";
+import { replay } from "../../src/trace/replay.ts";
 import { retry } from "../../src/trace/saved.ts";
 import { modelOf } from "../model-of.ts";
 import { isDone, type ServiceState, service } from "./clusters.ts";
@@ -149,12 +151,12 @@ test("an added property reads the model's view", async () => {
 });
 
 test.each([
-  ["the one that a report is about", "progress", 40, 40],
-  ["another one in a short run", "other", 30, 30],
-  ["another one in a long run", "other", 40, 0],
-])("a report evaluates %s in as many states as it is worth", (_, subject, length, evaluated) => {
+  ["progress", "hh"],
+  ["other", "aa"],
+])("the page of a failure of %s makes fault-free runs only for that property", (name, marks) => {
   const model = sound();
-  const states = new Array(length).fill(model.system.initial[0]);
-  const [evaluation] = evaluationsOf(model, states, subject);
-  expect(evaluation?.statuses.filter((status) => status === "holds")).toHaveLength(evaluated);
+  const replayed = replay(model.system, 0, choicesIn(model.system, model.system.initial[0] ?? []).slice(0, 1));
+  const drawing = { model, run: replayed, property: { name, about: "" }, evidence: undefined };
+  expect(pictureOf({ ...drawing, verdict: "holds" }).judgements[0]).toMatchObject({ name: "progress", marks });
+  expect(pictureOf({ ...drawing, verdict: "holds", isExplored: true }).judgements[0]?.marks).toBe("hh");
 });

@@ -2,6 +2,7 @@
 import fc from "fast-check";
 import { type Run, schedules, transitionSystem } from "synod";
 import { expect, test } from "vitest";
+import { WorkAllowance } from "../../src/shrink/allowance.ts";
 import { shrinkWith } from "../../src/shrink/shrink.ts";
 import { seeds } from "../seeds.ts";
 import { blinking, runOf } from "./blinking.ts";
@@ -16,7 +17,7 @@ test("the parts between equal states are cut out even if there is no time for an
 });
 
 test("the search gets its turn before delta debugging has spent the budget on a long run", async () => {
-  const shrunk = await shrinkWith(blinking(600), runOf(600, ["blink", "count"]), { time: 1e6, maxSteps: 100_000 });
+  const shrunk = await shrinkWith(blinking(600), runOf(600, ["blink", "count"]), { allowance: new WorkAllowance(1e6) });
   expect(shrunk).toMatchObject({ before: 1200, steps: { length: 600 }, isShortest: true });
 });
 

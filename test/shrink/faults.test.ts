@@ -1,13 +1,12 @@
 // Failures with choices, crashes within a sync, pauses, partitions and resets shrink to short runs that replay.
 import * as fc from "fast-check";
-import { always, type Checkable, type Event, violation } from "synod";
+import { always, type Checkable, type Event, shrink, violation } from "synod";
 import { schedules } from "synod/fast-check";
 import { describe, expect, test } from "vitest";
 import { withLowerNumbers } from "../../src/shrink/lower-numbers.ts";
 import { Runs, type Shrinkable } from "../../src/shrink/runs.ts";
 import { dice, earlyAck, lease, numbered, takeover } from "../simulate/faulty-models.ts";
 import { expectNearlyShortest, failureOf } from "./faulty-runs.ts";
-import { shrink } from "./unhurried.ts";
 
 test.each([earlyAck(), numbered()])(
   "a random failure of $name shrinks to within a step of the shortest, even without a search",

@@ -1,12 +1,11 @@
 // A failure that needs a long history loses the takeovers in it, and its reports stay small.
-import { type Address, actorSystem, always, bag, defineNode, type Event, recovers, violation } from "synod";
+import { type Address, actorSystem, always, bag, defineNode, type Event, recovers, shrink, violation } from "synod";
 import { assert, expect, test } from "vitest";
 import { evaluationsOf } from "../../src/report/page/evaluations.ts";
 import { PAGE } from "../../src/report/parts/layout.ts";
 import { traceText } from "../../src/report/parts/trace-text.ts";
 import { modelOf } from "../model-of.ts";
 import { replay } from "../steps.ts";
-import { shrink } from "./unhurried.ts";
 
 type Message = { type: "claim" } | { type: "append" } | { type: "next"; slot: number };
 

@@ -1,9 +1,9 @@
 // Long runs in a large state space end far from the shortest counterexample.
 
 import type { Address, Event } from "synod";
+import { shrink } from "synod";
 import { expect, test } from "vitest";
 import { model } from "./long-walk.ts";
-import { shrink } from "./unhurried.ts";
 
 const property = "keeps-no-old-votes";
 

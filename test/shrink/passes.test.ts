@@ -1,13 +1,22 @@
 // The passes overlap, so on most models one makes up for another. These tests isolate them.
-import { always, type Checkable, endsOnlyWhen, eventually, type Property, transitionSystem, violation } from "synod";
+import {
+  always,
+  type Checkable,
+  endsOnlyWhen,
+  eventually,
+  type Property,
+  shrink,
+  transitionSystem,
+  violation,
+} from "synod";
 import { expect, test } from "vitest";
+import { WorkAllowance } from "../../src/shrink/allowance.ts";
 import { candidatesOf } from "../../src/shrink/candidates.ts";
 import { inCausalOrder } from "../../src/shrink/causal-order.ts";
 import { Runs } from "../../src/shrink/runs.ts";
-import { QUICK_EFFORT, shrinkWith } from "../../src/shrink/shrink.ts";
+import { shrinkWith } from "../../src/shrink/shrink.ts";
 import type { TraceStep } from "../steps.ts";
 import { blinking, runOf } from "./blinking.ts";
-import { shrink } from "./unhurried.ts";
 
 interface State {
   readonly word: string;
@@ -59,16 +68,16 @@ test("a shorter run that violates only another property is rejected", async () =
 });
 
 test("guided runs find another route if the search is cut short", async () => {
-  // Without a limit on steps, the shrinker would spend its whole allowance on looking for a third route.
-  const effort = { time: 1e6, maxStates: 1, maxSteps: 3000 };
+  // Without a limit on work, the shrinker would spend its whole allowance on looking for a third route.
+  const effort = { maxStates: 1, allowance: new WorkAllowance(100_000) };
   const shrunk = await shrinkWith(twoRoutes(avoiding("safe", "abc", "de")), failureOf("safe", "abc"), effort);
   expect(wordOf(shrunk)).toBe("de");
 });
 
 test("random variations replace two events with another one", async () => {
   const model = spelling("abcx", anyWord, avoiding("safe", "abc", "ax"));
-  // These steps are spent before the guided runs begin.
-  const effort = { time: 1e6, maxStates: 1, maxSteps: 2500 };
+  // This work is spent before the guided runs begin.
+  const effort = { maxStates: 1, allowance: new WorkAllowance(25_000) };
   expect(wordOf(await shrinkWith(model, failureOf("safe", "abc"), effort))).toBe("ax");
 });
 
@@ -77,9 +86,7 @@ test.each([
   ["two events that are far apart", "axbcdefxg"],
 ])("delta debugging removes %s", async (_, long) => {
   const model = spelling("abcdefgx", anyWord, avoiding("safe", long, "abcdefg"));
-  expect(wordOf(await shrinkWith(model, failureOf("safe", long), { ...QUICK_EFFORT, time: 1e6, maxStates: 1 }))).toBe(
-    "abcdefg",
-  );
+  expect(wordOf(await shrinkWith(model, failureOf("safe", long), { isQuick: true, maxStates: 1 }))).toBe("abcdefg");
 });
 
 test("the causal order keeps an order that the violation needs", () => {

@@ -1,12 +1,11 @@
 /** Shrinks random failures of the seeded bugs of both Paxos models, and compares them with the shortest run. */
-import { type Checkable, check, type Model } from "synod";
+import { type Checkable, check, type Model, shrink } from "synod";
 import { expect } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { multiPaxos } from "../../models/multi-paxos/index.ts";
 import { lengths as ofBasicPaxos } from "../e2e/models/basic-paxos/spaces.ts";
 import { lengths as ofMultiPaxos } from "../e2e/models/multi-paxos/spaces.ts";
 import { type Evaluable, RandomWalks } from "./random-walk.ts";
-import { shrink } from "./unhurried.ts";
 
 export const WALKS = { walks: 20_000, depth: 400 };
 

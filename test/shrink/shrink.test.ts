@@ -12,6 +12,7 @@ import {
   defineNode,
   type Property,
   type System,
+  shrink,
   step,
   stepEach,
   transitionSystem,
@@ -25,7 +26,6 @@ import { withLowerNumbers } from "../../src/shrink/lower-numbers.ts";
 import { Runs } from "../../src/shrink/runs.ts";
 import type { TraceStep } from "../steps.ts";
 import { RandomWalks } from "./random-walk.ts";
-import { shrink } from "./unhurried.ts";
 
 interface Counters {
   readonly a: number;
@@ -340,6 +340,6 @@ test("detects an impure reducer when the result is replayed", async () => {
   const checkable = { name: "counting", parameters: {}, system, properties: [hears] };
   const failure = { property: "hears-nothing", initial: 0, steps: [send(0), hear(0, 1)] };
   await expect(shrink(checkable, failure)).rejects.toMatchObject({ code: "SYN013" });
-  // The reducer ran once during shrinking, and then repeatedly until it was found to be impure.
-  expect(runs).toBe(5);
+  // The reducer ran once during shrinking, and then repeatedly until it was found to be impure, and why.
+  expect(runs).toBe(6);
 });

@@ -1,7 +1,8 @@
 // An audited replay is the slowest way to execute a run, so a failure gets exactly one on its way to the report.
 import { always, simulate, violation } from "synod";
 import { expect, test } from "vitest";
-import { pictureOfTrace } from "../../src/commands/shared/session/traces.ts";
+import { explainedTrace } from "../../src/commands/shared/session/traces.ts";
+import { pictureOf } from "../../src/report/page/picture-of.ts";
 import { traceOf } from "../../src/report/trace/trace-of.ts";
 import { replay } from "../../src/trace/replay.ts";
 import { blinking, runOf } from "../shrink/blinking.ts";
@@ -38,7 +39,10 @@ test("the page of a failure calls no reducer", async () => {
   const { model, takeCalls } = counting();
   const result = await simulate(model, RUNS);
   const { counterexample } = result.failures[0] ?? expect.unreachable();
-  const draw = (steps = counterexample.steps) => pictureOfTrace(() => model, traceOf(result, counterexample), steps);
+  const draw = (steps = counterexample.steps) => {
+    const explained = explainedTrace(() => model, traceOf(result, counterexample), steps);
+    return explained && pictureOf(explained.drawing);
+  };
   takeCalls();
   const picture = draw();
   expect(takeCalls()).toBe(0);

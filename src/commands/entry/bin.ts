@@ -31,9 +31,12 @@ function giveUp({ message }: Error): never {
 process.on("uncaughtException", giveUp);
 requireNode();
 
+const isDebugged = process.argv[2] === "replay" && process.argv.some((arg) => /^--debug(=|$)/.test(arg));
+// With `--inspect`, this thread has the port on which the command's thread is going to listen.
+if (isDebugged && process.features.inspector) process.getBuiltinModule("node:inspector").close();
+
 const command = startCommand(() => setTimeout(tuneForLongCommand, LONG).unref());
 // A thread that waits for a debugger cannot respond to a signal, and a replay has no partial results to report.
-const isDebugged = process.argv[2] === "replay" && process.argv.some((arg) => /^--debug(=|$)/.test(arg));
 const endings: readonly EndingSignal[] = isDebugged ? [] : ["SIGINT", "SIGTERM"];
 for (const ending of endings) process.on(ending, () => command.signal(ending));
 

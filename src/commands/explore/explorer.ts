@@ -60,7 +60,7 @@ export class Explorer<State> {
     const run = this.runOf(path);
     const { property = { name: "", about: this.about }, evidence } = this.brokenAt(run) ?? {};
     const verdict = evidence === undefined ? "holds" : "violated";
-    return pictureOf({ model: this.model, run, property, verdict, evidence });
+    return pictureOf({ model: this.model, run, property, verdict, evidence, isExplored: true });
   }
 
   /** Returns the enabled steps at the end of a path, with the lookahead result for each. */

@@ -9,7 +9,8 @@
 import { decides, type Span, type Views } from "../../define/evaluate.ts";
 import type { Evaluable } from "../../define/property.ts";
 import { viewsOf } from "../../trace/interpret.ts";
-import { elsewhere } from "../../values/purity/audit.ts";
+import { elsewhere } from "../../values/purity/ambient.ts";
+import { differenceInResult, impurityOf } from "../../values/purity/diagnosis.ts";
 import {
   largestCollectionIn,
   type Order,
@@ -118,6 +119,24 @@ export class PropertyAudit<State> {
       this.show(values);
       return decides(property, span, this.plain) === hasDecided;
     };
-    space.audit.note({ what: `property ${property.name}`, isSame });
+    const what = `property ${property.name}`;
+    space.audit.note({ what, isSame, diagnose: () => this.impurityIn(what, property, span, values) });
+  }
+
+  private impurityIn(what: string, property: Evaluable<State>, span: Span, ends: readonly (readonly Value[])[]) {
+    const { system } = this.space;
+    const namesIn = (end: number) =>
+      system.components.map(({ name }) => (end < ends.length - 1 ? `${name} (before the step)` : name));
+    const entries = ends.flatMap((values, end) => namesIn(end).map((name, at) => [name, values[at]] as const));
+    return impurityOf({
+      what,
+      state: Object.fromEntries(entries),
+      run: (state) => {
+        const [before = [], after = before] = ends.map((_, end) => namesIn(end).map((name) => state[name]));
+        return decides(property, span, viewsOf(system.fresh("trusting"), before, after));
+      },
+      differenceBetween: differenceInResult,
+      shown: (hasDecided) => ({ [property.kind === "sometimes" ? "reached" : "violated"]: hasDecided }),
+    });
   }
 }

@@ -53,7 +53,8 @@ function findingOf(model: Checkable, result: PropertyResult): TrialFinding {
   // A property that is too strong fails with any bug, so the same steps must be harmless without it.
   const sound = model.sound?.();
   const inSound = sound?.properties.find((each) => each.name === name);
-  const needsNoBug = sound !== undefined && inSound !== undefined && reproduces(sound.system, inSound, counterexample);
+  const needsNoBug =
+    sound !== undefined && inSound !== undefined && reproduces(sound.system, [inSound], counterexample);
   const isWrong = model.expect === undefined || needsNoBug;
   const { steps, evidence } = counterexample;
   return { property: name, status: isWrong ? "wrong" : "caught", steps: steps.length, message: evidence.message };

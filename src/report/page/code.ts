@@ -48,6 +48,15 @@ export interface Source {
   readonly executed: readonly Executed[];
 }
 
+/** Adds a remark on why some of the code is missing from an explanation. */
+export function withOmission<Explanation extends { readonly omissions?: readonly string[] }>(
+  explanation: Explanation,
+  omission: string | undefined,
+): Explanation {
+  if (omission === undefined) return explanation;
+  return { ...explanation, omissions: [...new Set([...(explanation.omissions ?? []), omission])] };
+}
+
 export function momentText(when: Moment): string {
   if (typeof when === "number") return `step ${when}`;
   return { setup: "the model's setup", next: "that step", afterwards: "the continuation" }[when];

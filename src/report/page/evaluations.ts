@@ -39,19 +39,19 @@ const MARKS: Readonly<Record<Status, string>> = {
 
 export const isBroken = (status: Status | undefined): boolean => status === "violated" || status === "threw";
 
-/** In a longer run, the fault-free runs of a property that the report is not about would take longer than all else. */
-const LONG_RUN = 30;
+/** The fault-free runs of a `recovers` property take longer than all else, so reports make only those of their own. */
+export const isCheap = <State>(property: Property<State>): boolean => !isRecovery(property);
 
-/** In a long run, a `recovers` property other than `subject` is not evaluated. */
+/** The properties that are not wanted are not evaluated. */
 export function evaluationsOf<State>(
   model: Checkable<State>,
   states: readonly Values[],
-  subject?: string,
+  isWanted: (property: Property<State>) => boolean = () => true,
 ): RunEvaluation[] {
   const verdicts = states.map((state, at) => verdictsAt(model, states[at - 1], state));
   return model.properties.map((property, number) => {
     const { name, kind, about } = property;
-    const isSkipped = isRecovery(property) && states.length > LONG_RUN && (subject ?? name) !== name;
+    const isSkipped = !isWanted(property);
     const verdictAt = (at: number) => (isSkipped ? undefined : verdicts[at]?.[number]?.()) ?? NOT_EVALUATED;
     const all = isRecovery(property) ? sampled(states.length, verdictAt) : states.map((_, at) => verdictAt(at));
     const statuses = all.map(({ status }) => status);
@@ -68,22 +68,26 @@ export function evaluationsOf<State>(
 const FOR_RECOVERIES = 6000;
 
 /**
- * Evaluates a property that makes whole runs from each state, in as many of the last states as it can afford. If it is
- * violated in the earliest of those, bisection finds a step that breaks it.
+ * Evaluates a property that makes whole runs from each state, in as many states as it can afford. If it is violated in
+ * the last one, bisection first looks for a step that breaks it. The other states follow, from the last to the first.
  */
 function sampled(length: number, verdictAt: (at: number) => Verdict): Verdict[] {
   const verdicts = new Array<Verdict>(length).fill(NOT_EVALUATED);
+  let steps = 0;
   const evaluate = (at: number) => {
+    if (verdicts[at] !== NOT_EVALUATED || steps >= FOR_RECOVERIES) return;
     verdicts[at] = verdictAt(at);
-    return verdicts[at];
+    steps += verdicts[at].steps ?? 0;
   };
-  let first = length;
-  for (let steps = 0; first > 0 && steps < FOR_RECOVERIES; ) steps += evaluate(--first).steps ?? 0;
-  for (let low = 0; low < first && isBroken(verdicts[first]?.status); ) {
-    const middle = Math.floor((low + first) / 2);
-    if (isBroken(evaluate(middle).status)) first = middle;
+  let broken = length - 1;
+  evaluate(broken);
+  for (let low = 0; low < broken && isBroken(verdicts[broken]?.status); ) {
+    const middle = Math.floor((low + broken) / 2);
+    evaluate(middle);
+    if (isBroken(verdicts[middle]?.status)) broken = middle;
     else low = middle + 1;
   }
+  for (let at = length - 1; at >= 0; at--) evaluate(at);
   return verdicts;
 }
 

@@ -16,9 +16,9 @@ export function propertyPlaceText(explanation: Explanation | undefined): string 
   return printable(placeText(explanation?.place, explanation?.member));
 }
 
-/** Returns the functions that the decisive steps ran, followed by frames of the changed lines. */
+/** Returns the functions that the decisive steps ran, followed by frames of the changed lines and any omissions. */
 export function codeLines(explanation: Explanation | undefined, layout: Layout): string[] {
-  const { ran = [], changes = [] } = explanation ?? {};
+  const { ran = [], changes = [], omissions = [] } = explanation ?? {};
   const { verbose = false } = layout;
   const width = layout.width - INDENT.length;
   const most = verbose ? Number.POSITIVE_INFINITY : MOST_LINES;
@@ -29,7 +29,9 @@ export function codeLines(explanation: Explanation | undefined, layout: Layout):
     const share = Math.floor((forFunctions - lines.length) / (shown.length - at));
     lines.push(...functionLines(step, width, verbose ? share : Math.min(share, MOST_PER_STEP)));
   }
-  return [...lines, ...frames(changes, most - lines.length, { ...layout, width })].map((line) => INDENT + line);
+  lines.push(...frames(changes, most - lines.length, { ...layout, width }));
+  for (const omission of omissions) lines.push(...wrapped(printable(omission, 300), width).map(layout.style.dim));
+  return lines.map((line) => INDENT + line);
 }
 
 type Ran = NonNullable<Explanation["ran"]>[number];

@@ -168,7 +168,7 @@ export function exceptionText(
   exception: ExceptionRun & Partial<Exception>,
   message: string,
   options: Layout = PAGE,
-  more: Pick<TraceView, "notes" | "commands"> = {},
+  more: Pick<TraceView, "notes" | "commands" | "explanation"> = {},
 ): string {
   const { property, steps, random, shrinking, replay, picture, original, thrownAt, folder = process.cwd() } = exception;
   const { subject, verb } = wordsOf(property === undefined ? "step threw" : "property threw", property);
@@ -181,6 +181,7 @@ export function exceptionText(
       shrinking && steps.length < shrinking.before && `down from ${count(shrinking.before)}`,
     ).join(", "),
     evidence: { message },
+    explanation: more.explanation ?? exception.explanation,
     thrownAt: placeIn(thrownAt, folder),
     context: present(
       random && chanceText(random, options),

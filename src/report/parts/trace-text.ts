@@ -45,6 +45,8 @@ export interface TraceView extends Pick<Replay, "start" | "steps" | "loop" | "re
   readonly explanation?: Explanation | undefined;
   /** The source location of an exception. */
   readonly thrownAt?: string | undefined;
+  /** The details of an error. */
+  readonly details?: readonly string[];
   /** How the run was found, and with which parameters. */
   readonly context?: readonly string[];
   /** Remarks that follow the explanation, each on a line of its own. */
@@ -96,19 +98,21 @@ function runLines(view: TraceView, layout: Layout, abridgement?: Abridgement): s
 
 function closingLines(view: TraceView, layout: Layout): string[] {
   const { style, width, verbose } = layout;
-  const { evidence, explanation, thrownAt, retimed, notes = [], commands = {} } = view;
-  const { cause } = explanation ?? {};
+  const { evidence, explanation, thrownAt, details = [], retimed, notes = [], commands = {} } = view;
+  const { cause, passesIn } = explanation ?? {};
   const place = propertyPlaceText(explanation);
   const earlier = breakTexts(breaksIn(view, layout))
     .slice(0, -1)
     .map((text) => printable(text));
   return [
     ...indented([printable(evidence?.message ?? "", 600)], width, style.bold),
+    ...details.flatMap((text) => hanging(printable(text, 400), width)),
     // Keep the location on one line so that terminals can turn it into a link.
     ...(thrownAt === undefined ? [] : [`    thrown at ${printable(thrownAt)}`]),
     ...(place === "" ? [] : [style.dim(`    property: ${place}`)]),
     ...earlier.flatMap((text) => hanging(verbose ? text : fitted(text, 2 * (width - 12)), width)),
     ...(cause === undefined ? [] : causeTexts(cause, layout).flatMap((text) => hanging(text, width))),
+    ...hanging(passesIn === undefined ? "" : `this run does not throw in ${printable(passesIn)}`, width),
     ...codeLines(explanation, layout),
     ...indented(
       present(explanation?.hint && `hint: ${printable(explanation.hint, 400)}`),

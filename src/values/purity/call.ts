@@ -18,7 +18,8 @@ const MUTATION =
 interface Blame {
   readonly thrown?: "reducerThrew" | "propertyThrew";
   readonly frozen?: string;
-  readonly hint?: string;
+  /** The hint for a mutation, or a function that works it out. */
+  readonly hint?: string | (() => string);
 }
 
 /**
@@ -40,7 +41,10 @@ export function callUserCode<T>(
     const reason = reasonOf(thrown);
     // The message is the only way to tell that a TypeError came from mutating a frozen object.
     if (thrown instanceof TypeError && MUTATION.test(thrown.message))
-      throw new SynodError("mutation", `${what} changes ${frozen}: ${plain(reason)}`, { hint, cause: thrown });
+      throw new SynodError("mutation", `${what} changes ${frozen}: ${plain(reason)}`, {
+        hint: typeof hint === "string" ? hint : hint(),
+        cause: thrown,
+      });
     throw new SynodError(kind, `${what} threw: ${reason}`, { ...hintOnFreezing(thrown), cause: thrown });
   }
 }

@@ -9,7 +9,10 @@
 import { handlerWarning } from "../../base/warning.ts";
 import { reasonOf, SynodError } from "../../errors.ts";
 import type { Value } from "../value.ts";
-import { elsewhere, requireDeterministic } from "./audit.ts";
+import { elsewhere } from "./ambient.ts";
+import { requireDeterministic } from "./audit.ts";
+import { type Repeatable, resultLines } from "./diagnosis.ts";
+import { hintOnDraft } from "./drafts.ts";
 import { freeze } from "./freeze.ts";
 import { dependsOnUndefinedField, type MessageAudit } from "./message-audit.ts";
 import {
@@ -29,16 +32,12 @@ import { mayHaveLost, nameOf, namesOf, type Trait, Traits, undefinedFieldsOf } f
 import { unstoredIn, unstoredProperty } from "./unstored.ts";
 
 /** A call to a user function, along with the result of its first run. */
-export interface AuditedCall<T> {
-  readonly what: string;
+export interface AuditedCall<T> extends Repeatable<T, object> {
   /** Identifies the function, if others have the same `what`. */
   readonly definition?: object | undefined;
-  readonly state: object;
   readonly result: T;
   /** Whether the call did nothing or returned false. */
   readonly isIdle: boolean;
-  /** Reruns the function the same way as the first time. */
-  run(state: object): T;
   /** For functions that mutate their state: runs without a draft, and on a copy of the message if one is given. */
   mutate?(copy: PlainCopy, message: object | undefined): T;
   readonly received?: Transfer | undefined;
@@ -48,8 +47,6 @@ export interface AuditedCall<T> {
   readonly hasOtherInput?: boolean | undefined;
   /** Returns the states, or the changed parts of them, that a result passes on to later steps. */
   readonly leaves?: ((result: T) => readonly Value[]) | undefined;
-  /** Describes how two results differ, or returns undefined if they are equal. */
-  differenceBetween(one: T, other: T): string | undefined;
 }
 
 /** The outcome of a run on a plain copy. */
@@ -269,11 +266,10 @@ export class PlainAudit {
 
   /** Isolates the cause of a difference by varying one thing at a time. */
   private explain<T>(call: AuditedCall<T>, difference: string): void {
-    const { what, state, result, differenceBetween } = call;
-    const run = ([each]: readonly Value[]) => call.run(each as object);
+    const { state, result } = call;
     // Check twice, or a function that alternates between two results would appear to depend on the copy.
-    requireDeterministic(what, result, [state], run, differenceBetween);
-    requireDeterministic(what, result, [state], run, differenceBetween);
+    requireDeterministic(call, result);
+    requireDeterministic(call, result);
     const compareWith = (only?: readonly Trait[]) => this.compare(call, this.copyOf(state, UNCHANGED, only));
     const bare = compareWith([]);
     if (bare.difference !== undefined) return this.blameRepresentation(call, bare);
@@ -289,15 +285,18 @@ export class PlainAudit {
   }
 
   /** Reports a function that can distinguish a draft or an interned value from plain data. */
-  private blameRepresentation<T>({ what, mutate }: AuditedCall<T>, { difference, thrown }: Comparison): void {
+  private blameRepresentation<T>(call: AuditedCall<T>, { difference, thrown, plain }: Comparison): void {
+    const { what, state, result, mutate } = call;
     if (mutate === undefined) {
       const sentence = `${what} compares objects by identity, but equal objects of a state may be the same object`;
       return this.warn(handlerWarning("object-identity", what, `${sentence}; use sameValue, or compare an id`));
     }
     // `current` and `original` need a draft, and a nested `produce` freezes plain data.
     if (isMutation(thrown) || difference?.includes("[Immer]")) return;
+    const copy = this.copyOf(state, UNCHANGED, []);
     throw new SynodError("impure", `${what} behaves differently on plain data than on its draft: ${difference}`, {
-      hint: "Node's own functions, such as isDeepStrictEqual, see a Set or a Map of `self` as empty. Pass them structuredClone(self.field), and compare objects with sameValue.",
+      hint: hintOnDraft(copy.state, () => elsewhere(() => mutate(copy, undefined))),
+      details: plain === undefined ? [] : resultLines(call, [result, plain as T], ["on the draft", "on plain data"]),
     });
   }
 

@@ -13,13 +13,16 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
+        with:
+          # A failure is compared with the base of the pull request or push, to find the changed line that causes it.
+          fetch-depth: 50
       - uses: actions/setup-node@v7
         with:
           node-version: 22
           cache: npm
       - run: npm ci
-      # Make the searches and the declared random runs. Failures appear as annotations on the violated property and in
-      # the job summary. The time limit leaves enough time to save the results.
+      # Make the searches and the declared random runs. Failures appear as annotations, on the changed line if
+      # possible, and in the job summary. The time limit leaves enough time to save the results.
       - run: timeout 20m node_modules/.bin/synod check --time 10m --strict --no-statistics --reporter text,github,junit
       - run: npx --no-install vitest run
         if: ${{ !cancelled() }}

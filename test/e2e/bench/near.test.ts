@@ -17,7 +17,7 @@ const safetyBugs = Object.values<Model>(published).filter((model) => !progressBu
 function failsSavedTrace(model: Model): boolean {
   const trace = readTrace(traceOf(model.modelName));
   const { system, properties } = model.configured("natural");
-  return properties.some((property) => property.name === trace.property && reproduces(system, property, trace));
+  return properties.some((property) => property.name === trace.property && reproduces(system, [property], trace));
 }
 
 test.for(safetyBugs.map((model) => [model.modelName, model] as const))("the saved trace of %s fails", ([, model]) => {

@@ -120,3 +120,10 @@ test("--debug stops once, in the handler of the chosen step", async () => {
   expect(stdout).toBe("add\n1\n");
   expect((await replayed).code).toBe(1);
 });
+
+test("--debug takes over the port of --inspect", async () => {
+  const { folder } = await failed();
+  const child = start(["replay", join(folder, TRACE), file, "--debug", "2"], { NODE_OPTIONS: "--inspect=0" });
+  child.stderr?.on("data", (chunk) => String(chunk).includes("To stop in") && child.kill("SIGINT"));
+  expect((await ended(child)).stderr).toContain("To stop in step 2");
+});

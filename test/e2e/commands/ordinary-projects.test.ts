@@ -2,26 +2,7 @@
 import { transformSync } from "esbuild";
 import { expect, test } from "vitest";
 import { type Files, gitProject } from "./git-project.ts";
-
-const MODEL = `import { always, defineModel, transitionSystem, violation } from "synod";
-import { hasRoom } from "./rules.js";
-function book({ taken }) {
-  if (!hasRoom(taken)) return undefined;
-  return { taken: taken + 1 };
-}
-export const seats = defineModel({ name: "seats", about: "two seats", build: () => ({
-  system: transitionSystem({ initial: { taken: 0 }, actions: [{ name: "book", reads: ["taken"], next: book }] }),
-  properties: [always("not-overbooked", ({ taken }) => (taken > 2 ? violation("overbooked") : undefined))],
-}) });
-`;
-
-const RULES = `export function hasRoom(taken) {
-  const seats = 2;
-  return taken < seats;
-}
-`;
-
-const withBug = (rules: string) => rules.replace("<", "<=");
+import { annotationIn, MODEL, RULES, withBug } from "./seats.ts";
 
 function committed(files: Files) {
   const project = gitProject(files);
@@ -29,7 +10,7 @@ function committed(files: Files) {
   async function annotated(model: string, env: NodeJS.ProcessEnv = {}) {
     const args = ["check", model, "--workers", "1", "--reporter", "github"];
     const { stdout } = await project.synod(args, { GITHUB_WORKSPACE: project.folder, ...env });
-    return /::error file=([^,]+),line=(\d+)/.exec(stdout)?.slice(1).join(":");
+    return annotationIn(stdout);
   }
   return { ...project, annotated };
 }

@@ -120,3 +120,14 @@ test("expected violations that are only summarised are not shrunk", async () => 
   expect(code).toBe(0);
   expect(readdirSync(join(folder, "reports/traces")).join()).not.toContain("shrunk");
 });
+
+test("the report is printed before its page is written", async () => {
+  const folder = newFolder();
+  const page = join(folder, SHRUNK.replace(/json$/, "html"));
+  let hadPage: boolean | undefined;
+  const onText = (text: string) => {
+    if (text.includes("page: ")) hadPage ??= existsSync(page);
+  };
+  await run(folder, SIMULATE, { onText });
+  expect([hadPage, existsSync(page)]).toEqual([false, true]);
+});

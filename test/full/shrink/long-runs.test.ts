@@ -1,8 +1,9 @@
 // Shrinking a walk of many steps.
+
+import { shrink } from "synod";
 import { expect, test } from "vitest";
 import { model } from "../../shrink/long-walk.ts";
 import { type Evaluable, RandomWalks, Runs } from "../../shrink/random-walk.ts";
-import { shrink } from "../../shrink/unhurried.ts";
 
 const property = "keeps-no-old-votes";
 const target = model.properties.find(({ name }) => name === property) as Evaluable<unknown>;

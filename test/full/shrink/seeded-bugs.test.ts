@@ -1,10 +1,10 @@
 // Failing random runs of every seeded bug must shrink to the minimal length or close to it.
 import type { Checkable } from "synod";
+import { shrink } from "synod";
 import { describe, expect, test } from "vitest";
 import { multiPaxos } from "../../../models/multi-paxos/index.ts";
 import { type Evaluable, RandomWalks } from "../../shrink/random-walk.ts";
 import { bugs, expectedOf, expectNearlyMinimal, median, WALKS } from "../../shrink/seeded-bugs.ts";
-import { shrink } from "../../shrink/unhurried.ts";
 
 describe("a failing random run", () => {
   test.each(bugs)("of $name shrinks to a near-minimal length", (bug) => expectNearlyMinimal(bug, [1, 2, 3]));

@@ -1,5 +1,5 @@
 // Guided runs find published bugs, whose traces then shrink.
-import { type Checkable, type Failure, simulate } from "synod";
+import { type Checkable, type Failure, shrink, simulate } from "synod";
 import { describe, expect, test } from "vitest";
 import {
   kafkaEpochTruncation,
@@ -7,7 +7,6 @@ import {
   raftSingleServerChange,
   vrDisklessRecovery,
 } from "../../../models/published/index.ts";
-import { shrink } from "../../shrink/unhurried.ts";
 
 describe("guided runs find", () => {
   test.each([

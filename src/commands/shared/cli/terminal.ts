@@ -4,7 +4,7 @@ import picocolors from "picocolors";
 import { SynodError } from "../../../errors.ts";
 import { exceptionText } from "../../../report/parts/failure.ts";
 import { type Layout, printable, type Style, wrapped } from "../../../report/parts/layout.ts";
-import type { ModelError } from "../../../trace/exception.ts";
+import { ModelError } from "../../../trace/exception.ts";
 import type { Trace } from "../../../trace/trace-file.ts";
 import type { Watched } from "../threads/changes.ts";
 import type { PreviousResults } from "../threads/previous-results.ts";
@@ -86,6 +86,9 @@ export function printError(terminal: Terminal, loudness: Loudness, failure: unkn
   // Wrap only on a terminal, because logs are searched line by line.
   const width = (stderr.columns || Number.POSITIVE_INFINITY) - INDENT.length;
   const lines = wrapped(`error ${code}${place}: ${printable(message, 800)}`, width);
+  // A trace shows the details itself.
+  const { details = [] } = failure instanceof SynodError && !(failure instanceof ModelError) ? failure : {};
+  lines.push(...details.flatMap((each) => wrapped(printable(each, 400), width)));
   // Only this hint is laid out in lines. In any other, a line break comes from the user's text.
   const hints = code === "SYN042" ? (hint?.split("\n") ?? []) : [hint ?? []].flat();
   for (const each of hints) {

@@ -5,13 +5,14 @@
 import { writeFileSync } from "node:fs";
 import { buffer } from "node:stream/consumers";
 import { deserialize, serialize } from "node:v8";
-import type { TestFailure } from "../../../report/test-failure.ts";
+import { OUT_OF_TIME, type TestFailure } from "../../../report/test-failure.ts";
 import { Comparison } from "./comparison.ts";
+import { Unfinished } from "./obstacle.ts";
 
 const { explanation, files, sites, trace }: TestFailure = deserialize(await buffer(process.stdin));
 const outOfTime = new AbortController();
-for (const signal of ["SIGTERM", "SIGINT"]) process.on(signal, () => outOfTime.abort());
-const surroundings = { folder: process.cwd(), signal: outOfTime.signal };
+for (const signal of ["SIGTERM", "SIGINT"]) process.on(signal, () => outOfTime.abort(new Unfinished(OUT_OF_TIME)));
+const surroundings = { folder: process.cwd(), env: process.env, signal: outOfTime.signal };
 const comparison = new Comparison(surroundings, { against: undefined, with: [...(files.with ?? [])] }, () => {});
 const explained = await comparison.explain({ explanation }, { file: files.file, definedAt: () => sites }, trace);
 await comparison.end();

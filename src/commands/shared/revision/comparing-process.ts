@@ -6,6 +6,7 @@
 import { existsSync, rmSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { isAuthored, isOwnFile } from "../../../base/site.ts";
+import type { Attempted } from "../../../define/continuations.ts";
 import type { Checkable, Model } from "../../../define/model.ts";
 import { reasonOf } from "../../../errors.ts";
 import { causeSince } from "../../../report/explanation.ts";
@@ -14,13 +15,16 @@ import type { Cause } from "../../../report/page/picture.ts";
 import { stepsWith } from "../../../trace/interpret.ts";
 import { replay } from "../../../trace/replay.ts";
 import { reproduces } from "../../../trace/reproduces.ts";
+import { textOfEvents } from "../../../trace/retrace.ts";
 import { baseOf } from "../../../trace/saved.ts";
+import { canonicalText } from "../../../values/value.ts";
 import { additionsIn, withAdditions } from "../loading/additions.ts";
 import { type Imports, recordImports } from "../loading/imports.ts";
 import { loadModels, modelNamed } from "../loading/models.ts";
 import { copyRevision, foldersAbove, isCode, pathInCopy } from "./copy.ts";
 import { Coverage } from "./coverage.ts";
 import { type CoveredRun, coverRun, type FailedRun } from "./covered-run.ts";
+import { stepsBehindException } from "./exceptions.ts";
 import { type Revision, read } from "./git.ts";
 import { hintOf, Obstacle, OLDER_FAILURE } from "./obstacle.ts";
 import { type Repository, unfetchedIn, untrackedIn } from "./repository.ts";
@@ -52,7 +56,8 @@ export interface RevisionRequest {
 type LoadRequest = ModelRequest & RevisionRequest & { readonly copy: string };
 
 export interface Difference {
-  readonly cause: Cause;
+  /** An exception has none, since its run does not need another outcome to be understood. */
+  readonly cause?: Cause;
   /** The steps that behave differently in the revision: the cause, and then the others from the last to the first. */
   readonly differing: readonly Moment[];
   /** The code that the cause ran. */
@@ -100,9 +105,16 @@ async function loadModel({ folder, name, file, sources, added, isCompared }: Mod
   return { current: withAdditions(plain, await additionsIn(folder, added)), importsSoFar, imports, coverage, loading };
 }
 
+/** The fault-free run of the trace that was covered last. Its comparison needs it too, and it may take seconds. */
+const lastStall = new Map<string, readonly Attempted[]>();
+
+const keyOf = (trace: FailedRun) => canonicalText([trace.parameters, trace.property, textOfEvents(trace)]);
+
 async function cover({ current, coverage, loading }: WorkingTree, trace: FailedRun, wanted: readonly number[]) {
-  if (coverage === undefined || loading === undefined) return undefined;
-  const covered = await coverRun(coverage, () => current(trace.parameters), trace, wanted);
+  if (coverage === undefined || loading === undefined) throw new Error("Node has no inspector");
+  const { stalled, ...covered } = await coverRun(coverage, () => current(trace.parameters), trace, wanted);
+  lastStall.clear();
+  if (stalled !== undefined) lastStall.set(keyOf(trace), stalled);
   return { ...covered, executed: [loading, ...covered.executed] };
 }
 
@@ -199,13 +211,15 @@ async function compare(
   const [, configuration] = trace.model.split("/");
   const isIn = ({ configurations }: Model) => configurations.some(({ name }) => name === configuration);
   if (isIn(current) && !isIn(earlier)) throw new Error(`it has no configuration ${trace.model}`);
-  const model = current(parameters);
-  const sound = inFolder(earlierFolder, () => earlier(parameters));
+  const built = [current(parameters), inFolder(earlierFolder, () => earlier(parameters))] as const;
+  if (trace.verdict !== "violated") return { differing: stepsBehindException(...built, trace) };
+  // The command has audited the run already.
+  const [model, sound] = [withoutAudits(built[0]), withoutAudits(built[1])];
   // Try today's version of the property too. If that fails in the revision, the change only exposed an older bug.
   const versions = [...sound.properties, ...model.properties].filter(({ name }) => name === property);
-  if (versions.some((each) => reproduces(sound.system, each, trace))) throw new Error(OLDER_FAILURE);
+  if (reproduces(sound.system, versions, trace)) throw new Error(OLDER_FAILURE);
   const run = replay(model.system, initial, steps, loop);
-  const diagnosis = causeSince(sound, model, run, property);
+  const diagnosis = causeSince(sound, model, { ...run, stalled: lastStall.get(keyOf(trace)) }, property);
   if (diagnosis === undefined) throw new Error(whyNoCause(model, sound, trace));
   const { cause, taken, differing = [] } = diagnosis;
   if (taken === undefined) return { cause, differing: ["setup"] };
@@ -216,6 +230,8 @@ async function compare(
   const executed = await coverage?.take(when, taken.event).catch(() => undefined);
   return { cause, differing: [when, ...differing.toReversed()], executed };
 }
+
+const withoutAudits = (model: Checkable): Checkable => ({ ...model, system: model.system.fresh("trusting") });
 
 function whyNoCause(model: Checkable, sound: Checkable, trace: FailedRun): string {
   const namesIn = ({ system }: Checkable) => system.components.map(({ name }) => name).join();

@@ -1,11 +1,10 @@
 /**
- * Finds the cause of a failure by comparing the model with a git revision: the one that `--against` names, or else HEAD
- * if the model has changed since. It also names the code that ran, which needs no git. Whichever of the two cannot be
- * done is left out of the explanation.
+ * Finds the cause of a failure by comparing the model with a git revision: the one that `--against` names, or else the
+ * base of a CI job or HEAD, if the model has changed since. It also names the code that ran, which needs no git. If
+ * either is lost, the explanation says why.
  *
- * A seeded bug takes precedence over the revision unless `--against` is given. Exceptions are not compared. A check
- * that passes does not run git, and so does not validate `--against`. Synod never fetches: if a clone lacks something,
- * the warning gives the command to run.
+ * A seeded bug takes precedence over the revision unless `--against` is given. A check that passes does not run git,
+ * and so does not validate `--against`. Synod never fetches: if a clone lacks something, the report says how to get it.
  */
 
 import { realpath } from "node:fs/promises";
@@ -14,19 +13,22 @@ import { printable } from "../../../base/printable.ts";
 import { definingSites, isAuthored, isOwnFile } from "../../../base/site.ts";
 import type { Checkable } from "../../../define/model.ts";
 import { reasonOf } from "../../../errors.ts";
+import { withOmission } from "../../../report/page/code.ts";
 import type { Explanation, Picture } from "../../../report/page/picture.ts";
 import { baseOf } from "../../../trace/saved.ts";
 import type { Options } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";
 import { fileOfModel } from "../loading/models.ts";
+import { ciBaseIn } from "./ci-base.ts";
 import type { Difference, ModelRequest, RevisionRequest } from "./comparing-process.ts";
 import { isCode } from "./copy.ts";
 import type { CoveredRun, FailedRun } from "./covered-run.ts";
+import { commitNamed, isShallow } from "./git.ts";
 import { ModelProcess } from "./model-process.ts";
 import { withCode } from "./named-code.ts";
-import { hintOf, OLDER_FAILURE } from "./obstacle.ts";
+import { hintOf, OLDER_FAILURE, Unfinished } from "./obstacle.ts";
 import { repositoriesAt } from "./repository.ts";
-import { revisionAt } from "./revision-name.ts";
+import { type NamedRevision, revisionAt } from "./revision-name.ts";
 
 /** Where a model comes from. `file` is set if it was given on the command line. */
 export type Origin = Pick<Checkable, "definedAt"> & { readonly file: string | undefined };
@@ -43,7 +45,19 @@ interface Subject {
   readonly obstacle?: unknown;
 }
 
-type Surroundings = Pick<Terminal, "folder" | "signal">;
+interface Covering {
+  readonly covered?: CoveredRun;
+  readonly omission?: string;
+}
+
+interface Comparing {
+  readonly difference?: Difference | undefined;
+  /** Whether the revision fails too. */
+  readonly isOlder?: boolean;
+  readonly omission?: string | undefined;
+}
+
+type Surroundings = Pick<Terminal, "folder" | "signal" | "env">;
 
 export class Comparison {
   private readonly terminal: Surroundings;
@@ -70,22 +84,30 @@ export class Comparison {
     namesCode = true,
   ): Promise<Shown> {
     const { explanation: plain } = shown;
-    if (plain === undefined || this.terminal.signal.aborted) return shown;
+    const { aborted, reason } = this.terminal.signal;
+    // A user who has interrupted the command knows why its report is brief.
+    if (plain === undefined || (aborted && !(reason instanceof Unfinished))) return shown;
     // A seeded bug already explains the failure.
     const isSeeded = plain.cause !== undefined && this.against === undefined;
     if (isSeeded && !definingSites(origin.definedAt).some(({ file }) => isOwnFile(file))) return shown;
     const subject = await this.subjectFor(baseOf(trace.model), origin);
     const { model, baseline } = subject;
     // This comes first, because the code of the revision may hang or exit.
-    const covered = namesCode ? await this.cover(subject, trace, plain) : undefined;
-    const { difference, isOlder = false } = isSeeded ? {} : await this.compare(subject, trace);
-    const cause = difference && baseline ? { ...difference.cause, revision: baseline.label } : plain.cause;
-    const explanation = { ...plain, cause };
-    if (covered === undefined) return { ...shown, explanation };
+    const covering = namesCode ? await this.cover(subject, trace, plain) : {};
+    const comparing: Comparing = isSeeded ? {} : await this.compare(subject, trace);
+    const { difference, isOlder = false } = comparing;
+    const compared = withDifference(plain, difference, baseline?.label);
+    // If the process is lost while it covers the run, one remark is enough.
+    const explanation = withOmission(compared, covering.omission ?? comparing.omission);
+    if (covering.covered === undefined) return { ...shown, explanation };
     const project = { ...model, repositories: isSeeded || isOlder ? [] : (baseline?.repositories ?? []) };
-    const code = withCode(explanation, withCause(covered, difference), difference?.differing ?? [], project);
-    // A source file may have been deleted in the meantime.
-    return { ...shown, ...(await code.catch(() => ({ explanation }))) };
+    try {
+      const covered = withCause(covering.covered, difference);
+      return { ...shown, ...(await withCode(explanation, covered, difference?.differing ?? [], project)) };
+    } catch (failure) {
+      // A source file may have been deleted in the meantime.
+      return { ...shown, explanation: withOmission(explanation, withoutCode(reasonOf(failure))) };
+    }
   }
 
   async end(): Promise<void> {
@@ -98,27 +120,37 @@ export class Comparison {
     return this.process;
   }
 
-  private async cover(subject: Subject, trace: FailedRun, { breaks, cause }: Explanation) {
+  private async cover(subject: Subject, trace: FailedRun, { breaks, cause }: Explanation): Promise<Covering> {
     const { sources, isCompared } = subject.model;
     // A bundled model is the user's code only in a clone of Synod that has been edited.
-    if (!sources.some(isCompared ? isAuthored : isOwnFile) || process.env.SYNOD_NO_SOURCE) return undefined;
+    if (!sources.some(isCompared ? isAuthored : isOwnFile) || process.env.SYNOD_NO_SOURCE) return {};
     const wanted = [...breaks, cause].flatMap((each) => each?.step ?? []);
     try {
-      return await this.processFor(subject).cover(trace, wanted);
-    } catch {
-      return undefined;
+      const covered = await this.processFor(subject).cover(trace, wanted);
+      const isMapped = covered !== undefined && Object.keys(covered.executable).length > 0;
+      return isMapped ? { covered } : { omission: withoutCode("the model has no source map") };
+    } catch (failure) {
+      return { omission: withoutCode(reasonOf(failure)) };
     }
   }
 
-  private async compare(subject: Subject, trace: FailedRun) {
+  private async compare(subject: Subject, trace: FailedRun): Promise<Comparing> {
     const { baseline, obstacle } = subject;
     try {
       if (obstacle !== undefined) throw obstacle;
       return { difference: baseline && (await this.processFor(subject).compare(trace, baseline)) };
     } catch (failure) {
       this.warnOf(failure);
-      return { isOlder: reasonOf(failure) === OLDER_FAILURE };
+      const isOlder = reasonOf(failure) === OLDER_FAILURE;
+      return { isOlder, omission: this.against === undefined ? this.omissionFor(failure, subject) : undefined };
     }
+  }
+
+  /** Most reasons for having no comparison are normal, such as a new model, or a project without git on a laptop. */
+  private omissionFor(failure: unknown, { baseline }: Subject): string | undefined {
+    if (failure instanceof MissingBase) return failure.message;
+    const isLost = baseline === undefined ? ciBaseIn(this.terminal.env) !== undefined : failure instanceof Unfinished;
+    return isLost ? `not compared with ${baseline?.label ?? "the base commit"}: ${reasonOf(failure)}` : undefined;
   }
 
   private warnOf(failure: unknown): void {
@@ -147,17 +179,39 @@ export class Comparison {
 
   /** Returns undefined if there is nothing to compare. */
   private async baselineOf({ folder, name, file }: ModelRequest): Promise<Subject["baseline"]> {
-    const { against = "HEAD" } = this;
     const entry = await realpath(await fileOfModel(folder, { file, name }));
-    const { name: understood, ...revision } = await revisionAt(dirname(entry), against);
+    const { name: understood, ...revision } = await this.revisionFor(dirname(entry));
     const repositories = await repositoriesAt(revision);
     const isNamed = this.against !== undefined;
     // The child process finds out which files the model imports, because recording that would slow down every check.
     if (!isNamed && !repositories.some(({ changed }) => changed.some(isCode))) return undefined;
     const hash = revision.commit.slice(0, DIGITS);
-    const label = revision.commit.startsWith(against) && against.length >= DIGITS ? hash : `${understood} (${hash})`;
-    return { revision, repositories, isNamed, entry, label };
+    const isHash = revision.commit.startsWith(understood) && understood.length >= DIGITS;
+    return { revision, repositories, isNamed, entry, label: isHash ? hash : `${understood} (${hash})` };
   }
+
+  private async revisionFor(folder: string): Promise<NamedRevision> {
+    const given = await revisionAt(folder, this.against ?? "HEAD");
+    const base = this.against === undefined ? ciBaseIn(this.terminal.env) : undefined;
+    if (base === undefined || given.commit !== (base.head ?? given.commit)) return given;
+    const { root } = given;
+    const commit = await commitNamed(root, base.revision);
+    if (commit !== undefined) return { root, commit, name: commit };
+    // A complete clone lacks the base if this is the first commit, or if a forced push has replaced it.
+    if (!(await isShallow(root))) return given;
+    throw new MissingBase(`to compare with the base commit, set ${base.toFetch}`);
+  }
+}
+
+/** The shallow clone of a CI job lacks its base. */
+class MissingBase extends Error {}
+
+const withoutCode = (reason: string) => `code not shown: ${reason}`;
+
+function withDifference(plain: Explanation, difference: Difference | undefined, revision?: string): Explanation {
+  if (difference === undefined || revision === undefined) return plain;
+  const { cause } = difference;
+  return cause === undefined ? { ...plain, passesIn: revision } : { ...plain, cause: { ...cause, revision } };
 }
 
 /** The cause may come early in a long run, or after its end. */

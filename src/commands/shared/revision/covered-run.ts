@@ -1,5 +1,7 @@
 /** Replays a trace with coverage, to find the code that each step runs. */
 
+import { unlessThrown } from "../../../base/unless-thrown.ts";
+import type { Attempted } from "../../../define/continuations.ts";
 import { sameEvent } from "../../../define/event.ts";
 import type { Checkable } from "../../../define/model.ts";
 import { isRecovery, type Property } from "../../../define/property.ts";
@@ -12,7 +14,7 @@ import { flightsOf } from "../../../trace/sent.ts";
 import type { Trace } from "../../../trace/trace-file.ts";
 import type { Coverage } from "./coverage.ts";
 
-export type FailedRun = Pick<Trace, "model" | "parameters" | "property" | "initial" | "steps" | "loop">;
+export type FailedRun = Pick<Trace, "model" | "parameters" | "property" | "verdict" | "initial" | "steps" | "loop">;
 
 export interface CoveredRun {
   /** The setup, which has several entries, then the steps in order, and then any continuation. */
@@ -31,9 +33,9 @@ const FOLLOWING = 200;
 export async function coverRun(
   coverage: Coverage,
   build: () => Checkable,
-  { initial, steps, property: name }: FailedRun,
+  { initial, steps, verdict, property: name }: FailedRun,
   wanted: readonly number[],
-): Promise<CoveredRun> {
+): Promise<CoveredRun & { readonly stalled: readonly Attempted[] | undefined }> {
   await coverage.reset();
   const model = build();
   let system = model.system.fresh("uncached");
@@ -45,30 +47,36 @@ export async function coverRun(
     const isRepeated = isCovered(at + 1) && steps.slice(0, at).some((each) => sameEvent(each.event, event));
     if (isRepeated) system = system.fresh("uncached");
     if (isRepeated || (isCovered(at + 1) && !isCovered(at))) await coverage.reset();
-    states.push((stepsWith(system, states[at] as Values, event)[choice] as Enabled).after);
+    const before = states[at] as Values;
+    const take = () => (stepsWith(system, before, event)[choice] as Enabled).after;
+    const isThrowing = verdict === "step threw" && at === steps.length - 1;
+    states.push(isThrowing ? (unlessThrown(take) ?? before) : take());
     if (isCovered(at + 1)) executed.push(await coverage.take(at + 1, event));
   }
   const property = model.properties.find((each) => each.name === name);
+  let stalled: readonly Attempted[] | undefined;
   if (property !== undefined && (isRecovery(property) || property.kind === "possible")) {
     try {
-      await continueRun(coverage, system, property, { states, steps });
+      stalled = await continueRun(coverage, system, property, { states, steps });
     } catch {
       // The verdict is known already, so it does not matter that a limit has cut this evaluation short.
     }
     executed.push(await coverage.take("afterwards"));
   }
   const senders = flightsOf(system.components, { states, steps }).copies.map((copy) => copy?.sentIn);
-  return { executed, executable: coverage.executable, senders };
+  return { executed, executable: coverage.executable, senders, stalled };
 }
 
+/** Returns the fault-free run that violates a `recovers` property. */
 async function continueRun(coverage: Coverage, system: System<unknown>, property: Property<unknown>, run: Course) {
   const faultFree = isRecovery(property) ? withoutFaults(system) : undefined;
   if (faultFree === undefined) {
     evidenceAtEnd(system, property, run, FOLLOWING);
-    return;
+    return undefined;
   }
   const stalled = stalledRun(system, faultFree, property, run);
   // The property has also made runs that recover, with other nodes down.
   await coverage.reset();
   for (const { before, event } of stalled.slice(0, FOLLOWING)) stepsWith(faultFree, before, event);
+  return stalled;
 }

@@ -71,6 +71,9 @@ export async function commitNamed(root: string, name: string): Promise<string | 
   return /^[-^]/.test(name) ? undefined : await answerOf(root, ["rev-parse", "--verify", `${name}^{commit}`]);
 }
 
+export const isShallow = async (root: string): Promise<boolean> =>
+  (await answerOf(root, ["rev-parse", "--is-shallow-repository"])) === "true";
+
 /** Returns the remote to fetch from, which is `origin` unless the repository has only others. */
 export async function remoteOf(root: string): Promise<string | undefined> {
   const remotes = (await git(root, ["remote"])).split("\n").slice(0, -1);

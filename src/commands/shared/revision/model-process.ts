@@ -7,14 +7,25 @@ import { type ChildProcess, fork } from "node:child_process";
 import { mkdtemp, realpath, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { performance } from "node:perf_hooks";
 import { clearTimeout, setTimeout } from "node:timers";
 import { threadFile } from "../../../threads/thread.ts";
 import type { ModelRequest, Reply, Request, RevisionRequest } from "./comparing-process.ts";
 import type { FailedRun } from "./covered-run.ts";
-import { Obstacle } from "./obstacle.ts";
+import { Obstacle, Unfinished } from "./obstacle.ts";
 
-/** The time limit for loading, and for each comparison, in seconds. */
-const TIMEOUT_SECONDS = 15;
+/** The time limit for the code of the revision, which may hang, in seconds. */
+const FOR_REVISION = 15;
+/** The limit for the model itself, which the command has run already. */
+const FOR_MODEL = 60;
+/** A comparison may take this many times as long as covering the run, which shows how slow both are on this machine. */
+const SLOWER = 4;
+
+/**
+ * Parallel scavenger threads mostly wait for each other. Node 20 optimises a function after about a millisecond, which
+ * takes a fifth of the CPU time of a short replay.
+ */
+const V8_FLAGS = ["--no-parallel-scavenge", ...(process.version.startsWith("v20.") ? ["--interrupt-budget=1500000"] : [])];
 
 export class ModelProcess {
   private readonly model: ModelRequest;
@@ -26,6 +37,7 @@ export class ModelProcess {
   private problem: string | undefined;
   /** The directory with the copy of the revision. */
   private copy: string | undefined;
+  private secondsToCover = 0;
   private modelLoaded: Promise<Reply> | undefined;
   private revisionLoaded: Promise<Reply> | undefined;
 
@@ -35,8 +47,7 @@ export class ModelProcess {
     // The cache would keep the compiled files of the copy, whose paths never occur again.
     const env = { ...process.env, ...(model.isCompared && { TSX_DISABLE_CACHE: "1" }) };
     const settings = { cwd: model.folder, env, stdio: "ignore", serialization: "advanced" } as const;
-    // Parallel scavenger threads mostly wait for each other.
-    this.child = fork(threadFile("comparing-process"), [], { ...settings, execArgv: ["--no-parallel-scavenge"] });
+    this.child = fork(threadFile("comparing-process"), [], { ...settings, execArgv: V8_FLAGS });
     this.gone = new Promise((resolve) => {
       this.child.on("exit", (_code, by) => {
         this.problem ??= by === null ? "its code exits the process" : `its process was stopped by ${by}`;
@@ -54,7 +65,10 @@ export class ModelProcess {
   /** Returns the code that the last steps of a trace run, and those in `wanted`. */
   async cover(trace: FailedRun, wanted: readonly number[]) {
     await this.loadModel();
-    return (await this.ask({ task: "cover", trace: essenceOf(trace), wanted }, "run the trace")).covered;
+    const startedAt = performance.now();
+    const { covered } = await this.ask({ task: "cover", trace: essenceOf(trace), wanted }, "run the trace", FOR_MODEL);
+    this.secondsToCover = (performance.now() - startedAt) / 1000;
+    return covered;
   }
 
   /** The revision must be the same in every call. */
@@ -62,7 +76,8 @@ export class ModelProcess {
     await this.loadModel();
     this.revisionLoaded ??= this.loadRevision(revision);
     await this.revisionLoaded;
-    return (await this.ask({ task: "compare", trace: essenceOf(trace) }, "run the trace")).difference;
+    const seconds = Math.max(FOR_REVISION, Math.ceil(SLOWER * this.secondsToCover));
+    return (await this.ask({ task: "compare", trace: essenceOf(trace) }, "run the trace", seconds)).difference;
   }
 
   async end(): Promise<void> {
@@ -72,29 +87,30 @@ export class ModelProcess {
   }
 
   private loadModel(): Promise<Reply> {
-    this.modelLoaded ??= this.ask({ task: "load model", ...this.model }, "load");
+    this.modelLoaded ??= this.ask({ task: "load model", ...this.model }, "load", FOR_MODEL);
     return this.modelLoaded;
   }
 
   /** The copy of the revision is kept until `end`, since a model may read files when it is built. */
   private async loadRevision(request: RevisionRequest): Promise<Reply> {
     this.copy = await mkdtemp(join(await realpath(tmpdir()), "synod-revision-"));
-    return await this.ask({ task: "load revision", ...this.model, ...request, copy: this.copy }, "load");
+    return await this.ask({ task: "load revision", ...this.model, ...request, copy: this.copy }, "load", FOR_REVISION);
   }
 
   /** Throws the reason if the request fails. */
-  private async ask(request: Request, task: string): Promise<Reply> {
+  private async ask(request: Request, task: string, seconds: number): Promise<Reply> {
     const { child, signal } = this;
-    const stop = () => void child.kill("SIGKILL");
-    const timer = setTimeout(() => {
-      this.problem = `it did not ${task} within ${TIMEOUT_SECONDS} s`;
-      stop();
-    }, 1000 * TIMEOUT_SECONDS);
+    const kill = (problem: string) => {
+      this.problem ??= problem;
+      child.kill("SIGKILL");
+    };
+    const stop = () => kill(signal.reason instanceof Unfinished ? signal.reason.message : "it was interrupted");
+    const timer = setTimeout(() => kill(`it did not ${task} within ${seconds} s`), 1000 * seconds);
     signal.addEventListener("abort", stop);
     if (signal.aborted) stop();
     try {
-      const reply = await new Promise<Reply>((resolve) => {
-        void this.gone.then(() => resolve({ problem: this.problem }));
+      const reply = await new Promise<Reply>((resolve, reject) => {
+        void this.gone.then(() => reject(new Unfinished(this.problem)));
         if (child.connected) child.once("message", resolve).send(request);
       });
       if (reply.problem !== undefined) throw new Obstacle(reply.problem, reply.hint);
@@ -107,6 +123,7 @@ export class ModelProcess {
 }
 
 /** Leaves out the descriptions of the steps, which the process does not need. */
-function essenceOf({ model, parameters, property, initial, steps, loop }: FailedRun): FailedRun {
-  return { model, parameters, property, initial, steps: steps.map(({ event, choice }) => ({ event, choice })), loop };
+function essenceOf({ model, parameters, property, verdict, initial, steps, loop }: FailedRun): FailedRun {
+  const events = steps.map(({ event, choice }) => ({ event, choice }));
+  return { model, parameters, property, verdict, initial, steps: events, loop };
 }

@@ -1,6 +1,13 @@
 /** Selects the code that the report of a failure names, and the source that its page shows. */
 import { dirname, join, resolve } from "node:path";
-import type { Executed, FunctionPlace, Moment, Source } from "../../../report/page/code.ts";
+import { reasonOf } from "../../../errors.ts";
+import {
+  type Executed,
+  type FunctionPlace,
+  type Moment,
+  type Source,
+  withOmission,
+} from "../../../report/page/code.ts";
 import type { Explanation } from "../../../report/page/picture.ts";
 import { changesRun } from "./changes-run.ts";
 import type { CoveredRun } from "./covered-run.ts";
@@ -29,9 +36,14 @@ export async function withCode(
   const executed = run.executed.map((each) => ({ ...each, functions: withHandlerFirst(byRarity(each, run), each) }));
   const decisive = decisiveIn(explanation, { ...run, executed });
   const hunks = new Map<string, Hunk[]>();
-  // A partial clone may lack the earlier version of a file.
+  let omission: string | undefined;
   for (const file of Object.keys(run.executable))
-    hunks.set(file, await hunksOf(repositories, resolve(folder, file)).catch(() => []));
+    try {
+      hunks.set(file, await hunksOf(repositories, resolve(folder, file)));
+    } catch (failure) {
+      // A partial clone may lack the earlier version of a file.
+      omission = `changed lines not shown: ${reasonOf(failure)}`;
+    }
   const ran = decisive.map(({ when, functions }) => ({ when, functions }));
   const moments = ran.map(({ when }) => when);
   const changes = changesRun(hunks, run, differing, moments);
@@ -41,7 +53,7 @@ export async function withCode(
   const homes = [folder, ...sources.map((file) => dirname(file))];
   const own = files.filter((file) => homes.some((home) => resolve(folder, file).startsWith(join(home, "/"))));
   return {
-    explanation: { ...explanation, ran, changes },
+    explanation: withOmission({ ...explanation, ran, changes }, omission),
     source: { files: embedded(folder, new Set(own)), executed: steps },
   };
 }

@@ -9,6 +9,9 @@ export class Obstacle extends Error {
   }
 }
 
+/** The child process has ended before it could answer. Unlike an obstacle, this may be different next time. */
+export class Unfinished extends Error {}
+
 /** The one reason that also clears the changes since the revision. */
 export const OLDER_FAILURE = "the same trace fails there too";
 

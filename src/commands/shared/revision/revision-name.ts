@@ -3,7 +3,7 @@
  * branch is also looked up on the remote, and a missing commit comes with the command that fetches it.
  */
 import { realpathSync } from "node:fs";
-import { answerOf, commitNamed, git, type Revision, remoteOf, toFetch } from "./git.ts";
+import { answerOf, commitNamed, git, isShallow, type Revision, remoteOf, toFetch } from "./git.ts";
 import { Obstacle } from "./obstacle.ts";
 
 export interface NamedRevision extends Revision {
@@ -55,11 +55,11 @@ async function mergeBase(left: NamedRevision, right: NamedRevision): Promise<Nam
 
 /** Describes a commit that the repository lacks. `start` is the branch, tag or hash, if that is missing as well. */
 async function missing(root: string, what: string, start?: string): Promise<Obstacle> {
-  const isShallow = (await answerOf(root, ["rev-parse", "--is-shallow-repository"])) === "true";
-  const problem = `${isShallow ? "this shallow clone" : "the repository"} has no ${what}`;
+  const isPart = await isShallow(root);
+  const problem = `${isPart ? "this shallow clone" : "the repository"} has no ${what}`;
   const remote = await remoteOf(root);
-  if (remote === undefined || (!isShallow && start === undefined)) return new Obstacle(problem, undefined);
-  const words = ["fetch", ...(isShallow ? ["--unshallow"] : []), remote, ...refspecsFor(start ?? "", remote)];
+  if (remote === undefined || (!isPart && start === undefined)) return new Obstacle(problem, undefined);
+  const words = ["fetch", ...(isPart ? ["--unshallow"] : []), remote, ...refspecsFor(start ?? "", remote)];
   return new Obstacle(problem, toFetch(words.join(" ")));
 }
 

@@ -1,4 +1,7 @@
-/** Saves the trace and HTML page of each failure in the `--out` folder and, with `--save`, in `traces/`. */
+/**
+ * Saves the trace and HTML page of each failure in the `--out` folder and, with `--save`, in `traces/`. The pages wait
+ * for `writePages`, so that the report can be printed first.
+ */
 
 import { existsSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
@@ -33,7 +36,16 @@ import type { Options } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";
 import { projectFilesOf } from "../loading/manifest.ts";
 import type { Comparison } from "../revision/comparison.ts";
-import { modelOfTrace, originOf, pictureOfTrace, removePage, savePage } from "./traces.ts";
+import {
+  type Explained,
+  explainedTrace,
+  modelOfTrace,
+  originOf,
+  type Page,
+  pagePathOf,
+  removePage,
+  savePage,
+} from "./traces.ts";
 
 interface SaverContext {
   readonly terminal: Terminal;
@@ -83,6 +95,7 @@ const TERSE = ["text", "json", "costs"];
 export class TraceSaver {
   private readonly context: SaverContext;
   private comparison: Comparison | undefined;
+  private readonly pages: Page[] = [];
 
   constructor(context: SaverContext) {
     this.context = context;
@@ -183,8 +196,11 @@ export class TraceSaver {
     return all;
   }
 
-  /** Describes the error that aborted a configuration. If model code threw it, also saves the run that led to it. */
-  async saveError(chosen: Chosen, thrown: unknown): Promise<SavedError> {
+  /**
+   * Describes the error that aborted a configuration. If model code threw it, also saves the run that led to it. Only
+   * a run that is final gets its code.
+   */
+  async saveError(chosen: Chosen, thrown: unknown, isFinal = true): Promise<SavedError> {
     const { folder } = this.context.terminal;
     const error = errorData(thrown, folder);
     if (!(thrown instanceof ModelError)) return { error };
@@ -193,12 +209,12 @@ export class TraceSaver {
     const isShrunk = run.original !== undefined;
     // As in `keepDrawn`, a run with drawn parameters is kept only after it has been shrunk.
     const isKept = chosen.replays === undefined && (chosen.outline?.draws === undefined ? !isShrunk : isShrunk);
-    const how = { isKept, hasPage: true, isCompared: false, isShrunk };
-    const { trace: path, replay, picture, kept } = await this.save(chosen, trace, run.steps, how);
-    // A merged result already refers to the page that its shard wrote, so do not overwrite that with undefined.
+    const how = { isKept, hasPage: true, isCompared: isFinal, isShrunk };
+    const { trace: path, replay, picture, kept, explanation } = await this.save(chosen, trace, run.steps, how);
+    // A merged result already refers to the page that its shard wrote, and has its explanation.
     return {
       error: { ...error, trace: path },
-      exception: { ...run, folder, replay, ...(kept && { kept }), ...(picture && { picture }) },
+      exception: { ...run, folder, replay, ...(kept && { kept }), ...(picture && { picture, explanation }) },
     };
   }
 
@@ -206,9 +222,20 @@ export class TraceSaver {
   async saveShrunkError(chosen: Chosen, shrunk: ModelError, { error, exception }: SavedError): Promise<SavedError> {
     const { run } = shrunk;
     if (exception !== undefined && chosen.outline?.draws === undefined && isSameRun(exception, run))
-      return { error, exception: { ...exception, shrinking: run.shrinking } };
+      return await this.saveError(chosen, new ModelError(shrunk, { ...exception, shrinking: run.shrinking }));
     const withOriginal = { ...run, original: error.trace, kept: exception?.kept };
     return await this.saveError(chosen, new ModelError(shrunk, withOriginal));
+  }
+
+  /** Writes the pages of the failures that have been saved since the last call. */
+  writePages(): void {
+    const { terminal, canWrite, onWriteError, warn } = this.context;
+    for (const page of this.pages.splice(0))
+      try {
+        if (canWrite()) savePage(terminal.folder, page, warn);
+      } catch (thrown) {
+        onWriteError(thrown);
+      }
   }
 
   async end(): Promise<void> {
@@ -235,12 +262,12 @@ export class TraceSaver {
     return relative(terminal.folder, join(keeper, KEPT, name));
   }
 
-  private async addComparison(picture: Picture, { file, outline }: Chosen, trace: Trace, namesCode: boolean) {
+  private async addComparison(explained: Explained, { file, outline }: Chosen, trace: Trace, namesCode: boolean) {
     const { terminal, options, warn } = this.context;
     // Import lazily, since a check that passes compares nothing.
     this.comparison ??= new (await import("../revision/comparison.ts")).Comparison(terminal, options, warn);
     const origin = { file, definedAt: outline?.definedAt };
-    return await this.comparison.explain(picture, origin, trace, namesCode);
+    return await this.comparison.explain(explained, origin, trace, namesCode);
   }
 
   private async save(
@@ -251,9 +278,9 @@ export class TraceSaver {
   ): Promise<SavedFiles> {
     const { terminal, options, canWrite, onWriteError } = this.context;
     const { folder } = terminal;
-    const drawn = hasPage ? pictureOfTrace(() => modelOfTrace(chosen, trace), trace, steps, notes) : undefined;
-    const picture = drawn && isCompared ? await this.addComparison(drawn, chosen, trace, !isSecondary) : drawn;
-    const files: SavedFiles = { property: trace.property, explanation: picture?.explanation };
+    const plain = hasPage ? explainedTrace(() => modelOfTrace(chosen, trace), trace, steps, notes) : undefined;
+    const explained = plain && isCompared ? await this.addComparison(plain, chosen, trace, !isSecondary) : plain;
+    const files: SavedFiles = { property: trace.property, explanation: explained?.explanation };
     if (!canWrite()) return files;
     try {
       // The suffixes keep the traces of random runs from replacing those of a search, and protect that of `--near`.
@@ -266,10 +293,11 @@ export class TraceSaver {
       files.trace = path;
       files.replay = replayLine(terminal.invocationOf("replay"), path, chosen);
       if (isKept) files.kept = this.keep(chosen, trace);
+      if (explained === undefined) return files;
       const overview = options.reporters.includes("html") && { check: "../check.html" };
-      const page = picture && { ...picture, replay: files.replay, ...overview };
-      files.picture = page && savePage(folder, path, page);
-      if (page && alias) savePage(folder, alias, page);
+      removePage(folder, path);
+      this.pages.push({ ...explained, traces: present(path, alias), replay: files.replay, ...overview });
+      files.picture = pagePathOf(path);
     } catch (thrown) {
       onWriteError(thrown);
     }

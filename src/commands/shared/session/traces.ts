@@ -3,12 +3,15 @@
 import { rmSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { replayBehind } from "../../../analysis/counterexample.ts";
+import { printable } from "../../../base/printable.ts";
 import { instanceOf } from "../../../define/instances.ts";
 import type { Checkable } from "../../../define/model.ts";
+import { reasonOf } from "../../../errors.ts";
 import { type Chosen, placeOf } from "../../../job/chosen.ts";
+import { explanationOf, explanationOfException } from "../../../report/explanation.ts";
 import { pageOf } from "../../../report/page/page.ts";
 import type { Picture } from "../../../report/page/picture.ts";
-import { pictureOf } from "../../../report/page/picture-of.ts";
+import { type Drawing, pictureOf } from "../../../report/page/picture-of.ts";
 import { subjectOf } from "../../../trace/exception.ts";
 import { type ReplayedStep, replay } from "../../../trace/replay.ts";
 import { withoutExceptions } from "../../../trace/throwing.ts";
@@ -28,33 +31,42 @@ export function modelOfTrace({ build, whole = build, buildWith }: Chosen, { para
   return buildWith === undefined || sameValue(model.parameters, parameters) ? model : buildWith(parameters);
 }
 
-/**
- * Returns the page data for a failure, or undefined if the model throws. Building a page runs more of the model's code
- * than a search does.
- */
-export function pictureOfTrace(
+/** A failure as a report explains it. Only its page needs the rest of the picture, which takes longer. */
+export interface Explained extends Pick<Picture, "explanation" | "source"> {
+  readonly drawing: Drawing<unknown>;
+}
+
+/** Returns undefined if the model throws, since an explanation runs more of the model's code than a search does. */
+export function explainedTrace(
   build: () => Checkable,
   trace: Trace,
   steps: readonly ReplayedStep[],
   notes: Partial<Pick<Picture, "notes" | "stages">> = {},
-): Picture | undefined {
+): Explained | undefined {
   try {
     const built = build();
-    const verdict = trace.verdict === "violated" ? "violated" : "threw";
+    const { evidence } = trace;
+    if (trace.verdict !== "violated") {
+      const { model, property } = subjectOf(built, trace);
+      const replayed = replay(model.system, trace.initial, steps);
+      const run = { ...replayed, states: withoutExceptions(replayed.states) };
+      const drawing = { model: built, run, property, verdict: "threw", evidence, ...notes } as const;
+      return { drawing, explanation: explanationOfException(trace) };
+    }
     // A violation has already been replayed with the audits, whereas an exception may come from one of them.
-    const whole = verdict === "violated" ? { ...built, system: built.system.fresh("trusting") } : built;
-    const { model, property } = subjectOf(whole, trace);
-    const drawing = { model: whole, property, verdict, evidence: trace.evidence, ...notes } as const;
-    const known = verdict === "violated" ? replayBehind(steps) : undefined;
-    if (known !== undefined) return pictureOf({ ...drawing, run: known, hasHistory: true });
-    const run = replay(model.system, trace.initial, steps, trace.loop);
-    return pictureOf({ ...drawing, run: { ...run, states: withoutExceptions(run.states) } });
+    const model = { ...built, system: built.system.fresh("trusting") };
+    const { property } = subjectOf(model, trace);
+    const known = replayBehind(steps);
+    const run = known ?? replay(model.system, trace.initial, steps, trace.loop);
+    const hasHistory = known !== undefined;
+    const drawing = { model, run, hasHistory, property, verdict: "violated", evidence, ...notes } as const;
+    return { drawing, explanation: explanationOf(model, run, property.name, evidence) };
   } catch {
     return undefined;
   }
 }
 
-const pagePathOf = (trace: string): string => trace.replace(/(\.json)?$/, ".html");
+export const pagePathOf = (trace: string): string => trace.replace(/(\.json)?$/, ".html");
 
 /** Removes the page that an earlier failure has left next to a trace. */
 export function removePage(folder: string, path: string): void {
@@ -62,9 +74,19 @@ export function removePage(folder: string, path: string): void {
   if (statSync(page, { throwIfNoEntry: false })?.isFile()) rmSync(page, { force: true });
 }
 
-/** Writes a run's HTML page next to its trace and returns the page's path. Throws SYN030 on failure. */
-export function savePage(folder: string, path: string, picture: Picture): string {
-  const page = pagePathOf(path);
-  writeWhole(resolve(folder, page), pageOf(picture));
-  return page;
+/** The page of a failure, before it is drawn. */
+export interface Page extends Explained, Pick<Picture, "replay" | "check"> {
+  /** The paths of the traces next to which it belongs. */
+  readonly traces: readonly string[];
+}
+
+/** Draws a page and writes it. Throws SYN030 if that fails, but only warns if the model throws. */
+export function savePage(folder: string, { drawing, traces, ...known }: Page, warn: (line: string) => void): void {
+  let html: string;
+  try {
+    html = pageOf({ ...pictureOf({ ...drawing, explanation: known.explanation }), ...known });
+  } catch (thrown) {
+    return warn(printable(`warning: ${pagePathOf(traces[0] ?? "")} cannot be drawn: ${reasonOf(thrown)}`, 600));
+  }
+  for (const trace of traces) writeWhole(resolve(folder, pagePathOf(trace)), html);
 }

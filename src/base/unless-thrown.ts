@@ -1,0 +1,8 @@
+/** Returns the result of a function, or undefined if it throws. */
+export function unlessThrown<Result>(run: () => Result): Result | undefined {
+  try {
+    return run();
+  } catch {
+    return undefined;
+  }
+}
