@@ -1,5 +1,7 @@
 /** Turns what a node records, its messages and its crashes into updates to the observers that see the node. */
 
+import { unlessThrown } from "../base/unless-thrown.ts";
+import { type DistinctWarnings, handlerWarning } from "../base/warning.ts";
 import type { Address, Message } from "../define/event.ts";
 import type { Activity, Component, Effect, Update } from "../define/system.ts";
 import { SynodError } from "../errors.ts";
@@ -8,6 +10,8 @@ import { type AuditMode, audited } from "../values/purity/audit.ts";
 import { callUserCode, requireFinished } from "../values/purity/call.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import { dependsOnUndefinedField } from "../values/purity/message-audit.ts";
+import { largestCollectionIn, type Order, ordersFor } from "../values/purity/orders.ts";
+import { messageCopy } from "../values/purity/plain-copy.ts";
 import { watchingBytes } from "../values/purity/private-bytes.ts";
 import { Sampler, type SkippedAudits } from "../values/purity/sampling.ts";
 import { asWritten } from "../values/purity/sent-forms.ts";
@@ -24,6 +28,7 @@ interface Shared {
   readonly mode: AuditMode;
   readonly envelopes: EnvelopeReads;
   readonly skippedAudits: SkippedAudits;
+  readonly findings: { readonly warnings: DistinctWarnings };
 }
 
 type Passage = Parameters<NonNullable<AnyObserver["observeMessage"]>>[1];
@@ -32,6 +37,24 @@ const passageOf = (kind: Passage["kind"], from: Address, to: Address, message: M
   Object.freeze({ kind, from, to, message });
 
 const NO_UPDATES: Effect["updates"] = [];
+
+/** Equal events count as one, whatever the order of their entries. As in a message, that order may be fixed. */
+function dependsOnOrder<Each>(events: readonly Each[], observed: Value, run: (events: readonly Each[]) => Value) {
+  const size = Math.max(...events.map(largestCollectionIn));
+  const differsIn = (order: Order) => {
+    const others = messageCopy(events, order);
+    return !unlessThrown(() =>
+      sameValue(
+        observed,
+        elsewhere(() => run(others)),
+      ),
+    );
+  };
+  return size > 1 && ordersFor(size).some(differsIn);
+}
+
+const onOrder = (what: string) =>
+  handlerWarning("entry-order", what, `${what} depends on the order of entries in what it observes; sort them`);
 
 const isReading = (value: unknown) => value === undefined || typeof value === "string" || Number.isFinite(value);
 
@@ -151,12 +174,18 @@ export class Observations {
       const observed: Value = requireFinished(what, observe(watchingBytes(seen), watchingBytes(event)));
       return observed === undefined ? seen : observed;
     };
-    const run = (seen: Value) => callUserCode(what, () => events.reduce(next, seen));
+    const run = (seen: Value, given = events) => callUserCode(what, () => given.reduce(next, seen));
+    const runAudited = (seen: Value) => {
+      const observed = audited(what, seen, run);
+      if (dependsOnOrder(events, observed, (others) => run(seen, others)))
+        this.shared.findings.warnings.add(onOrder(what));
+      return observed;
+    };
     return (seen) => {
       if (this.shared.mode !== "checked") return run(seen);
-      if (this.calls.samples(name)) return audited(what, seen, run);
+      if (this.calls.samples(name)) return runAudited(seen);
       const observed = run(seen);
-      this.shared.skippedAudits.add(() => audited(what, seen, run));
+      this.shared.skippedAudits.add(() => runAudited(seen));
       return observed;
     };
   }

@@ -26,7 +26,7 @@ import { resolved } from "../walk/resolved.ts";
 import type { CheckContext } from "./context.ts";
 import type { CheckOptions } from "./options.ts";
 
-/** The effort that makes a trace fit to be shown, which takes a fraction of a second. */
+/** The effort that makes a trace fit to be shown, which usually takes a fraction of a second. */
 const QUICK_EFFORT: Effort = { isQuick: true };
 /** The check's search has covered more than the shrinker's own would. */
 const FULL_EFFORT: Effort = { maxStates: 1000 };

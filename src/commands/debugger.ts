@@ -21,6 +21,8 @@ export async function debugStep(executions: readonly Execution[], step: number, 
 
   const inspector = await import("node:inspector/promises");
   inspector.open(process.debugPort);
+  // A launcher such as npx gets the same options, and so has taken the port. Node prints the one that it picks.
+  if (inspector.url() === undefined && /--inspect(?!-port)/.test(process.env.NODE_OPTIONS ?? "")) inspector.open(0);
   if (inspector.url() === undefined)
     throw refusal("the inspector cannot listen", "Choose another port, as in NODE_OPTIONS=--inspect-port=9230.");
   stderr.write(`To stop in step ${step} (${printable(what)}), attach your editor or open chrome://inspect.\n`);

@@ -18,7 +18,7 @@ import { replayLine } from "../report/trace/trace-of.ts";
 import { ModelError, reevaluate } from "../trace/exception.ts";
 import { retimedText } from "../trace/replay.ts";
 import { withoutExceptions } from "../trace/throwing.ts";
-import { compared, type NamedTrace, replayedFrom, showIfUndecided, traceNamed, withRunOf } from "./replay.ts";
+import { compared, type NamedTrace, replayedFrom, showIfUndecided, traceNamed, withCode, withRunOf } from "./replay.ts";
 import { EXIT } from "./shared/cli/exit.ts";
 import type { Options } from "./shared/cli/options.ts";
 import { exceptionTrace, layoutOf, type Terminal } from "./shared/cli/terminal.ts";
@@ -59,7 +59,8 @@ async function runText(terminal: Terminal, options: Options, named: NamedTrace, 
     terminal.stderr.write(`${printable(retimedText(run.retimed), 600)}\n`);
   switch (format) {
     case "text": {
-      if (exception instanceof ModelError) return exceptionTrace(terminal, options, exception);
+      if (exception instanceof ModelError)
+        return exceptionTrace(terminal, options, await withCode(exception, terminal, options, named));
       const replayed = await compared(
         replayedFrom(named, reevaluated),
         terminal,

@@ -58,9 +58,7 @@ export async function replayCommand(terminal: Terminal, given: Options): Promise
     if ("run" in outcome) return await reportRun(outcome, executions, named, terminal, options);
     const { thrown } = outcome;
     if (!showsSteps || !(thrown instanceof ModelError)) return reportUnfinished(thrown, named, terminal, options);
-    const trace = exceptionTraceOf(named.trace.model, errorData(thrown), thrown.run);
-    const run = { ...withOutput(thrown.run, executions), explanation: explanationOfException(trace) };
-    throw new ModelError(thrown, await compared(run, terminal, options, named, trace));
+    throw await withCode(new ModelError(thrown, withOutput(thrown.run, executions)), terminal, options, named);
   } finally {
     restoreConsole();
   }
@@ -190,6 +188,13 @@ export async function compared<Shown extends Pick<Replayed, "explanation">>(
   const explained = await comparison.explain(shown, { file, definedAt }, { ...run, parameters });
   await comparison.end();
   return explained;
+}
+
+/** Adds the code of its run to the exception that ends a replay. */
+export async function withCode(thrown: ModelError, terminal: Terminal, options: Options, named: NamedTrace) {
+  const trace = exceptionTraceOf(named.trace.model, errorData(thrown), thrown.run);
+  const run = { ...thrown.run, explanation: explanationOfException(trace) };
+  return new ModelError(thrown, await compared(run, terminal, options, named, trace));
 }
 
 export type NamedTrace = Awaited<ReturnType<typeof traceNamed>>;

@@ -15,10 +15,11 @@ import { replayJson } from "../report/json.ts";
 import { shrinkingErrorText, wordsOf } from "../report/parts/failure.ts";
 import { present, printable } from "../report/parts/layout.ts";
 import { briefSettings, commandLines, lengthText, type TraceView, traceText } from "../report/parts/trace-text.ts";
+import { errorData } from "../report/run.ts";
 import { replayLine, traceOf } from "../report/trace/trace-of.ts";
 import { shrinkWithParameters } from "../shrink/drawn.ts";
 import { shrinkThrowing } from "../shrink/exception.ts";
-import { LONGEST, type ShrinkOptions, type Shrunk } from "../shrink/shrink.ts";
+import { PATIENCE, type ShrinkOptions, type Shrunk } from "../shrink/shrink.ts";
 import { digestOf } from "../trace/encoding.ts";
 import { reevaluate } from "../trace/exception.ts";
 import { recordLatestFailure } from "../trace/latest-failure.ts";
@@ -42,7 +43,7 @@ export async function shrinkCommand(terminal: Terminal, given: Options): Promise
   const { model, property, verdict } = trace;
   const failure = { ...trace, parameters: named.whole.parameters };
   const configured = { ...(drawingOfTrace(named.model, failure, options.set) ?? named.whole), name: model };
-  lookingAt(model, options.limits.time ?? LONGEST);
+  lookingAt(model, options.limits.time ?? PATIENCE);
   const limits: ShrinkOptions = {
     ...options.limits,
     signal,
@@ -87,8 +88,8 @@ export async function shrinkCommand(terminal: Terminal, given: Options): Promise
   const exitCode = shrunk.stoppedBy === "interrupted" ? exitBy(signal.reason) : failed;
   const replay = isNew ? replayLine(terminal.invocationOf("replay"), path, named) : undefined;
   const plain = explainedTrace(() => whole, shorter, shrunk.steps);
-  const drawn = plain && (await compared(plain, terminal, options, { ...named, whole }, shorter));
-  const page = drawn && isNew ? { ...drawn, replay, traces: [path] } : undefined;
+  const explained = plain && (await compared(plain, terminal, options, { ...named, whole }, shorter));
+  const page = explained && isNew ? { ...explained, replay, traces: [path] } : undefined;
   const finish = (report: string) => {
     stdout.write(report);
     if (page !== undefined) savePage(folder, page, (line) => stderr.write(`${line}\n`));
@@ -108,7 +109,8 @@ export async function shrinkCommand(terminal: Terminal, given: Options): Promise
   }
   const view: TraceView = {
     ...shrunk,
-    explanation: drawn?.explanation,
+    explanation: explained?.explanation,
+    details: errorData(shrunk.evidence.details.thrown).details ?? [],
     mark: "✗",
     property: about,
     model,
@@ -177,9 +179,10 @@ function shorterTrace({ trace, subject }: NamedTrace, shrunk: Shrunk): Trace {
   return { ...trace, ...shorter, verdict, evidence: { ...trace.evidence, message: shrunk.evidence.message } };
 }
 
-function certaintyOf({ isShortest, stoppedBy }: Shrunk): string {
+function certaintyOf({ isShortest, stoppedBy, isOutOfWork }: Shrunk): string {
   if (isShortest) return "no shorter trace exists";
-  if (stoppedBy === undefined) return "a shorter trace may exist (try a long --time, and raise --max-states)";
+  if (stoppedBy === undefined)
+    return `a shorter trace may exist (${isOutOfWork ? "pass a long --time" : "raise --max-states"})`;
   const reasons = { time: "stopped by the time limit (--time)", memory: "stopped by the memory limit" };
   return `${stoppedBy === "interrupted" ? stoppedBy : reasons[stoppedBy]}: a shorter trace may exist`;
 }

@@ -8,7 +8,7 @@ import { sameEffects, shownEffects } from "../define/same-effects.ts";
 import type { Effect, Group, System } from "../define/system.ts";
 import type { SynodError } from "../errors.ts";
 import { elsewhere, HIGHEST_RANDOM, setNextRandom } from "../values/purity/ambient.ts";
-import { differsFromAudit, impurityOf } from "../values/purity/diagnosis.ts";
+import { impurityOf } from "../values/purity/diagnosis.ts";
 import { isSampled, type Rate, SkippedAudits } from "../values/purity/sampling.ts";
 import type { Value } from "../values/value.ts";
 
@@ -26,12 +26,10 @@ const QUESTIONS = 192;
 const SMALL_SEARCH = 10_000;
 
 export interface Answer {
-  /** The name of the function in error messages. */
-  readonly what: string;
   /** Recomputes the answer on a copy of the system with empty caches, and returns whether it matches. */
   isSame(copy: System<unknown>): boolean;
-  /** Returns the error for an answer that has changed, if a cause can be found. */
-  diagnose(): SynodError | undefined;
+  /** Returns the error for an answer that has changed. */
+  diagnose(): SynodError;
 }
 
 export class FinalAudit {
@@ -57,8 +55,7 @@ export class FinalAudit {
   /** Records a group's steps for the given values. */
   noteSteps(group: number, values: readonly Value[], effects: readonly Effect[]): void {
     const isSame = ({ groups }: System<unknown>) => sameEffects(groups[group]?.expand(values) ?? [], effects);
-    const what = this.system.groups[group]?.name ?? "";
-    this.note({ what, isSame, diagnose: () => impurityOfGroup(this.system, group, values) });
+    this.note({ isSame, diagnose: () => impurityOfGroup(this.system, group, values) });
   }
 
   /** Runs the skipped audits of a complete search, if it is small. */
@@ -82,14 +79,13 @@ export class FinalAudit {
       };
       for (const answer of inAnotherOrder(answers, pass)) {
         if (isOver()) return;
-        if (elsewhere(() => isSame(answer))) continue;
-        throw answer.diagnose() ?? differsFromAudit(answer.what);
+        if (!elsewhere(() => isSame(answer))) throw answer.diagnose();
       }
     }
   }
 }
 
-function impurityOfGroup(system: System<unknown>, group: number, values: readonly Value[]): SynodError | undefined {
+function impurityOfGroup(system: System<unknown>, group: number, values: readonly Value[]): SynodError {
   const { name: what, reads } = system.groups[group] as Group;
   const names = system.components.map(({ name }) => name);
   const read = reads.map((component) => names[component] as string);

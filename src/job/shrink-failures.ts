@@ -17,7 +17,14 @@ import type { ShownFailure, ShownResult, ShrunkFailure } from "../report/run.ts"
 import { WorkAllowance } from "../shrink/allowance.ts";
 import { shrinkWithParameters } from "../shrink/drawn.ts";
 import { shrinkException } from "../shrink/exception.ts";
-import { counterexampleIn, type InternalOptions, LONGEST, type ShrinkOptions, WORK } from "../shrink/shrink.ts";
+import {
+  counterexampleIn,
+  type InternalOptions,
+  LONGEST,
+  PATIENCE,
+  type ShrinkOptions,
+  WORK,
+} from "../shrink/shrink.ts";
 import { skip } from "../shrink/stages.ts";
 import type { SimulationResult } from "../simulate/results/result.ts";
 import { ModelError } from "../trace/exception.ts";
@@ -61,9 +68,9 @@ export async function shrunkFailures(
     const settings = { ...budget.left, confirmed, onDraft };
     const shrunk = await shrinkWithParameters(build(), original, settings, note).catch(note);
     if (shrunk === undefined) return { counterexample: original, isShortest: false, error };
-    const { isShortest, stoppedBy } = shrunk;
+    const { isShortest, stoppedBy, isOutOfWork } = shrunk;
     const counterexample = counterexampleIn(shrunk);
-    return { counterexample, isShortest, stoppedBy, ...(stoppedBy === "time" && { timeOption }), error };
+    return { counterexample, isShortest, stoppedBy, isOutOfWork, ...(stoppedBy === "time" && { timeOption }), error };
   }
 
   const found = new Map<Counterexample, ShrunkFailure>();
@@ -110,6 +117,7 @@ const TICK = 100;
 class Budget {
   readonly timeOption: string;
   private readonly seconds: number;
+  private readonly patience: number;
   private readonly otherLimits: InternalOptions;
   private readonly startedAt = performance.now();
 
@@ -118,6 +126,7 @@ class Budget {
     const asked = shrinkTime ?? LONGEST;
     const allowance = new WorkAllowance(shrinkTime === undefined ? WORK : Number.POSITIVE_INFINITY);
     this.seconds = Math.min(asked, Math.max(0, time - secondsOfRuns));
+    this.patience = Math.min(this.seconds, shrinkTime ?? PATIENCE);
     this.timeOption = this.seconds < asked ? "--time" : "--shrink-time";
     this.otherLimits = { ...(maxMemory !== undefined && { maxMemory }), signal, allowance };
   }
@@ -129,7 +138,7 @@ class Budget {
 
   /** Does the work for a configuration, and reports its progress. */
   async spend<T>(name: string, onProgress: (seconds: number) => void, work: () => Promise<T>): Promise<T> {
-    lookingAt(name, this.seconds);
+    lookingAt(name, this.patience);
     const ticker = setInterval(() => onProgress(this.elapsed), TICK);
     try {
       return await work();
@@ -155,7 +164,7 @@ export async function withShortUndecidedRuns<Result extends SimulationResult>(
   for (const [at, property] of properties.entries()) {
     const { name, undecidedRun } = property;
     if (undecidedRun === undefined) continue;
-    lookingAt(result.name, LONGEST);
+    lookingAt(result.name, PATIENCE);
     const subjectOf = (instance: Checkable) => failingIfUndecided(instance, name);
     const shrunk = await shrinkWithParameters(
       model,

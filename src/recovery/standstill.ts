@@ -2,8 +2,7 @@
 
 import { isRecord } from "../define/views.ts";
 import { differingKeys, partsOf } from "../trace/excerpt.ts";
-import { canonicalText } from "../values/value.ts";
-import { Apply } from "../walk/step.ts";
+import { Apply, isSameState } from "../walk/step.ts";
 import { type RunState, runStatesBetween } from "./run-state.ts";
 import type { SynchronousRun } from "./synchronous-run.ts";
 
@@ -11,7 +10,7 @@ const MOST_NAMES = 4;
 
 export interface Standstill {
   readonly text: string;
-  /** Whether a node still reaches new states, so that more time might help. */
+  /** Whether any node or observer still changes, and not in a cycle, so that more time might help. */
   readonly isMoving: boolean;
 }
 
@@ -30,20 +29,16 @@ export function standstillOf<State>({
   const facts = distinct(late.flatMap(factsRecorded));
   const earlier = distinct(early.flatMap(factsRecorded));
   const ceased = earlier.filter((type) => !facts.includes(type));
-  const isMoving = nodes.some((node) => hasNewState(node, [continuation.start, ...early], late));
-  const repeated = isMoving ? "" : ", and only to earlier values";
+  const end = continuation.keyOf(runState);
+  const isCycle = early.some((each) => isSameState(continuation.keyOf(each), end));
+  const isMoving = fields.length + facts.length > 0 && !isCycle;
+  const repeated = isCycle ? ", in a cycle" : "";
   const changes = fields.length === 0 ? "no node changed" : `only ${listed(fields)} changed${repeated}`;
   const hasObservers = components.some(
     ({ isBudget, internal }, at) => !isBudget && !internal && continuation.cluster.nodes[at] === undefined,
   );
   const records = hasObservers ? `${factsText(facts, ceased)}, and ` : "";
   return { text: `In the second half of that time, ${records}${changes}`, isMoving };
-}
-
-function hasNewState(node: number, early: readonly RunState[], late: readonly RunState[]): boolean {
-  const textOf = ({ cells }: RunState) => canonicalText(cells[node]!.value);
-  const known = new Set(early.map(textOf));
-  return late.some((each) => !known.has(textOf(each)));
 }
 
 function factsText(facts: readonly string[], ceased: readonly string[]): string {

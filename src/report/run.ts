@@ -82,6 +82,7 @@ export interface ShrunkFailure {
   /** Whether a search proved that no shorter run violates the property. */
   readonly isShortest: boolean;
   readonly stoppedBy?: Shrunk["stoppedBy"] | undefined;
+  readonly isOutOfWork?: true | undefined;
   /** The option that set the time limit, if that was reached. */
   readonly timeOption?: string;
   /** The first error in a run that the shrinker tried. Such a run is skipped, unless it never ends. */

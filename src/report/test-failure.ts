@@ -6,7 +6,7 @@ import { deserialize, serialize } from "node:v8";
 import { PACKAGE, type Site } from "../base/site.ts";
 import { unlessThrown } from "../base/unless-thrown.ts";
 import type { Files, Trace } from "../trace/trace-file.ts";
-import { withOmission } from "./page/code.ts";
+import { codeNotShown, withOmission } from "./page/code.ts";
 import type { Picture } from "./page/picture.ts";
 
 export interface TestFailure extends Pick<Picture, "explanation"> {
@@ -43,5 +43,5 @@ export function explainedApart(failure: TestFailure, seconds: number): Pick<Pict
 /** Returns an explanation that says why it lacks its code, unless the user has asked for none. */
 export function withoutCode({ explanation }: Pick<Picture, "explanation">, reason: string) {
   if (explanation === undefined || process.env.SYNOD_NO_SOURCE) return { explanation };
-  return { explanation: withOmission(explanation, `code not shown: ${reason}`) };
+  return { explanation: withOmission(explanation, codeNotShown(reason)) };
 }

@@ -51,7 +51,7 @@ export async function shrinkWithParameters(
   return await shrinkWith(options.subjectOf?.(model) ?? model, failure, options, onException);
 }
 
-type Best = InstanceRun<unknown> & Partial<Pick<Shrunk, "isShortest" | "stoppedBy">>;
+type Best = InstanceRun<unknown> & Partial<Pick<Shrunk, "isShortest" | "stoppedBy" | "isOutOfWork">>;
 
 const nodesIn = ({ system }: Checkable) => addressesIn(system).length;
 
@@ -82,12 +82,13 @@ class DrawnShrinker {
     this.options.onDraft?.(this.confirmed(quick));
     const smaller = await this.withFewerNodes(quick, instance);
     const best = (await this.shortened(smaller, "full")) ?? smaller;
-    const { isShortest = false, stoppedBy } = best;
+    const { isShortest = false, stoppedBy, isOutOfWork } = best;
     return {
       ...this.confirmed(best),
       before: failure.steps.length,
       isShortest,
       ...(stoppedBy && { stoppedBy }),
+      ...(isOutOfWork && { isOutOfWork }),
       tries: this.tries,
       seconds: (performance.now() - startedAt) / 1000,
     };
@@ -137,7 +138,7 @@ class DrawnShrinker {
       return forLowering.left === 0 || deadline.isSpent() || isAskedToEnd();
     });
     const stoppedBy = shrunk.stoppedBy ?? ((await deadline.isOver()) ? deadline.stoppedBy : undefined);
-    return { ...lower, ...(stoppedBy && { stoppedBy }) };
+    return { ...lower, ...(stoppedBy && { stoppedBy }), ...(shrunk.isOutOfWork && { isOutOfWork: true }) };
   }
 
   /**

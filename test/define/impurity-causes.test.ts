@@ -4,6 +4,8 @@ import { actorSystem, always, bag, check, defineNode, simulate, transitionSystem
 import { describe, expect, test } from "vitest";
 import { modelOf } from "../model-of.ts";
 
+const LOADED_AT = Date.now();
+
 const anything = always("anything", () => undefined);
 
 /** A node that takes one step. */
@@ -39,7 +41,8 @@ describe.each([
     ["Date.now", () => Date.now()],
     ["new Date()", () => new Date().getUTCFullYear()],
     ["performance.now", () => performance.now()],
-    ["Math.random", () => Number(Math.random() > 0.9) + Math.random()],
+    ["Date.now", () => Number(Date.now() - LOADED_AT > 60_000)],
+    ["Math.random", () => Math.random()],
     ["crypto.randomUUID", () => crypto.randomUUID()],
   ])("%s is named with its caller, unlike a call that makes no difference", async (source, read) => {
     const model = once({ id: 0 as number | string }, (self) => {
@@ -49,7 +52,7 @@ describe.each([
     const { message, details = [] } = await errorOf(examine(model));
     const [place, one, other] = details;
     expect(message).toContain(`with another result of ${source}, it produced two different values in id`);
-    expect(Number(/impurity-causes\.test\.ts:(\d+)$/.exec(place ?? "")?.[1])).toBeLessThan(44);
+    expect(Number(/impurity-causes\.test\.ts:(\d+)$/.exec(place ?? "")?.[1])).toBeLessThan(47);
     expect([one, other]).toEqual([expect.stringMatching(/^one result: id = ./), expect.stringMatching(/^the other: /)]);
     expect(one?.split("=")[1]).not.toBe(other?.split("=")[1]);
   });
@@ -64,6 +67,14 @@ describe.each([
       details: ["in the order 1, 2: first = 1", "in the order 2, 1: first = 2"],
       hint: expect.stringContaining("Sort the entries"),
     });
+  });
+
+  test("an order is not blamed for a result that changes only now and then", async () => {
+    let calls = 0;
+    const model = once({ id: 0, votes: new Set([1, 2, 3]) }, (self) => {
+      self.id = Number([2, 3, 7].includes(++calls % 8));
+    });
+    expect((await errorOf(examine(model))).hint).toContain("a variable outside the state");
   });
 
   test("a variable outside the state is not blamed on a clock that is only logged", async () => {
@@ -117,6 +128,22 @@ describe.each([
   });
 });
 
+test.each([
+  ["takes the first member of", (votes: Set<number>) => [...votes][0], ["order of entries"]],
+  ["sorts", (votes: Set<number>) => [...votes].sort()[0], []],
+])("an observer that %s a recorded Set gets a warning only if the order matters", async (_, pick, phrases) => {
+  const node = defineNode<object, never, { votes: Set<number> }>({
+    name: "node",
+    initial: () => ({}),
+    start: (_, { record }) => record({ votes: new Set([1, 2]) }),
+    on: {},
+  });
+  const first = { initial: 0, observe: (_: number, { votes }: { votes: Set<number> }) => pick(votes) ?? 0 };
+  const system = actorSystem({ nodes: { node: [node] }, network: bag({ noop: "consume" }), observers: { first } });
+  const { warnings } = await check(modelOf(system, anything));
+  expect(warnings).toEqual(phrases.map((phrase) => expect.stringContaining(phrase)));
+});
+
 describe("a transition system", () => {
   type State = { readonly queue: ReadonlyMap<string, number>; readonly served: string };
   const initial = { queue: new Map(Object.entries({ a: 1, b: 2 })), served: "" };
@@ -141,6 +168,8 @@ describe("a transition system", () => {
     const property = always<State>("good", (state) =>
       state.served === "" && isBad(state) ? violation("bad") : undefined,
     );
-    expect((await errorOf(check(modelOf(system, property)))).message).toContain(cause);
+    const { message, details } = await errorOf(check(modelOf(system, property)));
+    expect(message).toContain(cause);
+    expect(details?.at(-1)).toMatch(/^defined at .*impurity-causes\.test\.ts:\d+$/);
   });
 });

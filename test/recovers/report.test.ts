@@ -86,31 +86,22 @@ test.each(["replay", "explain"])("%s shows an undecided run", async (command) =>
 });
 
 test.each([
-  ["goes round in circles", 3, false],
+  ["goes round in circles", 4, false],
   ["keeps reaching new states", 10_000, true],
 ])("`within` is suggested only if it can help a cluster that %s", async (_, length, isSuggested) => {
-  const node = defineNode<{ turn: number }, never>({
+  const node = defineNode<{ turn: number; isDone: boolean }, never>({
     name: "node",
-    initial: () => ({ turn: 0 }),
+    initial: () => ({ turn: 0, isDone: false }),
     on: {},
-    timers: { tick: { run: (self) => void Object.assign(self, { turn: (self.turn + 1) % length }) } },
+    timers: {
+      tick: { after: 10, run: (self) => void Object.assign(self, { turn: (self.turn + 1) % length }) },
+      // It always comes at the wrong moment. Another order of the timers would recover, so no search proves it stuck.
+      finish: { after: 40, run: (self) => void Object.assign(self, { isDone: self.turn % 4 === 2 }) },
+    },
   });
-  // These have too many combinations of states for a proof that the cluster is stuck.
-  const ticker = defineNode<{ ticks: number }, never>({
-    name: "ticker",
-    initial: () => ({ ticks: 0 }),
-    on: {},
-    timers: { tick: { run: (self) => void Object.assign(self, { ticks: (self.ticks + 1) % 3 }) } },
-  });
-  const nodes = { node: [node], ticker: Array.from({ length: 7 }, () => ticker) };
-  const system = actorSystem({ nodes, network: bag({ noop: "leave" }), faults: { timeout: 0 } });
-  const { properties } = await check(
-    modelOf(
-      system,
-      recovers("done", ({ nodes }) => nodes.node[0]?.turn === -1),
-    ),
-  );
-  const { message } = properties[0]?.counterexample?.evidence ?? {};
-  expect(message).toContain("only `ticks`, `turn` changed");
+  const system = actorSystem({ nodes: { node: [node] }, network: bag({ noop: "leave" }), faults: { timeout: 0 } });
+  const done = recovers<ReturnType<typeof system.state>>("done", ({ nodes }) => nodes.node[0]?.isDone === true);
+  const { message } = (await check(modelOf(system, done))).properties[0]?.counterexample?.evidence ?? {};
+  expect(message).toContain("only `turn` changed");
   expect(message?.includes("raise `within`")).toBe(isSuggested);
 });

@@ -1,6 +1,8 @@
 // The result of shrinking depends neither on the speed of the machine nor on the faults that a run happens to have.
 import { actorSystem, always, defineNode, fifo, shrink, violation } from "synod";
 import { expect, test } from "vitest";
+import { WorkAllowance } from "../../src/shrink/allowance.ts";
+import { shrinkWith } from "../../src/shrink/shrink.ts";
 import { tickingClock } from "../clock.ts";
 import { modelOf } from "../model-of.ts";
 import { blinking, runOf } from "./blinking.ts";
@@ -18,6 +20,16 @@ test("by default, a slow machine gets the same run as a fast one", async () => {
   expect((await shrunk({ time: 10 }))?.stoppedBy).toBe("time");
 });
 
+test("the limit on work ends shrinking at the same point on a slow machine, and says so", async () => {
+  const shrunk = async () => {
+    const options = { allowance: new WorkAllowance(50_000) };
+    return { ...(await shrinkWith(blinking(200), runOf(200, ["blink", "count"]), options)), seconds: 0 };
+  };
+  const fast = await shrunk();
+  tickingClock(10);
+  expect(await shrunk()).toEqual({ ...fast, isOutOfWork: true });
+});
+
 test("a message that may as well be delivered is not lost", async () => {
   type Push = { type: "push"; version: number };
   const server = defineNode<{ version: number }, Push>({
@@ -31,7 +43,7 @@ test("a message that may as well be delivered is not lost", async () => {
   const system = actorSystem({ nodes: { server: [server] }, network: fifo({ noop: "consume" }), faults: { loss: 1 } });
   const model = modelOf(
     system,
-    always("old", ({ nodes }) => (nodes.server[0].version === 2 ? violation("it is new") : undefined)),
+    always("old", ({ nodes }) => (nodes.server[0]?.version === 2 ? violation("it is new") : undefined)),
   );
   const step = (kind: "lose" | "deliver", version: number) => ({
     event: { kind, node: "server 0", from: "server 0", message: { type: "push", version } } as const,

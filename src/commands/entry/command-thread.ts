@@ -9,6 +9,7 @@ import { startHeartbeat } from "../../base/running.ts";
 import { reasonOf, SynodError } from "../../errors.ts";
 import { packed } from "../../threads/buffers.ts";
 import { givenData, tellReady } from "../../threads/thread.ts";
+import { interceptAmbient } from "../../values/purity/ambient.ts";
 import type { Stream } from "../shared/cli/terminal.ts";
 import { hintOnAddressSpace } from "../shared/loading/address-space.ts";
 import { reserveStdout } from "../shared/threads/reserved-stdout.ts";
@@ -92,6 +93,7 @@ port.on("message", adopt);
 // Report an exit that happens before the command has finished.
 const onExit = () => send({ kind: "lost", by: causeOfExit(new Error().stack ?? "") });
 process.on("exit", onExit);
+interceptAmbient();
 startHeartbeat();
 tellReady();
 

@@ -8,12 +8,15 @@ import { type Mutant, madeRow } from "../../mutants/seeded/seeded.ts";
 import { joinStretches, type StretchesInput } from "../../simulate/driver.ts";
 import { givenData } from "../../threads/thread.ts";
 import { joinPool } from "../../threads/worker-pool.ts";
+import { interceptAmbient } from "../../values/purity/ambient.ts";
 import type { CheckInput } from "../check/source.ts";
 import { mutantsFor, type SeededInput } from "../mutants/seeded.ts";
 import type { SourceInput } from "../mutants/source.ts";
 import { choose, entriesFor, sameAmong } from "../shared/loading/selection.ts";
 import type { RunsInput } from "../shared/session/runs.ts";
 import type { News } from "../shared/threads/parallel.ts";
+
+interceptAmbient();
 
 type Input = CheckInput | SeededInput | SourceInput | StretchesInput;
 

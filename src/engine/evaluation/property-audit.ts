@@ -119,17 +119,17 @@ export class PropertyAudit<State> {
       this.show(values);
       return decides(property, span, this.plain) === hasDecided;
     };
-    const what = `property ${property.name}`;
-    space.audit.note({ what, isSame, diagnose: () => this.impurityIn(what, property, span, values) });
+    space.audit.note({ isSame, diagnose: () => this.impurityIn(property, span, values) });
   }
 
-  private impurityIn(what: string, property: Evaluable<State>, span: Span, ends: readonly (readonly Value[])[]) {
+  private impurityIn(property: Evaluable<State>, span: Span, ends: readonly (readonly Value[])[]) {
     const { system } = this.space;
     const namesIn = (end: number) =>
       system.components.map(({ name }) => (end < ends.length - 1 ? `${name} (before the step)` : name));
     const entries = ends.flatMap((values, end) => namesIn(end).map((name, at) => [name, values[at]] as const));
     return impurityOf({
-      what,
+      what: `property ${property.name}`,
+      definedAt: property.definedAt,
       state: Object.fromEntries(entries),
       run: (state) => {
         const [before = [], after = before] = ends.map((_, end) => namesIn(end).map((name) => state[name]));

@@ -48,6 +48,8 @@ export interface Source {
   readonly executed: readonly Executed[];
 }
 
+export const codeNotShown = (reason: string): string => `code not shown: ${reason}`;
+
 /** Adds a remark on why some of the code is missing from an explanation. */
 export function withOmission<Explanation extends { readonly omissions?: readonly string[] }>(
   explanation: Explanation,

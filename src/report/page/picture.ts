@@ -217,8 +217,8 @@ export interface Explanation {
   readonly ran?: readonly Pick<Executed, "when" | "functions">[];
   /** The changes since the git revision that ran, in order of relevance. */
   readonly changes?: readonly CodeChange[];
-  /** For an exception, the git revision in which the run does not throw, such as `HEAD (1a2b3c4)`. */
-  readonly passesIn?: string | undefined;
+  /** For an exception, a sentence on what becomes of its run in the git revision, where it has no exception. */
+  readonly inRevision?: string | undefined;
   /** Why the code or the comparison with git is missing, in a few words. */
   readonly omissions?: readonly string[];
 }

@@ -4,7 +4,7 @@ import { type CheckResult, type Counterexample, isFromDiagrams } from "../../ana
 import { count, plural, seconds } from "../../base/numbers.ts";
 import type { Evidence } from "../../define/evidence.ts";
 import type { SetTo } from "../../define/parameters.ts";
-import type { Chance, ExceptionRun, Shrinking } from "../../trace/exception.ts";
+import type { Chance, ExceptionRun } from "../../trace/exception.ts";
 import type { Replay } from "../../trace/replay.ts";
 import type { Retried, Surroundings } from "../../trace/saved.ts";
 import { NOTHING_THROWS } from "../../trace/throwing.ts";
@@ -79,8 +79,14 @@ export function undecidedRunText({ result, replays }: Saved, run: Counterexample
 export const undecidedText = (view: Omit<TraceView, "mark" | "ending">, options: Layout): string =>
   traceText({ ...view, mark: "?", ending: `undecided ${lengthText(view)}` }, options);
 
-function certaintyOf({ isShortest, stoppedBy, timeOption }: ShrunkFailure | Shrinking): string {
+function certaintyOf({
+  isShortest,
+  stoppedBy,
+  timeOption,
+  isOutOfWork,
+}: Omit<ShrunkFailure, "counterexample">): string {
   if (isShortest) return "no shorter trace exists";
+  if (isOutOfWork && stoppedBy === undefined) return "shrinking reached its limit (--shrink-time lifts it)";
   const reasons = {
     time: timeOption === undefined ? "ran out of time" : `ran out of time (${timeOption})`,
     memory: "ran out of memory (--max-memory)",

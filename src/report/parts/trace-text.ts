@@ -99,7 +99,7 @@ function runLines(view: TraceView, layout: Layout, abridgement?: Abridgement): s
 function closingLines(view: TraceView, layout: Layout): string[] {
   const { style, width, verbose } = layout;
   const { evidence, explanation, thrownAt, details = [], retimed, notes = [], commands = {} } = view;
-  const { cause, passesIn } = explanation ?? {};
+  const { cause, inRevision = "" } = explanation ?? {};
   const place = propertyPlaceText(explanation);
   const earlier = breakTexts(breaksIn(view, layout))
     .slice(0, -1)
@@ -112,7 +112,7 @@ function closingLines(view: TraceView, layout: Layout): string[] {
     ...(place === "" ? [] : [style.dim(`    property: ${place}`)]),
     ...earlier.flatMap((text) => hanging(verbose ? text : fitted(text, 2 * (width - 12)), width)),
     ...(cause === undefined ? [] : causeTexts(cause, layout).flatMap((text) => hanging(text, width))),
-    ...hanging(passesIn === undefined ? "" : `this run does not throw in ${printable(passesIn)}`, width),
+    ...hanging(inRevision, width),
     ...codeLines(explanation, layout),
     ...indented(
       present(explanation?.hint && `hint: ${printable(explanation.hint, 400)}`),

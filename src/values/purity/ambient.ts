@@ -40,7 +40,12 @@ function nextRandom(): number {
 /** Time still advances, so busy-wait loops terminate. */
 const SHIFTED: Ambient = { time: (_source, _entry, real) => real + LATER, random: nextRandom, note: () => {} };
 
-let ambient = SHIFTED;
+/** The real clocks and random numbers. */
+const { now: realNow } = Date;
+const { random: realRandom } = Math;
+const REAL: Ambient = { time: (_source, _entry, real) => real, random: () => realRandom(), note: () => {} };
+
+let ambient = REAL;
 
 interface Dated {
   add(duration: { readonly milliseconds: number }): unknown;
@@ -64,16 +69,23 @@ function replacing<Clock extends object>(source: string, original: Clock): Clock
   return new Proxy(original, { apply, get });
 }
 
-const RealDate = Date;
-
 function constructDate(date: DateConstructor, parts: unknown[], made: Callable | DateConstructor): object {
-  const given = parts.length === 0 ? [ambient.time("new Date()", constructDate, date.now())] : parts;
+  const given = parts.length === 0 ? [ambient.time("new Date()", constructDate, realNow())] : parts;
   return Reflect.construct(date, given, made);
 }
 
-const callDate = (date: DateConstructor): string => new date(ambient.time("Date()", callDate, date.now())).toString();
-const dateNow = (): number => ambient.time("Date.now", dateNow, RealDate.now());
+const callDate = (date: DateConstructor): string => new date(ambient.time("Date()", callDate, realNow())).toString();
+const dateNow = (): number => ambient.time("Date.now", dateNow, realNow());
 const random = (): number => ambient.random(random);
+
+/**
+ * Lets the audits vary `Math.random` and `Date.now` even for a module that stores them when it is loaded, as lodash
+ * does. It changes both for good, so it is only for the threads of a command, before they load a model.
+ */
+export function interceptAmbient(): void {
+  Math.random = random;
+  Date.now = dateNow;
+}
 
 const otherDate = new Proxy(Date, {
   construct: constructDate as NonNullable<ProxyHandler<DateConstructor>["construct"]>,
@@ -103,7 +115,7 @@ function inAmbient<T>(given: Ambient, run: () => T): T {
   const { hrtime } = process;
   const { Now } = temporal;
   // A diagnosis stays in force for the audits of the function that it runs.
-  if (outer === SHIFTED) ambient = given;
+  if (outer === REAL || outer === SHIFTED) ambient = given;
   globalThis.Date = otherDate;
   globalThis.console = silent;
   Math.random = random;
@@ -134,33 +146,45 @@ export interface AmbientRead {
   readonly isSteady: boolean;
 }
 
-/** 2020-01-01 in milliseconds. A steady clock starts there, and each call advances it by one. */
-const STEADY_TIME = 1_577_836_800_000;
+/** Makes the calls from one place return extreme values: a time far in the future, or a random number. */
+export interface Variation {
+  readonly read: AmbientRead;
+  readonly luck: number;
+}
+
+/** A steady clock shows 2020-01-01 or, if it counts from the start of the process, 0. Each call adds a millisecond. */
+const steadyTimeOf = (source: string): number => (source === "performance.now" ? 0 : 1_577_836_800_000);
+/** About a century, so that a varied time is later than any real one that a module has stored. */
+const FAR_LATER = 90 * LATER;
+/** The calls after these get ordinary random numbers, so that a loop that draws until it has a new value ends. */
+const EXTREME_DRAWS = 8;
 /** The limit on the places that a steady run records. */
 const MOST_READS = 16;
 
 /**
- * Runs a function with clocks and random numbers that are the same every time, except for the calls of `varied`.
- * Returns its result, and what it has read.
+ * Runs a function with clocks and random numbers that are the same every time, apart from a variation. Returns its
+ * result, and what it has read.
  */
-export function steadily<T>(run: () => T, varied?: AmbientRead): { result: T; reads: readonly AmbientRead[] } {
+export function steadily<T>(run: () => T, variation?: Variation): { result: T; reads: readonly AmbientRead[] } {
   const reads: AmbientRead[] = [];
   let ticks = 0;
+  let draws = 0;
   const readAt = (source: string, entry: Callable, isSteady = true): "by Synod" | "varied" | "steady" => {
     const caller = callerOf(entry);
     if (caller === undefined) return "by Synod";
     const isThis = (read: AmbientRead | undefined) => read?.source === source && read.caller === caller;
     if (!reads.some(isThis) && reads.length < MOST_READS) reads.push({ source, caller, isSteady });
-    return isThis(varied) ? "varied" : "steady";
+    return isThis(variation?.read) ? "varied" : "steady";
   };
   const steady: Ambient = {
     time(source, entry, real) {
       const read = readAt(source, entry);
-      return read === "by Synod" ? real : STEADY_TIME + ticks++ + (read === "varied" ? LATER : 0);
+      return read === "by Synod" ? real : steadyTimeOf(source) + ticks++ + (read === "varied" ? FAR_LATER : 0);
     },
     random(entry) {
-      const value = nextRandom();
-      return readAt("Math.random", entry) === "varied" ? Math.abs(HIGHEST_RANDOM - value) : value;
+      const usual = nextRandom();
+      const isExtreme = readAt("Math.random", entry) === "varied" && draws++ < EXTREME_DRAWS;
+      return isExtreme ? (variation as Variation).luck : usual;
     },
     note: (source, entry) => void readAt(source, entry, false),
   };

@@ -6,7 +6,7 @@
 
 import type { Value } from "../value.ts";
 import { elsewhere } from "./ambient.ts";
-import { differenceInResult, impurityOf, notDeterministic, type Repeatable, resultLines } from "./diagnosis.ts";
+import { differenceInResult, impurityOf, type Repeatable } from "./diagnosis.ts";
 import { largestCollectionIn, ordersFor, reordered } from "./orders.ts";
 
 /**
@@ -25,13 +25,11 @@ export function audited<T>(what: string, state: Value, run: (state: Value) => T)
 
 /** Throws SYN013 if a call has another result when it is repeated elsewhere, with its input reordered. */
 export function requireDeterministic<T, Input>(call: Repeatable<T, Input>, result: T): void {
-  const { what, state } = call;
+  const { state } = call;
   for (const order of ordersFor(largestCollectionIn(state))) {
     const input = reordered(state, order) as Input;
     const other = elsewhere(() => call.run(input));
-    const difference = call.differenceBetween(result, other);
-    if (difference === undefined) continue;
-    const how = `run again on an equal state, ${difference}`;
-    throw impurityOf(call) ?? notDeterministic(what, how, resultLines(call, [result, other]));
+    const text = call.differenceBetween(result, other);
+    if (text !== undefined) throw impurityOf(call, { text, results: [result, other] });
   }
 }

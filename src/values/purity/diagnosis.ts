@@ -4,16 +4,20 @@
  * depend on the results, because a replay must throw the same one.
  */
 
+import { authoredPlaceOf, type Sites } from "../../base/site.ts";
+import { unlessThrown } from "../../base/unless-thrown.ts";
 import { SynodError } from "../../errors.ts";
 import { childrenOf, contrastOf, isComposite, type Part } from "../parts.ts";
 import { mapParts, sameValue, shortText, type Value } from "../value.ts";
-import { type AmbientRead, steadily } from "./ambient.ts";
+import { type AmbientRead, HIGHEST_RANDOM, steadily, type Variation } from "./ambient.ts";
 import { freeze } from "./freeze.ts";
 import { entriesInOrder, keysInOrder, largestCollectionIn, type Order, ordersFor, reordered } from "./orders.ts";
 
 /** A call of a model's function that can be repeated. */
 export interface Repeatable<T, Input = Value> {
   readonly what: string;
+  /** Where the function is defined, if no trace is going to show that. */
+  readonly definedAt?: Sites | undefined;
   /** Its input. */
   readonly state: Input;
   run(state: Input): T;
@@ -29,66 +33,100 @@ export function differenceInResult(one: Value, other: Value): string | undefined
 
 const HINTS = {
   ambient:
-    "A step must give the same result every time. Keep a counter in the state or use `choose`, and pass the value in. Many libraries have an option for their clock or their ids.",
+    "The result must be the same every time. Use a timer, `choose` or a counter in the state instead. Many libraries have an option for their clock or their ids.",
   order:
     "Synod ignores the order of a Map, a Set and an object's keys, so states that differ only in it count as one. Sort the entries before you iterate, or store an array.",
   outside:
-    "It probably uses a variable outside the state, or a clock or random numbers that Synod cannot see. It must depend only on its arguments.",
+    "It must depend only on the contents of its arguments. Look for a variable outside the state, a hidden clock or random number, or a Map or Set of a message or an event whose order matters.",
 };
 
 /** Returns SYN013 for a function whose impurity has no known cause. */
-export function notDeterministic(what: string, how: string, details?: readonly string[]): SynodError {
-  return errorOf(what, how, HINTS.outside, details);
+export const notDeterministic = (what: string, how: string): SynodError => errorOf({ what }, how, HINTS.outside, []);
+
+const ON_EQUAL_STATE = "run again on an equal state, it returns a different result";
+
+export const differsFromAudit = (what: string): SynodError => notDeterministic(what, ON_EQUAL_STATE);
+
+function errorOf({ what, definedAt }: Described<never>, how: string, hint: string, details: readonly string[]) {
+  const place = authoredPlaceOf(definedAt);
+  const all = place === undefined ? details : [...details, `defined at ${place}`];
+  return new SynodError("impure", `${what} is not deterministic: ${how}`, { hint, details: all });
 }
 
-export const differsFromAudit = (what: string): SynodError =>
-  notDeterministic(what, "run again on an equal state, it returns a different result");
+/** How often a result must repeat to count. Otherwise chance would put the blame on whatever was varied. */
+const REPEATS = 8;
 
-const errorOf = (what: string, how: string, hint: string, details: readonly string[] | undefined) =>
-  new SynodError("impure", `${what} is not deterministic: ${how}`, { hint, details });
+/** Two unequal results, and how they differ. */
+interface Difference<T> {
+  readonly text: string;
+  readonly results: readonly [T, T];
+}
 
-/** Returns SYN013 with its cause, or undefined if no variation changes the result. */
-export function impurityOf<T, Input>(call: Repeatable<T, Input>): SynodError | undefined {
-  const { what, state } = call;
-  const attempt = (input: Input, varied?: AmbientRead) => {
-    try {
-      return steadily(() => call.run(input), varied);
-    } catch {
-      // This variation shows nothing about the difference that the audit has found.
-      return undefined;
+/** Returns SYN013 with the cause that changes the result of a call. `known` is what the audit has seen. */
+export function impurityOf<T, Input>(call: Repeatable<T, Input>, known?: Difference<T>): SynodError {
+  const { state } = call;
+  const steady = unlessThrown(() => steadily(() => call.run(state)));
+  if (steady === undefined) return blameOutside(call, known);
+  const { result, reads } = steady;
+
+  const repeated = differenceFrom(result, call, { input: state }, REPEATS);
+  const unsteady = reads.find(({ isSteady }) => !isSteady);
+  if (repeated !== undefined) return unsteady ? blameRead(call, unsteady, repeated) : blameOutside(call, repeated);
+
+  const effectOf = (experiment: Experiment<Input>) => {
+    const difference = differenceFrom(result, call, experiment, 1);
+    return difference && !differenceFrom(difference.results[1], call, experiment, REPEATS) ? difference : undefined;
+  };
+  for (const read of reads)
+    for (const luck of [HIGHEST_RANDOM, 0]) {
+      const difference = effectOf({ input: state, variation: { read, luck } });
+      if (difference !== undefined) return blameRead(call, read, difference);
     }
-  };
-  const steady = attempt(state);
-  if (steady === undefined) return undefined;
-  const differenceWith = (input: Input, varied?: AmbientRead) => {
-    const other = attempt(input, varied);
-    const text = other && call.differenceBetween(steady.result, other.result);
-    return other && text !== undefined ? { text, results: [steady.result, other.result] as const } : undefined;
-  };
-  const blameRead = ({ source, caller }: AmbientRead, text: string, results: readonly [T, T]) => {
-    const details = [`${source} is called at ${caller}`, ...resultLines(call, results)];
-    return errorOf(what, `with another result of ${source}, ${text}`, HINTS.ambient, details);
-  };
-
-  const repeated = differenceWith(state);
-  if (repeated !== undefined) {
-    const { text, results } = repeated;
-    const unsteady = steady.reads.find(({ isSteady }) => !isSteady);
-    if (unsteady !== undefined) return blameRead(unsteady, text, results);
-    return notDeterministic(what, `run twice on the same state, ${text}`, resultLines(call, results));
-  }
-  for (const read of steady.reads) {
-    const difference = differenceWith(state, read);
-    if (difference !== undefined) return blameRead(read, difference.text, difference.results);
-  }
   for (const { subject, labels, whole } of reorderingsOf(state)) {
-    const difference = differenceWith(whole as Input);
+    const difference = effectOf({ input: whole as Input });
     if (difference === undefined) continue;
     const details = resultLines(call, difference.results, labels);
-    return errorOf(what, `with ${subject} in another order, ${difference.text}`, HINTS.order, details);
+    return errorOf(call, `with ${subject} in another order, ${difference.text}`, HINTS.order, details);
+  }
+  return blameOutside(call, known, reads);
+}
+
+interface Experiment<Input> {
+  readonly input: Input;
+  readonly variation?: Variation;
+}
+
+/** Runs an experiment several times, and returns the first result that is not the expected one. */
+function differenceFrom<T, Input>(
+  expected: T,
+  call: Repeatable<T, Input>,
+  { input, variation }: Experiment<Input>,
+  times: number,
+): Difference<T> | undefined {
+  for (let time = 0; time < times; time++) {
+    // An exception shows nothing about the difference that the audit has found.
+    const other = unlessThrown(() => steadily(() => call.run(input), variation));
+    const text = other && call.differenceBetween(expected, other.result);
+    if (other !== undefined && text !== undefined) return { text, results: [expected, other.result] };
   }
   return undefined;
 }
+
+type Described<T> = Pick<Repeatable<T>, "what" | "definedAt" | "shown">;
+
+function blameRead<T>(call: Described<T>, read: AmbientRead, { text, results }: Difference<T>): SynodError {
+  const details = [callText(read), ...resultLines(call, results)];
+  return errorOf(call, `with another result of ${read.source}, ${text}`, HINTS.ambient, details);
+}
+
+/** `suspects` made no difference one at a time, but the result may depend on several, or on a narrow range. */
+function blameOutside<T>(call: Described<T>, known?: Difference<T>, suspects: readonly AmbientRead[] = []): SynodError {
+  const how = known === undefined ? ON_EQUAL_STATE : `run twice on the same state, ${known.text}`;
+  const details = [...suspects.map(callText), ...(known === undefined ? [] : resultLines(call, known.results))];
+  return errorOf(call, how, suspects.length > 0 ? HINTS.ambient : HINTS.outside, details);
+}
+
+const callText = ({ source, caller }: AmbientRead) => `${source} is called at ${caller}`;
 
 type Labels = readonly [string, string];
 

@@ -23,7 +23,7 @@ function repository() {
   const base = committed({});
   git("checkout", "--quiet", "-b", "topic");
   const first = committed({ "rules.js": withBug(RULES) });
-  committed({ "notes.md": "" });
+  const last = committed({ "notes.md": "" });
   git("checkout", "--quiet", "-b", "pull", "main");
   git("-c", "user.name=Ada", "-c", "user.email=ada@example.com", "merge", "--quiet", "--no-ff", "topic");
 
@@ -38,7 +38,7 @@ function repository() {
     };
     return { ...job, on: (event: string) => ({ ...github, GITHUB_EVENT_NAME: event }) };
   }
-  return { base, first, checkout };
+  return { base, first, last, checkout };
 }
 
 const CHECK = ["check", "model.js", "--workers", "1", "--reporter", "text,github"];
@@ -55,6 +55,13 @@ test("a pull request gets its annotation on the changed line, even from a shard"
   await shard.synod(["check", "model.js", "--shard", "1/1"], shard.on("pull_request"));
   const merged = await shard.synod(["merge", "reports/shard-1-of-1.json", "--reporter", "github"]);
   expect(annotationIn(merged.stdout)).toBe("rules.js:3");
+});
+
+test("a pull request whose branch is checked out is compared with the commit before that branch", async () => {
+  const { last, checkout } = repository();
+  const { synod, on } = checkout("topic", DEPTHS.init, { pull_request: { head: { sha: last }, commits: 2 } });
+  const { stdout } = await synod(CHECK, { ...on("pull_request"), GITHUB_SHA: "1".repeat(40) });
+  expect(annotationIn(stdout)).toBe("rules.js:3");
 });
 
 test.for(["ordinary", "new branch", "forced"] as const)("a push is compared with its predecessor: %s", async (kind) => {

@@ -30,7 +30,7 @@ export default defineModel({ name: "cache", about: "a cache", build: () => ({
 function edited(from: string, to: string) {
   const project = gitProject({
     "cache.js": CACHE,
-    "node_modules/ids/index.mjs": "\nexport const newId = () => Date.now();",
+    "node_modules/ids/index.mjs": "const { now } = Date;\nexport const newId = () => now();",
   });
   project.commit();
   project.write({ "cache.js": CACHE.replace(from, to) });
@@ -60,7 +60,16 @@ test("an exception leads to the earlier step that has changed, in a simulation a
   }
 });
 
-test("an error that HEAD has too is annotated at its handler, and a clock in a package is named", async () => {
+test("an exception that HEAD throws earlier in the run is not blamed on a change", async () => {
+  const { run, commit, write } = edited("self.keys.add(key);", 'if (key > 0) throw new Error("full");');
+  commit();
+  write({ "cache.js": CACHE.replace("self.keys.add(key);", 'if (key > 1) throw new Error("full");') });
+  const { stdout } = await run();
+  expect(stdout).toContain("step 2 ran onPut");
+  expect(stdout).not.toMatch(/HEAD|❯/);
+});
+
+test("an error that HEAD has too is annotated at its handler, and a clock that a package has stored is named", async () => {
   const { run, commit, write } = edited("self.keys.add(key);", "self.keys.add(newId());");
   commit();
   write({ "cache.js": CACHE.replace("self.keys.add(key);", "self.keys.add(newId() + 0);") });

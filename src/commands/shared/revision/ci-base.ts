@@ -7,51 +7,54 @@ import { readFileSync } from "node:fs";
 import { unlessThrown } from "../../../base/unless-thrown.ts";
 import type { Terminal } from "../cli/terminal.ts";
 
-export interface CiBase {
-  /** A name that git resolves. */
-  readonly revision: string;
-  /** The commit that the job has checked out, if that is known. It tells the project from other repositories. */
-  readonly head: string | undefined;
+/** The job of a pull request or a push. */
+export interface CiJob {
+  /**
+   * Returns a name for the base of a checkout, given its commit. It is undefined for a commit that is not the job's,
+   * which means another repository.
+   */
+  baseOf(head: string): string | undefined;
   /** The setting that makes the job fetch every commit. */
   readonly toFetch: string;
 }
 
 type Environment = Terminal["env"];
 
-export function ciBaseIn(env: Environment): CiBase | undefined {
-  if (env.GITHUB_ACTIONS === "true") {
-    const revision = baseOnGitHub(env);
-    return revision ? { revision, head: env.GITHUB_SHA, toFetch: "fetch-depth: 0 for actions/checkout" } : undefined;
-  }
-  const revision = env.GITLAB_CI === "true" && baseOnGitLab(env);
-  return revision ? { revision, head: env.CI_COMMIT_SHA, toFetch: "the variable GIT_DEPTH to 0" } : undefined;
+export function ciJobIn(env: Environment): CiJob | undefined {
+  if (env.GITHUB_ACTIONS === "true" && ["pull_request", "push"].includes(env.GITHUB_EVENT_NAME ?? ""))
+    return { baseOf: (head) => baseOnGitHub(env, head), toFetch: "fetch-depth: 0 for actions/checkout" };
+  if (env.GITLAB_CI === "true" && ["merge_request_event", "push"].includes(env.CI_PIPELINE_SOURCE ?? ""))
+    return { baseOf: (head) => baseOnGitLab(env, head), toFetch: "the variable GIT_DEPTH to 0" };
+  return undefined;
 }
 
-/** The part of GitHub's payload for a push that matters here. */
-interface Push {
+/** The parts of GitHub's payload that matter here. */
+interface Payload {
   readonly before?: unknown;
   readonly forced?: unknown;
   readonly commits?: readonly { readonly id?: unknown }[];
+  readonly pull_request?: { readonly head?: { readonly sha?: unknown }; readonly commits?: unknown };
 }
 
-function baseOnGitHub({ GITHUB_EVENT_NAME: event, GITHUB_EVENT_PATH: path = "" }: Environment): string | undefined {
-  // The checkout is a merge, whose first parent is the base branch.
-  if (event === "pull_request") return "HEAD^";
-  if (event !== "push") return undefined;
-  const { before, forced, commits }: Push = unlessThrown(() => JSON.parse(readFileSync(path, "utf8"))) ?? {};
+function baseOnGitHub(env: Environment, head: string): string | undefined {
+  const payload: Payload = unlessThrown(() => JSON.parse(readFileSync(env.GITHUB_EVENT_PATH ?? "", "utf8"))) ?? {};
+  const { before, forced, commits, pull_request: request } = payload;
+  // Some workflows check out the branch of a pull request instead of its merge.
+  if (request?.head?.sha === head) return `HEAD~${Number(request.commits) || 1}`;
+  if (head !== (env.GITHUB_SHA ?? head)) return undefined;
+  // The first parent of the merge is the base branch.
+  if (env.GITHUB_EVENT_NAME === "pull_request") return "HEAD^";
   // A new branch has no earlier commit, and no clone has the one that a forced push has replaced.
   if (isCommit(before) && forced !== true) return before;
   const first = commits?.[0]?.id;
   return `${isCommit(first) ? first : "HEAD"}^`;
 }
 
-function baseOnGitLab(env: Environment): string | undefined {
-  const { CI_PIPELINE_SOURCE: source, CI_COMMIT_BEFORE_SHA: before } = env;
-  // The pipeline of a merged result has the first of these.
-  if (source === "merge_request_event")
-    return [env.CI_MERGE_REQUEST_TARGET_BRANCH_SHA, env.CI_MERGE_REQUEST_DIFF_BASE_SHA].find(isCommit);
-  if (source !== "push") return undefined;
-  return isCommit(before) ? before : "HEAD^";
+function baseOnGitLab(env: Environment, head: string): string | undefined {
+  if (head !== (env.CI_COMMIT_SHA ?? head)) return undefined;
+  // The first is set only for the pipeline of a merged result.
+  const bases = [env.CI_MERGE_REQUEST_TARGET_BRANCH_SHA, env.CI_MERGE_REQUEST_DIFF_BASE_SHA, env.CI_COMMIT_BEFORE_SHA];
+  return bases.find(isCommit) ?? "HEAD^";
 }
 
 /** A hash of zeros stands for no commit. */

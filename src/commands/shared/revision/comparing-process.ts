@@ -17,6 +17,7 @@ import { replay } from "../../../trace/replay.ts";
 import { reproduces } from "../../../trace/reproduces.ts";
 import { textOfEvents } from "../../../trace/retrace.ts";
 import { baseOf } from "../../../trace/saved.ts";
+import { interceptAmbient } from "../../../values/purity/ambient.ts";
 import { canonicalText } from "../../../values/value.ts";
 import { additionsIn, withAdditions } from "../loading/additions.ts";
 import { type Imports, recordImports } from "../loading/imports.ts";
@@ -24,7 +25,7 @@ import { loadModels, modelNamed } from "../loading/models.ts";
 import { copyRevision, foldersAbove, isCode, pathInCopy } from "./copy.ts";
 import { Coverage } from "./coverage.ts";
 import { type CoveredRun, coverRun, type FailedRun } from "./covered-run.ts";
-import { stepsBehindException } from "./exceptions.ts";
+import { compareException, type Fate } from "./exceptions.ts";
 import { type Revision, read } from "./git.ts";
 import { hintOf, Obstacle, OLDER_FAILURE } from "./obstacle.ts";
 import { type Repository, unfetchedIn, untrackedIn } from "./repository.ts";
@@ -56,8 +57,9 @@ export interface RevisionRequest {
 type LoadRequest = ModelRequest & RevisionRequest & { readonly copy: string };
 
 export interface Difference {
-  /** An exception has none, since its run does not need another outcome to be understood. */
+  /** A violation has a cause, and an exception has a fate. */
   readonly cause?: Cause;
+  readonly fate?: Fate;
   /** The steps that behave differently in the revision: the cause, and then the others from the last to the first. */
   readonly differing: readonly Moment[];
   /** The code that the cause ran. */
@@ -212,7 +214,7 @@ async function compare(
   const isIn = ({ configurations }: Model) => configurations.some(({ name }) => name === configuration);
   if (isIn(current) && !isIn(earlier)) throw new Error(`it has no configuration ${trace.model}`);
   const built = [current(parameters), inFolder(earlierFolder, () => earlier(parameters))] as const;
-  if (trace.verdict !== "violated") return { differing: stepsBehindException(...built, trace) };
+  if (trace.verdict !== "violated") return compareException(...built, trace);
   // The command has audited the run already.
   const [model, sound] = [withoutAudits(built[0]), withoutAudits(built[1])];
   // Try today's version of the property too. If that fails in the revision, the change only exposed an older bug.
@@ -271,6 +273,7 @@ async function replyTo(request: Request): Promise<Reply> {
 
 const refusal = (failure: unknown): Reply => ({ problem: reasonOf(failure), hint: hintOf(failure) });
 
+interceptAmbient();
 process.on("message", async (request: Request) => process.send?.(await replyTo(request).catch(refusal)));
 // The command has died without cleaning up. Exit with it, even if a model left timers or connections open.
 process.on("disconnect", () => {

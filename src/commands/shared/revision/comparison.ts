@@ -13,13 +13,13 @@ import { printable } from "../../../base/printable.ts";
 import { definingSites, isAuthored, isOwnFile } from "../../../base/site.ts";
 import type { Checkable } from "../../../define/model.ts";
 import { reasonOf } from "../../../errors.ts";
-import { withOmission } from "../../../report/page/code.ts";
+import { codeNotShown, withOmission } from "../../../report/page/code.ts";
 import type { Explanation, Picture } from "../../../report/page/picture.ts";
 import { baseOf } from "../../../trace/saved.ts";
 import type { Options } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";
 import { fileOfModel } from "../loading/models.ts";
-import { ciBaseIn } from "./ci-base.ts";
+import { ciJobIn } from "./ci-base.ts";
 import type { Difference, ModelRequest, RevisionRequest } from "./comparing-process.ts";
 import { isCode } from "./copy.ts";
 import type { CoveredRun, FailedRun } from "./covered-run.ts";
@@ -106,7 +106,7 @@ export class Comparison {
       return { ...shown, ...(await withCode(explanation, covered, difference?.differing ?? [], project)) };
     } catch (failure) {
       // A source file may have been deleted in the meantime.
-      return { ...shown, explanation: withOmission(explanation, withoutCode(reasonOf(failure))) };
+      return { ...shown, explanation: withOmission(explanation, codeNotShown(reasonOf(failure))) };
     }
   }
 
@@ -128,9 +128,9 @@ export class Comparison {
     try {
       const covered = await this.processFor(subject).cover(trace, wanted);
       const isMapped = covered !== undefined && Object.keys(covered.executable).length > 0;
-      return isMapped ? { covered } : { omission: withoutCode("the model has no source map") };
+      return isMapped ? { covered } : { omission: codeNotShown("the model has no source map") };
     } catch (failure) {
-      return { omission: withoutCode(reasonOf(failure)) };
+      return { omission: codeNotShown(reasonOf(failure)) };
     }
   }
 
@@ -149,7 +149,7 @@ export class Comparison {
   /** Most reasons for having no comparison are normal, such as a new model, or a project without git on a laptop. */
   private omissionFor(failure: unknown, { baseline }: Subject): string | undefined {
     if (failure instanceof MissingBase) return failure.message;
-    const isLost = baseline === undefined ? ciBaseIn(this.terminal.env) !== undefined : failure instanceof Unfinished;
+    const isLost = baseline === undefined ? ciJobIn(this.terminal.env) !== undefined : failure instanceof Unfinished;
     return isLost ? `not compared with ${baseline?.label ?? "the base commit"}: ${reasonOf(failure)}` : undefined;
   }
 
@@ -192,26 +192,27 @@ export class Comparison {
 
   private async revisionFor(folder: string): Promise<NamedRevision> {
     const given = await revisionAt(folder, this.against ?? "HEAD");
-    const base = this.against === undefined ? ciBaseIn(this.terminal.env) : undefined;
-    if (base === undefined || given.commit !== (base.head ?? given.commit)) return given;
+    const ci = this.against === undefined ? ciJobIn(this.terminal.env) : undefined;
+    const base = ci?.baseOf(given.commit);
+    if (ci === undefined || base === undefined) return given;
     const { root } = given;
-    const commit = await commitNamed(root, base.revision);
-    if (commit !== undefined) return { root, commit, name: commit };
-    // A complete clone lacks the base if this is the first commit, or if a forced push has replaced it.
-    if (!(await isShallow(root))) return given;
-    throw new MissingBase(`to compare with the base commit, set ${base.toFetch}`);
+    const found = await commitNamed(root, base);
+    if (found === undefined && (await isShallow(root)))
+      throw new MissingBase(`to compare with the base commit, set ${ci.toFetch}`);
+    // A complete clone lacks the base if a forced push has replaced it, or if this is the first commit.
+    const commit = found ?? (await commitNamed(root, "HEAD^"));
+    return commit === undefined ? given : { root, commit, name: commit };
   }
 }
 
 /** The shallow clone of a CI job lacks its base. */
 class MissingBase extends Error {}
 
-const withoutCode = (reason: string) => `code not shown: ${reason}`;
-
 function withDifference(plain: Explanation, difference: Difference | undefined, revision?: string): Explanation {
   if (difference === undefined || revision === undefined) return plain;
-  const { cause } = difference;
-  return cause === undefined ? { ...plain, passesIn: revision } : { ...plain, cause: { ...cause, revision } };
+  const { cause, fate } = difference;
+  if (cause === undefined) return { ...plain, inRevision: `this run ${fate} in ${revision}` };
+  return { ...plain, cause: { ...cause, revision } };
 }
 
 /** The cause may come early in a long run, or after its end. */

@@ -197,10 +197,10 @@ export class TraceSaver {
   }
 
   /**
-   * Describes the error that aborted a configuration. If model code threw it, also saves the run that led to it. Only
-   * a run that is final gets its code.
+   * Describes the error that aborted a configuration. If model code threw it, also saves the run that led to it. A
+   * run that is yet to be shrunk gets neither a page nor an explanation.
    */
-  async saveError(chosen: Chosen, thrown: unknown, isFinal = true): Promise<SavedError> {
+  async saveError(chosen: Chosen, thrown: unknown, stage: "final" | "unshrunk" = "final"): Promise<SavedError> {
     const { folder } = this.context.terminal;
     const error = errorData(thrown, folder);
     if (!(thrown instanceof ModelError)) return { error };
@@ -209,12 +209,20 @@ export class TraceSaver {
     const isShrunk = run.original !== undefined;
     // As in `keepDrawn`, a run with drawn parameters is kept only after it has been shrunk.
     const isKept = chosen.replays === undefined && (chosen.outline?.draws === undefined ? !isShrunk : isShrunk);
-    const how = { isKept, hasPage: true, isCompared: isFinal, isShrunk };
+    const how = { isKept, hasPage: stage === "final", isCompared: true, isShrunk, alias: run.original };
     const { trace: path, replay, picture, kept, explanation } = await this.save(chosen, trace, run.steps, how);
+    if (stage === "unshrunk" && path !== undefined) removePage(folder, path);
     // A merged result already refers to the page that its shard wrote, and has its explanation.
     return {
       error: { ...error, trace: path },
-      exception: { ...run, folder, replay, ...(kept && { kept }), ...(picture && { picture, explanation }) },
+      exception: {
+        ...run,
+        folder,
+        replay,
+        ...(kept && { kept }),
+        ...(picture && { picture }),
+        ...(explanation && { explanation }),
+      },
     };
   }
 
