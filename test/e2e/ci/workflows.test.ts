@@ -65,7 +65,7 @@ test.each([
 const KEYWORDS = {
   global: ["stages", "default"],
   default: ["image", "cache", "before_script"],
-  job: ["cache", "stage", "parallel", "timeout", "script", "artifacts", "when"],
+  job: ["cache", "stage", "parallel", "timeout", "variables", "script", "artifacts", "when"],
   artifacts: ["when", "paths", "expire_in", "reports"],
 };
 
