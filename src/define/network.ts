@@ -128,9 +128,16 @@ function distinct(inbox: Inbox): readonly Envelope[] {
   return places.length === inbox.length ? inbox : places.map((place) => inbox[place] as Envelope);
 }
 
-/** Returns the multiset difference: the messages in `after` that are not in `before`. */
-export function addedTo<Sent extends Envelope>(before: readonly Envelope[], after: readonly Sent[]): Sent[] {
-  const textOf = ({ from, message }: Envelope) => `${from} ${canonicalText(message)}`;
+/**
+ * Returns the multiset difference: the messages in `after` that are not in `before`. `identify` must return the same
+ * for exactly the equal messages.
+ */
+export function addedTo<Sent extends Envelope>(
+  before: readonly Envelope[],
+  after: readonly Sent[],
+  identify: (message: Message) => string | number = canonicalText,
+): Sent[] {
+  const textOf = ({ from, message }: Envelope) => `${from} ${identify(message)}`;
   const left = new Map<string, number>();
   for (const text of before.map(textOf)) left.set(text, (left.get(text) ?? 0) + 1);
   return after.filter((each) => {

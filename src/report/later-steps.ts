@@ -11,8 +11,13 @@ import { outcomesOf } from "./correction.ts";
 export type LaterStep = readonly [before: Values, outcome: Enabled];
 
 const MOST_STATES = 1_000;
-/** A stalled run soon repeats itself. */
-const MOST_STEPS = 500;
+/** A stalled run soon repeats itself, but a long one may first hold elections, and get stuck only afterwards. */
+const FIRST_STEPS = 500;
+const LAST_STEPS = 100;
+
+/** Returns the first steps of a stalled run, and its last ones. */
+export const endsOf = <Step>(steps: readonly Step[], first: number): readonly Step[] =>
+  steps.filter((_, at) => at < first || at >= steps.length - LAST_STEPS);
 
 /** Yields the steps of `sound` in the states that `system` can reach, breadth-first. */
 export function* nearestSteps(system: System<unknown>, sound: System<unknown>, start: Values): Generator<LaterStep> {
@@ -42,7 +47,7 @@ export function stalledRun<State>(
     const places = target.components.map(({ name }) => source.components.findIndex((each) => each.name === name));
     const initial = startOf(target, 0);
     const moved = (values: Values) => places.map((place, at) => (place < 0 ? initial[at] : values[place]));
-    stalled = steps.slice(0, MOST_STEPS).map(({ before, event }) => ({ before: moved(before), event }));
+    stalled = endsOf(steps, FIRST_STEPS).map(({ before, event }) => ({ before: moved(before), event }));
   };
   tallying({ ...newTally("evidence"), onMiss }, () => evidenceAtEnd(system, property, run));
   return stalled;

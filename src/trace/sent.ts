@@ -3,10 +3,11 @@
  * state is attributed to the preceding step.
  */
 
+import { memoised } from "../base/memo.ts";
 import { printable } from "../base/printable.ts";
 import { type Address, causeOf, type Event, type Message } from "../define/event.ts";
 import { actsOn } from "../define/event-kinds.ts";
-import { addedTo, type Inbox } from "../define/network.ts";
+import { addedTo, type Envelope, type Inbox } from "../define/network.ts";
 import { shownEvent } from "../define/shown.ts";
 import type { Component, Effect, System } from "../define/system.ts";
 import { canonicalText } from "../values/value.ts";
@@ -57,6 +58,7 @@ export class Flights {
   private readonly components: readonly Component[];
   /** The copies in each inbox, oldest first. */
   private readonly inFlight = new Map<Address, readonly Copy[]>();
+  private readonly numberOf = numbering();
   private state: Values = [];
   private steps = 0;
 
@@ -74,7 +76,7 @@ export class Flights {
     const before = this.all.length;
     const cause = causeOf(event);
     const isInInbox = "from" in cause && !("connection" in cause);
-    const copy = isInInbox ? this.inFlight.get(cause.node)?.find((each) => keyOf(each) === keyOf(cause)) : undefined;
+    const copy = isInInbox ? this.oldestCopy(cause) : undefined;
     if (copy !== undefined && cause.kind === "deliver") copy.isReceived = true;
     const exposed = this.exposedTo(event);
     // System-level actions send nothing, so a message that looks new is an existing one whose clock has ticked.
@@ -85,6 +87,11 @@ export class Flights {
     for (const each of blocked)
       this.all.push({ ...each, sentIn: this.steps, goneIn: this.steps, isReceived: false, isDropped: true });
     return { copy: "connection" in event ? this.addCall(event) : copy, sent, dropped };
+  }
+
+  private oldestCopy({ node, from, message }: Envelope & { readonly node: Address }): Copy | undefined {
+    const number = this.numberOf(message);
+    return this.inFlight.get(node)?.find((each) => each.from === from && this.numberOf(each.message) === number);
   }
 
   /** Records a call's request as both sent and received (or lost) in this step, since it never enters an inbox. */
@@ -111,9 +118,9 @@ export class Flights {
   /** Reconciles the tracked copies with an inbox. Among identical copies, the oldest are considered removed. */
   private updated(to: Address, inbox: Inbox, isTick: boolean): readonly Copy[] {
     const before = this.inFlight.get(to) ?? [];
-    const gone = addedTo(inbox, before.toReversed()).reverse();
+    const gone = addedTo(inbox, before.toReversed(), this.numberOf).reverse();
     const kept = before.filter((copy) => !gone.includes(copy));
-    const arrived = addedTo(kept, inbox).map(({ from, message }) => {
+    const arrived = addedTo(kept, inbox, this.numberOf).map(({ from, message }) => {
       const isOlder = (each: Copy) => each.from === from && each.message.type === message.type;
       const older = isTick ? gone.find(isOlder) : undefined;
       if (older === undefined) {
@@ -130,7 +137,12 @@ export class Flights {
   }
 }
 
-const keyOf = ({ from, message }: Inbox[number]): string => `${from} ${canonicalText(message)}`;
+/** Gives equal messages the same number. A long run compares thousands of large ones in every step. */
+function numbering(): (message: Message) => number {
+  const byObject = new WeakMap<Message, number>();
+  const byText = new Map<string, number>();
+  return (message) => memoised(byObject, message, () => memoised(byText, canonicalText(message), () => byText.size));
+}
 
 export const messageWords = ({ show }: System<unknown>, { from, to, message }: Addressed): EventWords =>
   eventWords(shownEvent({ kind: "deliver", node: to, from, message }, show));

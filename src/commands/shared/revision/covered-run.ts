@@ -6,7 +6,7 @@ import { sameEvent } from "../../../define/event.ts";
 import type { Checkable } from "../../../define/model.ts";
 import { isRecovery, type Property } from "../../../define/property.ts";
 import type { System } from "../../../define/system.ts";
-import { stalledRun, withoutFaults } from "../../../report/later-steps.ts";
+import { endsOf, stalledRun, withoutFaults } from "../../../report/later-steps.ts";
 import type { Executed } from "../../../report/page/code.ts";
 import { type Course, type Enabled, startOf, stepsWith, type Values } from "../../../trace/interpret.ts";
 import { evidenceAtEnd } from "../../../trace/replay.ts";
@@ -77,6 +77,6 @@ async function continueRun(coverage: Coverage, system: System<unknown>, property
   const stalled = stalledRun(system, faultFree, property, run);
   // The property has also made runs that recover, with other nodes down.
   await coverage.reset();
-  for (const { before, event } of stalled.slice(0, FOLLOWING)) stepsWith(faultFree, before, event);
+  for (const { before, event } of endsOf(stalled, FOLLOWING)) stepsWith(faultFree, before, event);
   return stalled;
 }
