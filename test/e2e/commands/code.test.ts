@@ -189,3 +189,31 @@ test("failures in Vitest and fast-check name the code and have a page, and a pre
   const [, replay = ""] = /synod (replay .*)/.exec(predicate) ?? [];
   expect(await synod(replay.split(" "))).toMatchObject({ code: 0, stdout: expect.stringContaining("2 steps") });
 });
+
+test("a cause is found at the end of a long fault-free run", async () => {
+  const model = `import { actorSystem, defineModel, defineNode, fifo, recovers } from "synod";
+const counter = defineNode({
+  name: "counter",
+  initial: () => ({ isStarted: false, isDone: false }),
+  timers: { begin: { enabled: (self) => !self.isStarted, run(self, { send }) {
+    self.isStarted = true;
+    send("echo 0", { type: "count", left: 300 });
+  } } },
+  on: { count(self, { left }, { send }) {
+    if (left > 0) return send("echo 0", { type: "count", left: left - 1 });
+    self.isDone = true;
+  } },
+});
+const echo = defineNode({ name: "echo", initial: () => ({}), on: { count: (_, message, { from, send }) => send(from, message) } });
+export default defineModel({ name: "late", about: "late", build: () => ({
+  system: actorSystem({ nodes: { counter: [counter], echo: [echo] }, network: fifo(), faults: { timeout: 0 } }),
+  properties: [recovers("done", ({ nodes }) => nodes.counter[0].isDone)],
+}) });
+`;
+  const { commit, write, synod } = gitProject({ "late.js": model });
+  commit();
+  write({ "late.js": model.replace("self.isDone = true", "self.isDone = left < 0") });
+  const { stdout } = await synod(["check", "late.js", "--workers", "1"]);
+  expect(stdout).toContain("expected: isDone: false → true");
+  expect(stdout).toContain("❯ late.js:11");
+});

@@ -22,6 +22,13 @@ test("a licence header", async () => {
   expect(await annotated("model.ts")).toBe("rules.ts:7");
 });
 
+test("a harmless edit in the same step", async () => {
+  const { write, synod, folder } = committed({ "model.ts": MODEL, "rules.ts": RULES });
+  write({ "model.ts": MODEL.replace("taken + 1", "1 + taken"), "rules.ts": withBug(RULES) });
+  const { stdout } = await synod(["check", "model.ts", "--reporter", "github"], { GITHUB_WORKSPACE: folder });
+  expect(stdout.match(/file=[^,]+,line=\d+/g)?.sort()).toEqual(["file=model.ts,line=5", "file=rules.ts,line=3"]);
+});
+
 test("a renamed file", async () => {
   const { git, write, annotated } = committed({ "model.ts": MODEL, "rules.ts": RULES });
   git("mv", "rules.ts", "limits.ts");
