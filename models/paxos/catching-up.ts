@@ -26,7 +26,7 @@ export const catchingUp: NodeExtension<Server, object, Message | Missing, Record
       const slot = slotOf(self, leadership, from, number);
       const proposal = leadership.open.get(slot ?? -1);
       if (slot === undefined || proposal === undefined) plain();
-      // Otherwise the slot would stay open for as long as other traffic keeps the servers from timing out.
+      // A takeover would resend it too, but other traffic can keep the servers from ever timing out.
       else broadcast("server", { type: "accept", epoch: self.promised, slot, value: proposal.value });
     },
     missing({ chosen, executed }, { slot }, { from, send }) {

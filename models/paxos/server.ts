@@ -34,7 +34,7 @@ export function server(given: Partial<ServerOptions> = {}) {
     durable: options.rules.onDisk,
     toSelf: "at once",
     start(self, context) {
-      // Server 0 is the first leader; otherwise all servers would take over at once.
+      // Server 0 is the first leader.
       if (context.index === 0) takeOver(self, context, options);
     },
     timers: { timeout: { enabled: isWaiting, run: (self, context) => takeOver(self, context, options) } },

@@ -5,12 +5,12 @@
  *
  * In an extension's handler, `plain()` runs the handler that it wraps.
  */
-import type { Delivery, Draft, NodeDefinition, NodeExtension } from "synod";
+import type { Draft, NodeDefinition, NodeExtension } from "synod";
 import type { Epoch } from "../basic-paxos/epoch.ts";
 import type { Missing } from "./catching-up.ts";
 import type { Message, Slot } from "./messages.ts";
 import type { RecoveryMessage } from "./recovery.ts";
-import type { Recorded, Server, ServerContext } from "./state.ts";
+import type { Incoming, Recorded, Server, ServerContext } from "./state.ts";
 
 type Snapshot = Pick<Server, "executed" | "state" | "sessions">;
 export type SnapshotMessage = { readonly type: "snapshot"; readonly snapshot: Snapshot };
@@ -24,24 +24,24 @@ export interface Snapshotting {
 }
 
 export const snapshotRules = {
-  /** Otherwise a server that has discarded its votes would report none, which implies that nothing was chosen. */
+  /** For a discarded slot, a server would report no vote, which implies that nothing was chosen. */
   mayAnswer: ({ snapshot }: Snapshotting, slot: Slot): boolean => slot >= snapshot.executed,
   /** Keeps the votes in later slots, which may be the only evidence of a decision. */
   takeSnapshot,
-  /** Otherwise a server that needs a discarded slot would wait forever. */
-  sendSnapshot({ snapshot }: Snapshotting, { from, send }: Delivery<AnyMessage, Recorded>): void {
+  /** The snapshot is all that is left of a discarded slot. */
+  sendSnapshot({ snapshot }: Snapshotting, { from, send }: Incoming<AnyMessage>): void {
     send(from, { type: "snapshot", snapshot });
   },
   /**
-   * A snapshot may close the gap before a chosen slot. The server then executes it as if it had just learned it;
-   * otherwise the slot would wait for another decision, which may never come.
+   * A snapshot may close the gap before a chosen slot. The server then executes it as if it had just learned it,
+   * because no further decision may come.
    */
-  resume(self: Self, context: Delivery<AnyMessage, Recorded>, { learn }: Handlers): void {
+  resume(self: Self, context: Incoming<AnyMessage>, { learn }: Handlers): void {
     const value = self.chosen.get(self.executed);
     if (value !== undefined) learn?.(self, { type: "learn", slot: self.executed, value }, context);
   },
-  /** Otherwise the leader might wait forever for the promise of the server that sent a snapshot instead. */
-  prepareAgain(self: Server, { from, send }: Delivery<AnyMessage, Recorded>): void {
+  /** A server that has answered a prepare with its snapshot has not promised yet. */
+  prepareAgain(self: Server, { from, send }: Incoming<AnyMessage>): void {
     send(from, { type: "prepare", epoch: self.promised, slot: self.executed });
   },
 };
@@ -56,22 +56,20 @@ export const snapshots = (
   function unlessForgotten(
     self: Self,
     { slot, epoch = self.promised }: { readonly slot: Slot; readonly epoch?: Epoch },
-    context: Delivery<AnyMessage, Recorded>,
+    context: Incoming<AnyMessage>,
     plain: () => void,
   ): void {
-    // See `mayAnswer`.
-    // Without the epoch check, every delayed message from a former leader would be answered with a full snapshot.
+    // A delayed message from a former leader is ignored as usual, and is not worth a snapshot.
     if (rules.mayAnswer(self, slot) || epoch < self.promised) plain();
-    // Otherwise a leader whose own vote is delayed would send itself a snapshot that it already has.
     else if (context.from !== context.self) rules.sendSnapshot(self, context);
   }
 
   return {
     initial: (_, plain) => ({ snapshot: snapshotOf(plain()) }),
-    // Otherwise a crash would lose the votes that the snapshot replaces.
+    // It replaces votes, which are durable.
     durable: ["snapshot"],
     restart(self, context, plain) {
-      // Otherwise the learner would restart at slot 0, which other servers may have discarded.
+      // The learner cannot begin again at slot 0, which the other servers may have discarded.
       install(self, self.snapshot, context);
       plain();
     },
@@ -88,16 +86,15 @@ export const snapshots = (
       recover: unlessForgotten,
       known(self, { votes }, _context, plain) {
         plain();
-        // Otherwise a report would bring back votes that the replacement's snapshot covers.
+        // A report must not bring back the votes that the replacement's snapshot covers.
         for (const [slot] of votes) if (!rules.mayAnswer(self, slot)) self.votes.delete(slot);
       },
       learn(self, { slot }, _, plain) {
         plain();
-        // Otherwise a delayed message would bring back a discarded slot.
+        // A delayed message must not bring back a discarded slot.
         if (slot < self.snapshot.executed) self.chosen.delete(slot);
       },
       snapshot(self, { snapshot }, context) {
-        // Otherwise a learner might revert to an older snapshot, or never catch up.
         if (snapshot.executed > self.executed) install(self, snapshot, context);
         // A server that is already past it can still use it to discard those slots.
         else if (snapshot.executed > self.snapshot.executed) forget(self, snapshot, context);
@@ -109,7 +106,6 @@ export const snapshots = (
 };
 
 function install(self: Self, snapshot: Snapshot, context: Recorder): void {
-  // Otherwise the server would discard its log with nothing to replace it.
   Object.assign(self, snapshotOf(snapshot));
   context.record({ type: "restored", next: self.executed, state: self.state });
   forget(self, snapshot, context);
@@ -123,7 +119,6 @@ function forget(self: Self, snapshot: Snapshot, { record }: Recorder): void {
   const held = [...self.votes.keys(), ...self.chosen.keys()];
   self.snapshot = snapshot;
   record({ type: "snapshotted", next: snapshot.executed, state: snapshot.state });
-  // Otherwise the server would keep proposals that it no longer needs.
   const open = self.leadership?.phase === "leading" ? [self.leadership.open] : [];
   for (const log of [self.votes, self.chosen, ...open]) {
     for (const slot of [...log.keys()]) if (slot < snapshot.executed) log.delete(slot);

@@ -1,5 +1,5 @@
 /** The client of `logModel`. It makes one request at a time, and sends it to every server until it has a reply. */
-import { type Address, type Context, defineNode } from "synod";
+import { type Address, defineNode, type HandlerContext } from "synod";
 import type { Fact } from "../state-machine/index.ts";
 
 /**
@@ -12,7 +12,7 @@ export type ClientMessage =
   | { readonly type: "reply"; readonly id: string; readonly result: unknown };
 
 type Question = Exclude<ClientMessage, { type: "reply" }>;
-type ClientContext = Context<ClientMessage, Fact>;
+type ClientContext = HandlerContext<ClientMessage, Fact>;
 
 interface Client {
   writes: number;

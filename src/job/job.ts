@@ -117,7 +117,7 @@ function reasonToSkip(
   const getsRuns = runs !== undefined && makesRuns(options, purpose) && !isTooLarge;
   if (purpose !== "simulate" && simulateOnly && !getsRuns) return "simulateOnly";
   if (isTooLarge) return "full";
-  // Nobody has said what to expect of a seeded bug in a variant.
+  // The violation is expected only of a check, and only with the configuration's own parameters.
   if (expect !== undefined && (purpose === "simulate" || hasSettings(options))) return "seeded bug";
   return options.unsearched && isSearchedByDefault(configuration, options) ? "searched" : undefined;
 }

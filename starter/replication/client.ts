@@ -1,5 +1,5 @@
 /** A client makes one request after another. If it waits too long for leader 0, it retries with leader 1. */
-import { type Address, type Context, defineNode } from "synod";
+import { type Address, defineNode, type HandlerContext } from "synod";
 import type { Fact } from "synod/properties";
 import type { Message } from "./messages.js";
 
@@ -10,7 +10,7 @@ export interface Client {
 
 const currentId = ({ answered }: Client, client: Address) => `${client}/${answered + 1}`;
 
-function submit(client: Client, { self, send, record }: Context<Message, Fact>): void {
+function submit(client: Client, { self, send, record }: HandlerContext<Message, Fact>): void {
   const id = currentId(client, self);
   record({ type: "submitted", id });
   send(client.leader, { type: "request", id });

@@ -1,5 +1,5 @@
 /** A leader assigns requests to slots. Its index is its epoch, and leader 1 takes over when a client turns to it. */
-import { type Address, type Context, defineNode } from "synod";
+import { type Address, defineNode, type HandlerContext } from "synod";
 import type { Fact } from "synod/properties";
 import type { Entry, Message, Vote } from "./messages.js";
 
@@ -14,7 +14,7 @@ interface Leader {
   open: Map<number, { entry: Entry; voters: Set<Address> }>;
 }
 
-function propose(self: Leader, entry: Entry, { index, broadcast }: Context<Message, Fact>): void {
+function propose(self: Leader, entry: Entry, { index, broadcast }: HandlerContext<Message, Fact>): void {
   const slot = self.next++;
   self.open.set(slot, { entry, voters: new Set() });
   broadcast("replica", { type: "propose", slot, vote: { epoch: index, entry } });

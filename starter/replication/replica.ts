@@ -1,5 +1,5 @@
 /** A replica votes, executes the decided requests on a counter, and replaces its log with snapshots. */
-import { type Address, type Context, defineNode } from "synod";
+import { type Address, defineNode, type HandlerContext } from "synod";
 import type { Fact } from "synod/properties";
 import type { Entry, Message, Vote } from "./messages.js";
 
@@ -31,7 +31,7 @@ function afterSlot({ next, count, replies }: Machine, entry: Entry): Machine {
 }
 
 /** Executes a slot if it is decided, and then those that follow it. */
-function executeFrom(self: Replica, slot: number, context: Context<Message, Fact>): void {
+function executeFrom(self: Replica, slot: number, context: HandlerContext<Message, Fact>): void {
   const entry = self.decided.get(slot);
   if (entry === undefined) return;
   self.machine = afterSlot(self.machine, entry);

@@ -48,11 +48,11 @@ export const raftMistakes: readonly Mistake[] = [
     changes: [
       {
         file: "server.ts",
-        right: `function onAccepted(self: Server, { term, round, matchIndex }: Accepted, context: Delivery) {
+        right: `function onAccepted(self: Server, { term, round, matchIndex }: Accepted, context: Incoming) {
   observeTerm(self, term);
   const follower = progressOf(self, context.from);
   if (term < self.term || self.leadership === null || follower === undefined) return;`,
-        wrong: `function onAccepted(self: Server, { term, round }: Accepted, context: Delivery) {
+        wrong: `function onAccepted(self: Server, { term, round }: Accepted, context: Incoming) {
   observeTerm(self, term);
   const follower = progressOf(self, context.from);
   if (term < self.term || self.leadership === null || follower === undefined) return;
@@ -190,9 +190,9 @@ export const paxosMistakes: readonly Mistake[] = [
     changes: [
       {
         file: "snapshots.ts",
-        right: `sendSnapshot({ snapshot }: Snapshotting, { from, send }: Delivery<AnyMessage, Recorded>): void {
+        right: `sendSnapshot({ snapshot }: Snapshotting, { from, send }: Incoming<AnyMessage>): void {
     send(from, { type: "snapshot", snapshot });`,
-        wrong: `sendSnapshot({ snapshot, sessions }: Server & Snapshotting, { from, send }: Delivery<AnyMessage, Recorded>): void {
+        wrong: `sendSnapshot({ snapshot, sessions }: Server & Snapshotting, { from, send }: Incoming<AnyMessage>): void {
     send(from, { type: "snapshot", snapshot: { ...snapshot, sessions: new Map(sessions) } });`,
       },
     ],
