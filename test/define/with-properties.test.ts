@@ -1,8 +1,11 @@
 // `withProperties` adds properties that read a model's view.
 import { always, check, type Property, shrink, simulate, violation } from "synod";
 import { type MultiPaxosView, multiPaxos } from "synod/models/multi-paxos";
+import { paxos } from "synod/models/paxos";
 import { raft } from "synod/models/raft";
+import { logModel } from "synod/properties";
 import { expect, expectTypeOf, test } from "vitest";
+import { server } from "../../starter/raft/server.ts";
 
 const below = (slots: number) =>
   always<MultiPaxosView>(`below-${slots}`, ({ chosen }) =>
@@ -59,4 +62,38 @@ test.each([
   [[always("agreement", () => undefined)], "multi-paxos already has a property called agreement"],
 ])("withProperties(%j) is refused", (additions, message) => {
   expect(() => multiPaxos.withProperties(...(additions as never[]))()).toThrow(message);
+});
+
+test.each(["no-stray-reply", "all-learn", "termination"])("a user may call a property of paxos %s", async (name) => {
+  const model = paxos.withProperties(always(name, () => violation("mine")));
+  const { properties } = await check(model({ servers: 2, requests: 1, timeouts: 0 }));
+  expect(properties.find((each) => each.name === name)?.counterexample?.evidence.message).toBe("mine");
+  expect(namesOf(model.configured("burst"))).toContain(`${name} (bundled)`);
+  expect(model.configured("any-log").skipped?.filter(({ property }) => property.name === name)).toHaveLength(1);
+});
+
+test("a user's property does not hide the violation of the one whose name it has", async () => {
+  const model = paxos.withProperties(always("agreement", () => undefined));
+  const { properties } = await check(model({ servers: 2, quorum: 1 }), { until: ["agreement (bundled)"] });
+  expect(properties.find(({ name }) => name === "agreement (bundled)")?.status).toBe("violated");
+});
+
+test("a seeded bug of a logModel can expect the user's property, whose name a lemma also has", () => {
+  const mine = always("matches-are-true", () => undefined);
+  const log = logModel({
+    name: "log",
+    about: "a log",
+    server: () => server,
+    lemmas: {
+      epoch: () => 0,
+      leads: () => false,
+      entries: () => [],
+      committed: () => 0,
+      matched: () => 0,
+      logEpoch: () => 0,
+    },
+    configurations: [{ name: "bug", about: "a bug", from: "drawn", expect: { violates: mine.name } }],
+  });
+  const names = namesOf(log.withProperties(mine).configured("bug"));
+  expect(names.filter((name) => name.startsWith(mine.name))).toEqual(["matches-are-true (bundled)", mine.name]);
 });
