@@ -1,14 +1,14 @@
 /** Runs the jobs of the starters on projects with subtle bugs. See bench/README.md. */
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { blindPaxosMistakes, blindRaftMistakes } from "../../test/edits/blind-mistakes.ts";
 import { membersMistakes } from "../../test/edits/members-mistakes.ts";
 import { type Bug, blindBugs, knownBugs } from "../../test/edits/paxos-bugs.ts";
 import { applyEdits } from "../../test/edits/paxos-edits.ts";
 import { aimedWithinLimits, lectureBugs } from "../../test/edits/paxos-gap-bugs.ts";
-import { paxosMistakes, raftMistakes } from "../../test/edits/public-mistakes.ts";
+import { type Mistake, paxosMistakes, raftMistakes } from "../../test/edits/public-mistakes.ts";
 import { raftBugs } from "../../test/edits/raft-bugs.ts";
 import { matching } from "../lib/arguments.ts";
-import { BenchFailure } from "../lib/failure.ts";
 import { main, type Settings } from "../lib/main.ts";
 import { table } from "../lib/markdown.ts";
 import { ROOT } from "../lib/root.ts";
@@ -47,41 +47,51 @@ async function* stepsOf({ project, commands }: Job, seed: number) {
   }
 }
 
-/** Describes how a command has caught a bug. A type error, a limit or a file that does not load is no catch. */
-function findingIn(printed: string, command: string): string {
-  const [, property, finder] = /✗ (\S+)\s+(\S+)\s+violated/.exec(printed) ?? [];
-  if (property !== undefined) return `${property} in ${finder}`;
-  const [error] = /SYN01[36]|Property failed|AssertionError/.exec(printed) ?? [];
-  if (error === undefined) throw new BenchFailure(`${command} fails for another reason than the bug:\n${printed}`);
-  return `${error} in ${command}`;
+interface Outcome {
+  readonly seconds: number;
+  /** Only a violation is a catch. An error, a failed unit test or a limit turns the job red too, but explains less. */
+  readonly isCaught: boolean;
+  readonly text: string;
 }
 
-async function outcomeOf(job: Job, seed: number): Promise<{ seconds: number; finding?: string }> {
+function failureIn(printed: string, command: string, end: unknown): Omit<Outcome, "seconds"> {
+  const [, property, finder] = /✗ (\S+)\s+(\S+)\s+violated/.exec(printed) ?? [];
+  if (property !== undefined) return { isCaught: true, text: `${property} in ${finder}` };
+  const [error = `exit code ${end}`] = /SYN\d+|AssertionError/.exec(printed) ?? [];
+  return { isCaught: false, text: `no violation, but ${error} in ${command}` };
+}
+
+async function outcomeOf(job: Job, seed: number): Promise<Outcome> {
   let seconds = 0;
   for await (const { name, cost, printed, stderr, end } of stepsOf(job, seed)) {
     seconds += cost.cpu;
-    if (end !== 0) return { seconds, finding: findingIn(printed + stderr, name) };
+    if (end !== 0) return { seconds, ...failureIn(printed + stderr, name, end) };
   }
-  return { seconds };
+  return { seconds, isCaught: false, text: "missed" };
 }
 
-type Row = Bug & { readonly origin: string };
+type Row = Bug & { readonly origin: string; readonly jobIn: (folder: string) => Promise<Job> };
 
-const from = (origin: string, bugs: readonly Bug[]): Row[] => bugs.map((bug) => ({ ...bug, origin }));
-const ported = (bugs: typeof raftMistakes): Row[] => bugs.map((bug) => ({ ...bug, origin: `[public](${bug.source})` }));
+const paxosJob = (folder: string) => starterJob("paxos", folder);
+const raftJob = (folder: string) => starterJob("raft", folder);
+
+const from = (origin: string, jobIn: Row["jobIn"], bugs: readonly Bug[]): Row[] =>
+  bugs.map((bug) => ({ ...bug, origin, jobIn }));
+const ported = (jobIn: Row["jobIn"], bugs: readonly Mistake[]): Row[] =>
+  bugs.map((bug) => ({ ...bug, origin: `[public](${bug.source})`, jobIn }));
 
 const measuring =
-  (jobIn: (folder: string) => Promise<Job>, bugs: readonly Row[]) =>
+  (bugs: readonly Row[]) =>
   async ({ row, runs = 3, folder }: Settings) => {
     const rows: string[][] = [];
-    for (const { name, origin, changes } of matching(row, bugs, (each) => each.name)) {
+    for (const { name, origin, changes, jobIn } of matching(row, bugs, (each) => each.name)) {
       const job = await jobIn(folder);
       applyEdits(job.project, changes, job.protocol);
       const outcomes = [];
       for (let seed = 1; seed <= runs; seed++) outcomes.push(await outcomeOf(job, seed));
-      const findings = outcomes.flatMap(({ finding }) => finding ?? []);
+      const catches = outcomes.filter(({ isCaught }) => isCaught).length;
       const time = `${digits(median(outcomes.map(({ seconds }) => seconds)))} s`;
-      rows.push([`\`${name}\``, `${findings.length} of ${runs}`, outcomes[0]?.finding ?? "missed", time, origin]);
+      rows.push([`\`${name}\``, `${catches} of ${runs}`, outcomes[0]?.text ?? "", time, origin]);
       console.error(rows.at(-1)?.join("  "));
     }
     console.log(table(["bug", "seeds", "with seed 1", "time", "origin"], rows));
@@ -96,19 +106,22 @@ async function measureCost({ folder }: Settings): Promise<void> {
 }
 
 const OF_PAXOS = [
-  ...ported(paxosMistakes),
-  ...from("planted", [...knownBugs, ...blindBugs, ...lectureBugs]),
-  ...from("aimed", aimedWithinLimits),
+  ...ported(paxosJob, paxosMistakes),
+  ...from("planted", paxosJob, [...knownBugs, ...blindBugs, ...lectureBugs]),
+  ...from("aimed", paxosJob, aimedWithinLimits),
 ];
+
+const OF_BUGS: ("row" | "runs")[] = ["row", "runs"];
 
 await main(
   {
     cost: measureCost,
     speed: measureSpeed,
-    paxos: measuring((folder) => starterJob("paxos", folder), OF_PAXOS),
-    raft: measuring((folder) => starterJob("raft", folder), [...ported(raftMistakes), ...from("planted", raftBugs)]),
-    members: measuring(membersJob, ported(membersMistakes)),
+    blind: measuring([...ported(raftJob, blindRaftMistakes), ...ported(paxosJob, blindPaxosMistakes)]),
+    paxos: measuring(OF_PAXOS),
+    raft: measuring([...ported(raftJob, raftMistakes), ...from("planted", raftJob, raftBugs)]),
+    members: measuring(ported(membersJob, membersMistakes)),
     mutants: checkMutants,
   },
-  { speed: ["runs"], paxos: ["row", "runs"], raft: ["row", "runs"], members: ["row", "runs"], mutants: [] },
+  { speed: ["runs"], blind: OF_BUGS, paxos: OF_BUGS, raft: OF_BUGS, members: OF_BUGS, mutants: [] },
 );

@@ -1,7 +1,7 @@
 /** Mistakes that public sources describe, made in the Raft example and the Paxos project. They are model-labelled. */
 import type { Bug } from "./paxos-bugs.ts";
 
-type Mistake = Bug & { readonly source: string };
+export type Mistake = Bug & { readonly source: string };
 
 export const raftMistakes: readonly Mistake[] = [
   {

@@ -5,6 +5,7 @@ import { basename, join } from "node:path";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../folder.ts";
 import { root } from "../started.ts";
+import { blindPaxosMistakes, blindRaftMistakes } from "./blind-mistakes.ts";
 import { membersMistakes } from "./members-mistakes.ts";
 import { blindBugs, knownBugs } from "./paxos-bugs.ts";
 import { applyEdits, edits, named } from "./paxos-edits.ts";
@@ -16,7 +17,9 @@ import { raftBugs } from "./raft-bugs.ts";
 const parent = temporaryFolder("quotes");
 
 const ofPaxos = [
-  ...[...knownBugs, ...blindBugs, ...lectureBugs, ...aimedBugs, ...paxosMistakes].map(({ changes }) => changes),
+  ...[...knownBugs, ...blindBugs, ...lectureBugs, ...aimedBugs, ...paxosMistakes, ...blindPaxosMistakes].map(
+    ({ changes }) => changes,
+  ),
   ...[...edits, ...Object.values(named)].map((edit) => [edit]),
 ];
 
@@ -31,7 +34,7 @@ test("every edit of the Paxos project applies", () => {
 });
 
 test("every edit of the Raft example applies", () => {
-  for (const { changes } of [...raftBugs, ...raftMistakes]) {
+  for (const { changes } of [...raftBugs, ...raftMistakes, ...blindRaftMistakes]) {
     const project = mkdtempSync(join(parent, "project-"));
     cpSync(join(root, "starter/raft"), join(project, "raft"), { recursive: true });
     expect(() => applyEdits(project, changes, "raft")).not.toThrow();
