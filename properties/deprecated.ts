@@ -7,14 +7,6 @@ export {
   sentence,
 } from "./agreement/decision.ts";
 export {
-  /** @deprecated Only Synod's own properties need it. */
-  differenceFromReplay,
-  /** @deprecated Only Synod's own properties need it. */
-  executedBy,
-  /** @deprecated Only Synod's own properties need it. */
-  isExecuted,
-} from "./in-order-execution/state-follows-from-log.ts";
-export {
   /** @deprecated Only `OrderSearch` needs it. */
   type Explicandum,
   /** @deprecated Use `judgeHistory` or `findOrder`. */

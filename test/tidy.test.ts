@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 
 const root = join(import.meta.dirname, "..");
 
-const files = ["src", "models", "properties", "extras"].flatMap((folder) =>
+const files = ["src", "models", "properties", "entries", "extras"].flatMap((folder) =>
   readdirSync(join(root, folder), { recursive: true, encoding: "utf8" })
     .filter((path) => path.endsWith(".ts"))
     .map((path) => ({ path: join(folder, path), text: readFileSync(join(root, folder, path), "utf8") })),

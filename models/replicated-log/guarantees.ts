@@ -5,22 +5,22 @@
 import { alwaysEach, over, type Property, sameValue, stepEach, violation } from "synod";
 import {
   agreement as atMostOneValueIsChosen,
-  chosenIsRecoverable,
-  clientsGetTheirReplies,
-  equalLogsEqualStates,
-  exactlyOnce,
-  executesInOrder,
-  executesOnlyChosen,
-  keepsReplies,
   learnsOnlyChosen,
   onceChosenAlwaysChosen,
-  stateFollowsFromLog,
-  truncatesBehindSnapshot,
   votesOnlyForRequests,
 } from "synod/properties";
 import { announcementView, executionView, recoverabilityViews, truncationView } from "./checking/adapters.ts";
 import { has, losesVotes, type Options } from "./checking/parameters.ts";
 import type { LogView, ServerView } from "./checking/view.ts";
+import { chosenIsRecoverable } from "./properties/chosen-is-recoverable.ts";
+import { equalLogsEqualStates } from "./properties/equal-logs-equal-states.ts";
+import { exactlyOnce } from "./properties/exactly-once.ts";
+import { executesInOrder } from "./properties/executes-in-order.ts";
+import { executesOnlyChosen } from "./properties/executes-only-chosen.ts";
+import { keepsReplies } from "./properties/keeps-replies.ts";
+import { clientsGetTheirReplies } from "./properties/replies.ts";
+import { stateFollowsFromLog } from "./properties/state-follows-from-log.ts";
+import { truncatesBehindSnapshot } from "./properties/truncates-behind-snapshot.ts";
 
 export type Properties = readonly Property<LogView>[];
 

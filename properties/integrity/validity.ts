@@ -3,7 +3,7 @@
  */
 import { always, alwaysEach, violation } from "synod";
 import { type Decision, inSlot, sentence } from "../agreement/decision.ts";
-import { NOOP } from "../in-order-execution/replay.ts";
+import { NOOP } from "../shared/replay.ts";
 import type { Voter } from "../shared/slot-vote.ts";
 
 /** The view read by `validity` and `decidesOnlyWishes`. */

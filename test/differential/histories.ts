@@ -4,14 +4,7 @@
  */
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import {
-  appendLog,
-  findOrder,
-  judgeHistory,
-  keyValueStore,
-  register,
-  type SequentialObject,
-} from "../../properties/index.ts";
+import { appendLog, findOrder, judgeHistory, keyValueStore, register, type SequentialObject } from "synod/properties";
 import {
   isExplained,
   logCall,

@@ -1,6 +1,7 @@
 // Tests the atomic commitment properties, including on states that two-phase commit never reaches.
+
+import { commitNeedsEveryVote, type Participant, sameOutcome } from "synod/properties";
 import { expect, test } from "vitest";
-import { commitNeedsEveryVote, type Participant, sameOutcome } from "../../properties/index.ts";
 
 function participants(...given: readonly (readonly [Participant["outcome"], boolean])[]) {
   return { participants: given.map(([outcome, votedYes], index) => ({ by: `rm ${index}`, outcome, votedYes })) };

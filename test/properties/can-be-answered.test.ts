@@ -1,6 +1,9 @@
 // Tests the goal that every request is answered, its exemptions, and the report of waiting clients.
 import { expect, test } from "vitest";
-import { everyRequestCanBeAnswered, everyRequestIsAnswered } from "../../properties/liveness/can-be-answered.ts";
+import {
+  everyRequestCanBeAnswered,
+  everyRequestIsAnswered,
+} from "../../models/replicated-log/properties/can-be-answered.ts";
 
 const { goal, unless, missing } = everyRequestCanBeAnswered;
 

@@ -1,5 +1,5 @@
 // Tests each consensus property on states that satisfy and violate it, including the evidence message.
-import { describe, expect, test } from "vitest";
+
 import {
   agreement,
   aValueIsChosen,
@@ -15,7 +15,8 @@ import {
   promisesNeverGoBack,
   twoProposersActive,
   validity,
-} from "../../properties/index.ts";
+} from "synod/properties";
+import { describe, expect, test } from "vitest";
 
 const decided = (by: string, value: string, slot?: number) => ({ by, value, ...(slot !== undefined && { slot }) });
 const cast = (acceptor: string, epoch: number, value: string) => ({ acceptor, epoch, value });

@@ -1,6 +1,7 @@
 // Tests the election termination properties on states that satisfy and violate them.
+
+import { electionsComeToAnEnd, progressIsPossible } from "synod/properties";
 import { expect, test } from "vitest";
-import { electionsComeToAnEnd, progressIsPossible } from "../../properties/index.ts";
 
 const servers = [
   { name: "server 0", epoch: 6, isActive: false, does: "waits" },

@@ -1,8 +1,8 @@
 // Tests the log execution properties, both for a single learner and for pairs of learners.
 import { describe, expect, test } from "vitest";
-import { exactlyOnce } from "../../properties/exactly-once-replies/exactly-once.ts";
-import { equalLogsEqualStates } from "../../properties/in-order-execution/equal-logs-equal-states.ts";
-import { executesInOrder } from "../../properties/in-order-execution/executes-in-order.ts";
+import { equalLogsEqualStates } from "../../models/replicated-log/properties/equal-logs-equal-states.ts";
+import { exactlyOnce } from "../../models/replicated-log/properties/exactly-once.ts";
+import { executesInOrder } from "../../models/replicated-log/properties/executes-in-order.ts";
 
 /** A learner that knows these requests by slot, and has executed some. */
 const learner = (

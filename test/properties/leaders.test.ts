@@ -1,5 +1,5 @@
 // Tests the leader properties on states that satisfy and violate them.
-import { describe, expect, test } from "vitest";
+
 import {
   leadsAnEpochOnce,
   leadsWithAQuorum,
@@ -7,7 +7,8 @@ import {
   oneLeaderPerEpoch,
   proposesWherePrepared,
   staysInWindow,
-} from "../../properties/index.ts";
+} from "synod/properties";
+import { describe, expect, test } from "vitest";
 
 const leader = {
   name: "server 1",

@@ -1,7 +1,6 @@
 // Compares the linearizability checker with brute force on small random histories, and tests it on histories that are
 // too long for brute force.
 import fc from "fast-check";
-import { describe, expect, test } from "vitest";
 import {
   appendLog,
   explain,
@@ -16,7 +15,8 @@ import {
   returned,
   type SequentialObject,
   type TimedOperation,
-} from "../../properties/index.ts";
+} from "synod/properties";
+import { describe, expect, test } from "vitest";
 import { endOf, isExplained, logCall, moments, recorded, registerCall, storeCall, withLie } from "./recorded.ts";
 
 function agreesWithBruteForce<State, Call, Result>(

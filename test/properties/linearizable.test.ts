@@ -1,6 +1,6 @@
 // Example-based linearizability tests. Each history has a few operations by two or three clients, written as a sequence
 // of calls and returns.
-import { describe, expect, test } from "vitest";
+
 import {
   appendLog,
   explain,
@@ -18,7 +18,8 @@ import {
   type StoreCall,
   type StoreResult,
   type TimedOperation,
-} from "../../properties/index.ts";
+} from "synod/properties";
+import { describe, expect, test } from "vitest";
 
 type Happening =
   | readonly [client: number, call: RegisterCall]

@@ -1,5 +1,5 @@
 // Tests the properties that compare learner states and client replies with a sequential execution of the log.
-import { describe, expect, test } from "vitest";
+
 import {
   cachesAreBounded,
   clientsGetTheirReplies,
@@ -13,7 +13,8 @@ import {
   repliesFollowFromLog,
   repliesFollowFromLogWhenSent,
   stateFollowsFromLog,
-} from "../../properties/index.ts";
+} from "synod/properties";
+import { describe, expect, test } from "vitest";
 
 /** An append-only list. Each request is named by its client and sequence number, and appends that name. */
 const meaning = {

@@ -1,6 +1,7 @@
 // New members must know the decisions made before the membership change was proposed.
+
+import { aNewcomerCatchesUpFirst, newMembersKnowThePast } from "synod/properties";
 import { expect, test } from "vitest";
-import { aNewcomerCatchesUpFirst, newMembersKnowThePast } from "../../properties/index.ts";
 
 const decision = { by: "A and C", slot: 0, epoch: 0, value: "a" };
 const changes = [{ members: ["A", "B", "D"], settled: 1 }];

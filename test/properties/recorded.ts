@@ -3,7 +3,7 @@
 // every subset of the operations.
 import fc from "fast-check";
 import { sameValue } from "synod";
-import type { LogCall, RegisterCall, SequentialObject, StoreCall, TimedOperation } from "../../properties/index.ts";
+import type { LogCall, RegisterCall, SequentialObject, StoreCall, TimedOperation } from "synod/properties";
 
 const letter = fc.constantFrom("a", "b");
 

@@ -1,6 +1,6 @@
 // A server that has lost its disk must not promise or vote while it recovers, and is not bound by an earlier promise
 // until it has relearned it.
-import { describe, expect, test } from "vitest";
+
 import {
   aPromiseOutlivesItsAcceptor,
   aRecoveredServerIsCounted,
@@ -9,7 +9,8 @@ import {
   aVoteOutlivesItsAcceptor,
   leadsWithAQuorum,
   recoversInSilence,
-} from "../../properties/index.ts";
+} from "synod/properties";
+import { describe, expect, test } from "vitest";
 
 const replica = (incarnation: number, isRecovering: boolean, executed = 0) => ({
   name: "A",

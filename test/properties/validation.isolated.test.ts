@@ -9,11 +9,11 @@ import {
   judgeHistory,
   keyValueStore,
   linearizable,
-  logsArePrefixes,
   quorumsOf,
   register,
 } from "synod/properties";
 import { afterEach, expect, test, vi } from "vitest";
+import { logsArePrefixes } from "../../models/multi-paxos/properties/same-order.ts";
 
 afterEach(() => vi.restoreAllMocks());
 

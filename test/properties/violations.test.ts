@@ -1,7 +1,9 @@
 // No seeded bug violates these invariants, so each is shown a state that does.
-import { backlogsAreBounded, deletesWhatOthersCover } from "synod/properties";
+
 import { expect, test } from "vitest";
+import { backlogsAreBounded } from "../../models/multi-paxos/properties/backlogs.ts";
 import { raft } from "../../models/raft/index.ts";
+import { deletesWhatOthersCover } from "../../models/replicated-log/properties/truncates-behind-snapshot.ts";
 import { stateOf } from "../steps.ts";
 
 test("backlogs-are-bounded rejects a backlog beyond its limit", () => {

@@ -1,10 +1,7 @@
 // Tests the properties that apply to stopped servers and quiescent states.
+
+import { acknowledgedRequestsOutliveServers, destroyedServersRecover, logsAreBoundedWhenQuiet } from "synod/properties";
 import { describe, expect, test } from "vitest";
-import {
-  acknowledgedRequestsOutliveServers,
-  destroyedServersRecover,
-  logsAreBoundedWhenQuiet,
-} from "../../properties/index.ts";
 
 describe("acknowledged requests outlive servers", () => {
   const replicas = (recovering = "") => ["A", "B", "C"].map((name) => ({ name, isRecovering: name === recovering }));

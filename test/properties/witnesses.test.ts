@@ -1,5 +1,5 @@
 // Tests each witness on states that reach it and states that do not.
-import { describe, expect, test } from "vitest";
+
 import {
   aLaterSlotIsChosenFirst,
   aLeaderGivesUpItsProposals,
@@ -12,7 +12,8 @@ import {
   requestsAreChosenOutOfOrder,
   theThirdEpochIsLed,
   twoLeadersAtOnce,
-} from "../../properties/index.ts";
+} from "synod/properties";
+import { describe, expect, test } from "vitest";
 
 const chosen = (slot: number, value: string, epoch = 0) => ({ by: "A and B", slot, value, epoch });
 const proposed = (slot: number, value: string, epoch = 0, by = "A") => ({ by, slot, value, epoch });

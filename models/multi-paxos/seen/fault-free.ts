@@ -3,8 +3,9 @@
  * runs get more epochs than the search can use up, so that a leader can always be elected.
  */
 import { type Address, faultFreeRuns, type System, sharedBy } from "synod";
-import type { Elected, QuietReplica } from "synod/properties";
 import type { Options } from "../parameters.ts";
+import type { Elected } from "../properties/acknowledged-requests-outlive-servers.ts";
+import type { QuietReplica } from "../properties/when-quiet.ts";
 import { neededFor, reachedBy } from "../snapshots/truncation.ts";
 import { type MultiPaxosState, type MultiPaxosView, viewOf } from "./view.ts";
 

@@ -1,6 +1,6 @@
 /** The intermediate goals of staged searches. In each, a message in flight could mislead its receiver. */
 import { type Property, sometimes } from "synod";
-import { aPromiseOutlivesItsAcceptor, aVoteOutlivesItsAcceptor } from "synod/properties";
+import { aPromiseOutlivesItsAcceptor, aVoteOutlivesItsAcceptor } from "../properties/recovers-in-silence.ts";
 import type { MultiPaxosView } from "./view.ts";
 
 const aPrepareOutlivesItsLeader = sometimes<MultiPaxosView>(

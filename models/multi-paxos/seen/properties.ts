@@ -4,85 +4,94 @@
  */
 import type { Property, Sometimes } from "synod";
 import {
-  acknowledgedRequestsOutliveServers,
-  acknowledgedRequestsSurvive,
-  aFollowerCatchesUp,
   agreement,
-  aLaterSlotIsChosenFirst,
-  aLeaderGivesUpItsProposals,
-  aLeaderIsBehind,
-  aMinorityDecidesNothing,
-  aNewcomerCatchesUpFirst,
-  aNewMemberIsCounted,
-  aNoopIsChosen,
-  anEarlierVoteIsAdopted,
-  anInstalledCacheAnswers,
-  aRecoveredServerIsCounted,
-  aReplacedLearnerCatchesUp,
-  aReplyIsSentAgain,
-  aRequestIsAnswered,
-  aRequestIsChosenTwice,
-  aRequestIsExecuted,
-  aRequestIsKept,
-  aServerRecovers,
-  aSlotIsTooOld,
-  aSnapshotIsInstalled,
   aValueIsChosen,
-  backlogsAreBounded,
-  cachesAreBounded,
-  chosenIsRecoverable,
-  clientsGetTheirReplies,
-  clientsKeepCount,
-  deletesWhatOthersCover,
-  destroyedServersRecover,
-  equalLogsEqualStates,
-  everyRequestCanBeAnswered,
-  everyRequestIsAnswered,
-  exactlyOnce,
-  executesInOrder,
-  executesOnlyChosen,
-  keepsNoOldVotes,
-  keepsPromises,
-  keepsReplies,
-  laterProposalsCarryTheChosen,
   leadsAnEpochOnce,
-  leadsWithAQuorum,
   learnsOnlyChosen,
-  leavesNoGap,
   linearizable,
-  logsAreBounded,
-  logsAreBoundedWhenQuiet,
-  logsArePrefixes,
-  logsOnlyGrow,
-  type MortalityView,
   neverLearnsOtherwise,
-  newMembersKnowThePast,
   onceChosenAlwaysChosen,
   oneLeaderPerEpoch,
   oneValuePerEpoch,
   promisesNeverGoBack,
-  promisesReportTheirBase,
-  promisesTellAll,
-  promisesTellAllWhenSent,
-  proposalsAreSafe,
-  proposesWherePrepared,
-  type QuietView,
-  recoversInSilence,
+  votesOnlyForRequests,
+} from "synod/properties";
+import { cachesAreBounded } from "../../replicated-log/properties/bounded-caches.ts";
+import { everyRequestCanBeAnswered, everyRequestIsAnswered } from "../../replicated-log/properties/can-be-answered.ts";
+import { chosenIsRecoverable } from "../../replicated-log/properties/chosen-is-recoverable.ts";
+import { equalLogsEqualStates } from "../../replicated-log/properties/equal-logs-equal-states.ts";
+import { exactlyOnce } from "../../replicated-log/properties/exactly-once.ts";
+import { executesInOrder } from "../../replicated-log/properties/executes-in-order.ts";
+import { executesOnlyChosen } from "../../replicated-log/properties/executes-only-chosen.ts";
+import { keepsPromises } from "../../replicated-log/properties/keeps-promises.ts";
+import { keepsReplies } from "../../replicated-log/properties/keeps-replies.ts";
+import { laterProposalsCarryTheChosen } from "../../replicated-log/properties/later-proposals.ts";
+import {
+  aLeaderGivesUpItsProposals,
+  theThirdEpochIsLed,
+  twoLeadersAtOnce,
+} from "../../replicated-log/properties/leader-witnesses.ts";
+import {
+  clientsGetTheirReplies,
   repliesFollowFromLog,
   repliesFollowFromLogWhenSent,
+} from "../../replicated-log/properties/replies.ts";
+import {
+  aReplyIsSentAgain,
+  aRequestIsAnswered,
+  aRequestIsChosenTwice,
+  aRequestIsExecuted,
+} from "../../replicated-log/properties/request-witnesses.ts";
+import { proposalsAreSafe } from "../../replicated-log/properties/safe-proposals.ts";
+import {
+  aLaterSlotIsChosenFirst,
+  aNoopIsChosen,
+  anEarlierVoteIsAdopted,
   requestsAreChosenOutOfOrder,
-  snapshotsFollowFromLog,
-  stateFollowsFromLog,
-  staysInWindow,
-  theThirdEpochIsLed,
+} from "../../replicated-log/properties/slot-witnesses.ts";
+import { stateFollowsFromLog } from "../../replicated-log/properties/state-follows-from-log.ts";
+import {
+  deletesWhatOthersCover,
   truncatesBehindSnapshot,
-  twoLeadersAtOnce,
-  votesFollowTheChosen,
-  votesOnlyForRequests,
-  votesWereProposed,
-} from "synod/properties";
+} from "../../replicated-log/properties/truncates-behind-snapshot.ts";
 import { applications, inSequence } from "../application.ts";
 import type { Options } from "../parameters.ts";
+import {
+  acknowledgedRequestsOutliveServers,
+  type MortalityView,
+} from "../properties/acknowledged-requests-outlive-servers.ts";
+import { acknowledgedRequestsSurvive } from "../properties/acknowledged-requests-survive.ts";
+import { aRequestIsKept, backlogsAreBounded } from "../properties/backlogs.ts";
+import { clientsKeepCount } from "../properties/clients-keep-count.ts";
+import { keepsNoOldVotes } from "../properties/keeps-no-old-votes.ts";
+import { leadsWithAQuorum } from "../properties/leads-with-a-quorum.ts";
+import { logsAreBounded } from "../properties/logs-are-bounded.ts";
+import { logsOnlyGrow } from "../properties/logs-only-grow.ts";
+import { aNewcomerCatchesUpFirst, aNewMemberIsCounted } from "../properties/membership-witnesses.ts";
+import { aMinorityDecidesNothing } from "../properties/minority.ts";
+import { newMembersKnowThePast } from "../properties/new-members-know-the-past.ts";
+import { leavesNoGap } from "../properties/no-gaps.ts";
+import { promisesReportTheirBase } from "../properties/promises-report-their-base.ts";
+import { promisesTellAll, promisesTellAllWhenSent } from "../properties/promises-tell-all.ts";
+import {
+  aRecoveredServerIsCounted,
+  aReplacedLearnerCatchesUp,
+  aServerRecovers,
+  recoversInSilence,
+} from "../properties/recovers-in-silence.ts";
+import { logsArePrefixes } from "../properties/same-order.ts";
+import {
+  aFollowerCatchesUp,
+  aLeaderIsBehind,
+  anInstalledCacheAnswers,
+  aSlotIsTooOld,
+  aSnapshotIsInstalled,
+} from "../properties/snapshot-witnesses.ts";
+import { snapshotsFollowFromLog } from "../properties/snapshots-follow-from-log.ts";
+import { proposesWherePrepared, staysInWindow } from "../properties/stays-in-window.ts";
+import { votesFollowTheChosen } from "../properties/votes-follow-the-chosen.ts";
+import { votesWereProposed } from "../properties/votes-were-proposed.ts";
+import { destroyedServersRecover, logsAreBoundedWhenQuiet, type QuietView } from "../properties/when-quiet.ts";
 import { canAnswerAll } from "./resources.ts";
 import type { MultiPaxosView } from "./view.ts";
 

@@ -1,8 +1,9 @@
 /** The view of in-flight messages that properties read. */
 import type { Address, InFlight } from "synod";
-import type { PromiseInFlight, ReplyInFlight } from "synod/properties";
+import type { ReplyInFlight } from "../../replicated-log/properties/replies.ts";
 import type { AnyMessage } from "../every-layer.ts";
 import type { Options } from "../parameters.ts";
+import type { PromiseInFlight } from "../properties/promises-tell-all.ts";
 import { clientAt, idOf, nameOf } from "../value.ts";
 import { readable } from "./decisions.ts";
 

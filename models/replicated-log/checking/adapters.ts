@@ -1,7 +1,8 @@
 /** Adapts the log's view to the views that the properties in guarantees.ts are written against. */
 import { sharedBy } from "synod";
-import type { RecoverabilityView, TruncationView } from "synod/properties";
 import { majority } from "../../basic-paxos/quorum.ts";
+import type { RecoverabilityView } from "../properties/chosen-is-recoverable.ts";
+import type { TruncationView } from "../properties/truncates-behind-snapshot.ts";
 import { losesVotes, type Options } from "./parameters.ts";
 import { referenceOf } from "./reference.ts";
 import { nameOf, requestIn } from "./values.ts";

@@ -1,17 +1,12 @@
 /** The properties of the replicated log, and the witnesses that guard against a vacuous pass. */
 import { always, sometimes, violation } from "synod";
-import {
-  aLaterSlotIsChosenFirst,
-  aNoopIsChosen,
-  anEarlierVoteIsAdopted,
-  aRequestIsAnswered,
-  aValueIsChosen,
-  cachesAreBounded,
-  everyRequestCanBeAnswered,
-  everyRequestIsAnswered,
-  twoLeadersAtOnce,
-} from "synod/properties";
+import { aValueIsChosen } from "synod/properties";
 import { guaranteesIn, type Properties } from "../guarantees.ts";
+import { cachesAreBounded } from "../properties/bounded-caches.ts";
+import { everyRequestCanBeAnswered, everyRequestIsAnswered } from "../properties/can-be-answered.ts";
+import { twoLeadersAtOnce } from "../properties/leader-witnesses.ts";
+import { aRequestIsAnswered } from "../properties/request-witnesses.ts";
+import { aLaterSlotIsChosenFirst, aNoopIsChosen, anEarlierVoteIsAdopted } from "../properties/slot-witnesses.ts";
 import { has, type Options } from "./parameters.ts";
 import { safeguardsIn } from "./safeguards.ts";
 import { terminationIn } from "./termination.ts";

@@ -3,17 +3,14 @@
  * decisions would take more clients, more leaders and a much larger search.
  */
 import { alwaysEach, stepEach, violation } from "synod";
-import {
-  keepsPromises,
-  laterProposalsCarryTheChosen,
-  oneValuePerEpoch,
-  promisesNeverGoBack,
-  proposalsAreSafe,
-} from "synod/properties";
+import { oneValuePerEpoch, promisesNeverGoBack } from "synod/properties";
 import { ownerOf } from "../../basic-paxos/epoch.ts";
 import { majority } from "../../basic-paxos/quorum.ts";
 import { NOOP } from "../../paxos/messages.ts";
 import type { Properties } from "../guarantees.ts";
+import { keepsPromises } from "../properties/keeps-promises.ts";
+import { laterProposalsCarryTheChosen } from "../properties/later-proposals.ts";
+import { proposalsAreSafe } from "../properties/safe-proposals.ts";
 import { has, losesVotes, type Options } from "./parameters.ts";
 import { nameOf, requestIn } from "./values.ts";
 import type { LogView, ServerView } from "./view.ts";

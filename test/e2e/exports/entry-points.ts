@@ -31,7 +31,7 @@ interface Export {
   readonly isDeprecated?: boolean;
 }
 
-/** Throws for an `export *` from anything but the deprecations, since it would release whatever its file gains. */
+/** Throws for an `export *` from anything but a list of exports, since it would release whatever its file gains. */
 export function exportsOf(source: URL): Export[] {
   const { program } = parse(readFileSync(source, "utf8"), { sourceType: "module", plugins: ["typescript"] });
   return program.body.flatMap((statement): Export[] => {
@@ -39,6 +39,7 @@ export function exportsOf(source: URL): Export[] {
     if (statement.type === "ExportDefaultDeclaration") return [{ name: "default", isType: false }];
     if (statement.type !== "ExportAllDeclaration") return [];
     const from = statement.source.value;
+    if (from === "../../properties/index.ts") return exportsOf(new URL(from, source));
     if (from !== "./deprecated.ts") throw new Error(`${source} must list the exports of ${from} by name`);
     return exportsOf(new URL(from, source)).map((each) => ({ ...each, isDeprecated: true }));
   });

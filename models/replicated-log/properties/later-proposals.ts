@@ -3,9 +3,9 @@
  * proposal, before anyone votes for the conflicting value.
  */
 import { always, violation } from "synod";
-import { bySlot } from "../shared/by-slot.ts";
-import { type Decision, inSlot, sentence } from "./decision.ts";
-import type { Proposal } from "./one-value-per-epoch.ts";
+import { type Decision, inSlot, sentence } from "../../../properties/agreement/decision.ts";
+import type { Proposal } from "../../../properties/agreement/one-value-per-epoch.ts";
+import { bySlot } from "../../../properties/shared/by-slot.ts";
 
 /** The view read by `laterProposalsCarryTheChosen`. */
 export interface LaterProposalsView {

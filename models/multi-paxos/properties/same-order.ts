@@ -3,8 +3,8 @@
  * Agreeing on decisions would be useless without it.
  */
 import { alwaysEach, violation } from "synod";
-import type { Logger } from "../shared/logger.ts";
-import { pairsOf } from "../shared/pairs.ts";
+import { pairsOf } from "../../../properties/shared/pairs.ts";
+import type { Logger } from "../../replicated-log/properties/logger.ts";
 
 /** Invariant: of any two logs of executed requests, one is a prefix of the other. */
 export const logsArePrefixes = alwaysEach<{ readonly learners: readonly Logger[] }, readonly [Logger, Logger]>(

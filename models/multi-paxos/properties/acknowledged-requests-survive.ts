@@ -4,9 +4,9 @@
  * The request must appear in that log exactly once.
  */
 import { alwaysEach, violation } from "synod";
-import type { LogMeaning } from "../in-order-execution/replay.ts";
-import { isExecuted, type ReplyCache } from "../in-order-execution/state-follows-from-log.ts";
-import { namesOf, quorumsOf } from "../shared/quorums.ts";
+import { namesOf, quorumsOf } from "../../../properties/shared/quorums.ts";
+import type { LogMeaning } from "../../../properties/shared/replay.ts";
+import { isExecuted, type ReplyCache } from "../../replicated-log/properties/state-follows-from-log.ts";
 
 /** The state that a replica would report to a new leader. */
 export interface SurvivingReplica {

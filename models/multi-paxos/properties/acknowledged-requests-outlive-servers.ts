@@ -4,7 +4,7 @@
  * from each state. For a version that only inspects the state, see acknowledged-requests-survive.ts.
  */
 import { alwaysEach, violation } from "synod";
-import { namesOf, quorumsOf } from "../shared/quorums.ts";
+import { namesOf, quorumsOf } from "../../../properties/shared/quorums.ts";
 
 /** A replica that may stop permanently. */
 export interface MortalReplica {

@@ -3,7 +3,7 @@
  * because it can relearn the rest. Losing any other part of the log would leave its state inconsistent with the log.
  */
 import { stepEach, violation } from "synod";
-import type { Logger } from "../shared/logger.ts";
+import type { Logger } from "../../replicated-log/properties/logger.ts";
 
 /** A learner with its log and its snapshot position. */
 export interface GrowingLearner extends Logger {

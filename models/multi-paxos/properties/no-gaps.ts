@@ -3,7 +3,7 @@
  * forever and block the execution of all later slots.
  */
 import { alwaysEach, violation } from "synod";
-import { bySlot } from "../shared/by-slot.ts";
+import { bySlot } from "../../../properties/shared/by-slot.ts";
 
 /** A leader with its proposals and its windows. */
 export interface ProposingLeader {

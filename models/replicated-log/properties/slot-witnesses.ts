@@ -3,10 +3,10 @@
  * noops that fill gaps. Without them, a check of Multi-Paxos might exercise nothing beyond basic Paxos.
  */
 import { sometimes } from "synod";
-import type { Decision } from "../agreement/decision.ts";
-import type { Proposal } from "../agreement/one-value-per-epoch.ts";
-import { NOOP } from "../in-order-execution/replay.ts";
-import { bySlot } from "../shared/by-slot.ts";
+import type { Decision } from "../../../properties/agreement/decision.ts";
+import type { Proposal } from "../../../properties/agreement/one-value-per-epoch.ts";
+import { bySlot } from "../../../properties/shared/by-slot.ts";
+import { NOOP } from "../../../properties/shared/replay.ts";
 
 interface ChosenView {
   /** The decisions implied by all votes ever cast, with their epochs. */

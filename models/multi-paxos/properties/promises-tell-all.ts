@@ -3,7 +3,7 @@
  * it is sent. A single omitted vote could be the only visible trace of a decision.
  */
 import { alwaysEach, stepEach, violation } from "synod";
-import { isSameVote, type SlotVote, type Voter, voteText } from "../shared/slot-vote.ts";
+import { isSameVote, type SlotVote, type Voter, voteText } from "../../../properties/shared/slot-vote.ts";
 
 /** A promise in flight to a leader. */
 export interface PromiseInFlight {

@@ -3,7 +3,7 @@
  * Otherwise two learners that received the decisions in different orders would end up in different states.
  */
 import { alwaysEach, violation } from "synod";
-import type { ExecutionView, Executor } from "../exactly-once-replies/exactly-once.ts";
+import type { ExecutionView, Executor } from "./exactly-once.ts";
 
 /** Invariant: a slot is executed only after all earlier slots. */
 export const executesInOrder = alwaysEach<ExecutionView, Executor>(

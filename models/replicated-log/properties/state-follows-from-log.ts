@@ -3,7 +3,7 @@
  * between learners, this also catches a bug that affects all of them equally.
  */
 import { alwaysEach, type Finding, violation } from "synod";
-import { type LogMeaning, replay } from "./replay.ts";
+import { type LogMeaning, replay } from "../../../properties/shared/replay.ts";
 
 /** A learner's cached replies for one client. */
 export interface ReplyCache {

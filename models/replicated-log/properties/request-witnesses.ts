@@ -3,10 +3,10 @@
  * request is ever duplicated.
  */
 import { sometimes } from "synod";
-import type { Decision } from "../agreement/decision.ts";
-import type { ReplyInFlight } from "../exactly-once-replies/replies.ts";
-import type { LogMeaning } from "../in-order-execution/replay.ts";
-import type { Logger } from "../shared/logger.ts";
+import type { Decision } from "../../../properties/agreement/decision.ts";
+import type { LogMeaning } from "../../../properties/shared/replay.ts";
+import type { Logger } from "./logger.ts";
+import type { ReplyInFlight } from "./replies.ts";
 
 /** Witness: some learner executes a request, so the ordering properties are not vacuous. */
 export const aRequestIsExecuted = sometimes<{ readonly learners: readonly Pick<Logger, "log">[] }>(

@@ -3,7 +3,7 @@
  * for before. Messages that it sent before the loss may still arrive, but it sends no new promises or votes.
  */
 import { sometimes, stepEach, violation } from "synod";
-import { isSameVote, type SlotVote } from "../shared/slot-vote.ts";
+import { isSameVote, type SlotVote } from "../../../properties/shared/slot-vote.ts";
 
 /** A replica that may be recovering from a disk loss. */
 export interface RecoveringReplica {

@@ -3,9 +3,13 @@
  * cache. Both matter, because a server that installs the snapshot has no other source for them.
  */
 import { alwaysEach, violation } from "synod";
-import type { Decision } from "../agreement/decision.ts";
-import { type LogMeaning, replay } from "../in-order-execution/replay.ts";
-import { differenceFromReplay, isExecuted, type ReplyCache } from "../in-order-execution/state-follows-from-log.ts";
+import type { Decision } from "../../../properties/agreement/decision.ts";
+import { type LogMeaning, replay } from "../../../properties/shared/replay.ts";
+import {
+  differenceFromReplay,
+  isExecuted,
+  type ReplyCache,
+} from "../../replicated-log/properties/state-follows-from-log.ts";
 
 /** A replica with its latest snapshot. */
 export interface SnapshotHolder {

@@ -3,8 +3,8 @@
  * to be executed again or never answered.
  */
 import { alwaysEach, violation } from "synod";
-import { type LogMeaning, replay } from "../in-order-execution/replay.ts";
-import { executedBy, type ReplayableLearner } from "../in-order-execution/state-follows-from-log.ts";
+import { type LogMeaning, replay } from "../../../properties/shared/replay.ts";
+import { executedBy, type ReplayableLearner } from "./state-follows-from-log.ts";
 
 type CachingLearner = Pick<ReplayableLearner, "name" | "executed" | "learned" | "caches">;
 

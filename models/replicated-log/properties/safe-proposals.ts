@@ -4,10 +4,10 @@
  * and the quorum's latest vote, if any, is for the proposed value.
  */
 import { step, violation } from "synod";
-import { newVotes, voteText } from "../shared/slot-vote.ts";
-import type { CastVote } from "./chosen.ts";
-import { inSlot } from "./decision.ts";
-import type { Proposal } from "./one-value-per-epoch.ts";
+import type { CastVote } from "../../../properties/agreement/chosen.ts";
+import { inSlot } from "../../../properties/agreement/decision.ts";
+import type { Proposal } from "../../../properties/agreement/one-value-per-epoch.ts";
+import { newVotes, voteText } from "../../../properties/shared/slot-vote.ts";
 
 /** The view read by `proposalsAreSafe`. */
 export interface SafetyView {
