@@ -15,7 +15,7 @@ import {
   widest,
 } from "./parts/layout.ts";
 import { type Found, isOfRuns, type Result, statusOf } from "./run.ts";
-import { lostShortcutTexts, runsMade } from "./shortcuts.ts";
+import { lostShortcutTexts, runsText } from "./shortcuts.ts";
 import { cutText, externalLines, warningLines } from "./text.ts";
 
 const HEADINGS = {
@@ -81,7 +81,7 @@ function cellsOf({ result, about: [, description] = ["", ""] }: Found) {
     return { verdict: words, about, size: `${statesText(result)}${result.reduction ? ", reduced" : ""}` };
   const verdict =
     result.startsFrom === undefined ? "no failure" : `no failure from ${printable(result.startsFrom, 100)}`;
-  return { verdict, about, size: plural(runsMade(result), "run") };
+  return { verdict, about, size: runsText(result) };
 }
 
 function remarkLines(result: Result, layout: Layout): string[] {

@@ -65,7 +65,7 @@ test("a seed gives the same report of a pass", async () => {
     "✓ key  no failure in 21 runs  with serves=first returns=true
         seed 1
         19,261 steps · 167 states
-        20 runs checked in every step, and 1 sampled in the simulator
+        20 batches: 20 runs checked in every step, and 1 sampled in the simulator
         0.00 s · N steps/s · N MB
         13 of 21 runs cut off after up to 4,000 steps
         · the-first-gets-in

@@ -91,7 +91,7 @@ test("a property that the simulator has given up is checked in every further run
 test("the report counts as checked only the runs that were on the walk", async () => {
   const result = await simulate(stream({ runs: 4 }, positive), { seed: 1 });
   expect(result).toMatchObject({ runs: 4, inPlace: { repeated: 1, alone: 2 } });
-  expect(simulatorText(result)).toMatch(/^2 runs checked in every step/);
+  expect(simulatorText(result)).toMatch(/^4 batches: 2 runs checked in every step/);
 });
 
 test("`lasting` does not keep the simulator from trying `recovers`", async () => {

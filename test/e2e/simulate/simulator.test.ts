@@ -225,7 +225,7 @@ test("a pass counts its runs too, and they leave the other runs as they are", as
   expect(without).toEqual({ steps: usual?.steps, simulated: 0 });
   expect(runs).toBeGreaterThan(0);
   expect(accountOf(result).words).toBe(`no failure in ${6 + runs} runs`);
-  expect(simulatorText(result)).toBe(`6 runs checked in every step, and ${runs} sampled in the simulator`);
+  expect(simulatorText(result)).toBe(`6 batches: 6 runs checked in every step, and ${runs} sampled in the simulator`);
 });
 
 test("a model that cannot use it is told why", async () => {

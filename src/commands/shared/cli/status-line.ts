@@ -115,7 +115,7 @@ function figuresOf(covered: Covered, elapsed: number): string {
     const goal = of === undefined ? "" : ` of ${rough(of)}`;
     // States are counted only when a round ends.
     const counted = states === 0 ? "" : `  ${rough(states)} states`;
-    return `${rough(runs)}${goal} runs  ${rough(steps / elapsed)} steps/s${counted}  ${usage}`;
+    return `${rough(runs)}${goal} batches  ${rough(steps / elapsed)} steps/s${counted}  ${usage}`;
   }
   const { distinct, zones, frontier, depth, guided } = covered;
   const states = `${count(distinct)} states${zones === undefined ? "" : `  ${rough(zones)} zones`}`;
