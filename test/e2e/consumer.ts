@@ -68,5 +68,5 @@ export const counted = () => expect(primaryBackup({ backups: 1 })).toHaveStates(
 export function testOfRuns(): string {
   const page = readFileSync(join(consumer, "node_modules/synod/docs/guides/testing.md"), "utf8");
   const example = page.split("```ts file=runs.test.ts\n")[1]?.split("```")[0] ?? "";
-  return example.replace('"drawn"', '"duel"');
+  return example.replace('"drawn"', '"duel"').replace("./paxos/model.js", "synod/models/paxos");
 }

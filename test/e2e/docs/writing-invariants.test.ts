@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { IN_REPOSITORY, temporaryFolder } from "../../folder.ts";
+import { run } from "../../run-cli.ts";
 import { installedIn, programOfNpx, typeErrorsIn } from "../installed.ts";
 import { expectAsShown } from "../walkthrough.ts";
 
@@ -17,6 +18,7 @@ test.each(["writing-invariants", "liveness", "mutation-testing"])(
   { timeout: A_PROCESS_EACH },
   async (name) => {
     const folder = installedIn(temp, name);
+    if (name !== "mutation-testing") expect(await run(folder, ["init", "--paxos"])).toMatchObject({ code: 0 });
     await expectAsShown(join(guides, `${name}.md`), { folder, programOf: programOfNpx });
     expect(typeErrorsIn(folder, { module: "nodenext" }, ["*.ts"])).toBe("");
   },

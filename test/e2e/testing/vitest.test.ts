@@ -124,7 +124,7 @@ const DOCUMENTED = docs.split("```ts file=bug.test.ts\n")[1]?.split("```")[0] ??
 
 beforeAll(() => {
   scratch = new Scratch({
-    "bug.test.ts": DOCUMENTED,
+    "bug.test.ts": DOCUMENTED.replace("./paxos/model.js", "synod/models/paxos"),
     "catch-up.ts": MODEL,
     "passing.test.ts": PASSING,
     "failing.test.ts": FAILING,

@@ -1,4 +1,4 @@
-// Runs every command of docs/guides/editing-paxos.md in an empty project and compares the output.
+// Runs every command of docs/guides/editing-paxos.md and adding-reads.md in a new project and compares the output.
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,12 +6,15 @@ import { expect, onTestFinished, test } from "vitest";
 import { installedIn, programOfNpx, typeErrorsIn } from "../../e2e/installed.ts";
 import { expectAsShown } from "../../e2e/walkthrough.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../../folder.ts";
+import { run } from "../../run-cli.ts";
 
-const page = join(import.meta.dirname, "../../../docs/guides/editing-paxos.md");
+const guides = join(import.meta.dirname, "../../../docs/guides");
 const folder = installedIn(temporaryFolder("editing-paxos", IN_REPOSITORY), "my-paxos");
 
-test("the guide shows what its commands print, and has no type errors", async () => {
-  await expectAsShown(page, { folder, programOf: programOfNpx });
+test("the guides show what their commands print, and have no type errors", async () => {
+  expect(await run(folder, ["init", "--paxos"])).toMatchObject({ code: 0 });
+  for (const page of ["editing-paxos.md", "adding-reads.md"])
+    await expectAsShown(join(guides, page), { folder, programOf: programOfNpx });
   expect(typeErrorsIn(folder, { module: "nodenext" }, ["paxos"])).toBe("");
 });
 
