@@ -243,9 +243,9 @@ export {
   executesOnlyChosen,
 } from "../../models/replicated-log/properties/executes-only-chosen.ts";
 export {
-  /** @deprecated Use the lemmas of `synod init --paxos`, or `logLemmas`. */
+  /** @deprecated Use `promises-are-kept` and `proposals-are-safe` of `synod init --paxos`, or `logLemmas`. */
   keepsPromises,
-  /** @deprecated Use the lemmas of `synod init --paxos`, or `logLemmas`. */
+  /** @deprecated Use `promises-are-kept` and `proposals-are-safe` of `synod init --paxos`, or `logLemmas`. */
   type VotersView,
 } from "../../models/replicated-log/properties/keeps-promises.ts";
 export {
@@ -255,9 +255,9 @@ export {
   keepsReplies,
 } from "../../models/replicated-log/properties/keeps-replies.ts";
 export {
-  /** @deprecated Use the lemmas of `synod init --paxos`, or `logLemmas`. */
+  /** @deprecated Use `promises-are-kept` and `proposals-are-safe` of `synod init --paxos`, or `logLemmas`. */
   type LaterProposalsView,
-  /** @deprecated Use the lemmas of `synod init --paxos`, or `logLemmas`. */
+  /** @deprecated Use `promises-are-kept` and `proposals-are-safe` of `synod init --paxos`, or `logLemmas`. */
   laterProposalsCarryTheChosen,
 } from "../../models/replicated-log/properties/later-proposals.ts";
 export {
@@ -311,9 +311,9 @@ export {
   type ReturnedRequestsView,
 } from "../../models/replicated-log/properties/request-witnesses.ts";
 export {
-  /** @deprecated Use the lemmas of `synod init --paxos`, or `logLemmas`. */
+  /** @deprecated Use `promises-are-kept` and `proposals-are-safe` of `synod init --paxos`, or `logLemmas`. */
   proposalsAreSafe,
-  /** @deprecated Use the lemmas of `synod init --paxos`, or `logLemmas`. */
+  /** @deprecated Use `promises-are-kept` and `proposals-are-safe` of `synod init --paxos`, or `logLemmas`. */
   type SafetyView,
 } from "../../models/replicated-log/properties/safe-proposals.ts";
 export {

@@ -7,6 +7,7 @@ import { SynodError } from "../errors.ts";
 import type { Configuration } from "./configuration.ts";
 import type { Named } from "./evidence.ts";
 import type { Property } from "./property.ts";
+import { isRefinement } from "./property-list.ts";
 import type { SkippedProperty } from "./unchecked.ts";
 
 interface Listing<State> {
@@ -14,26 +15,32 @@ interface Listing<State> {
   readonly skipped?: readonly SkippedProperty[];
 }
 
+const renamed = (name: string): string => `${name} (bundled)`;
+
 /**
  * Renames the properties that have the name of an added one, so that both are checked. Throws SYN006 instead if the
- * name is reserved, or if the user has written both and can rename either.
+ * name is reserved, or if the user has written both and can rename either. A refinement keeps its name too, because
+ * the names of its companions follow from it.
  */
 export function withNamesFreed<State, Model extends Listing<State>>(
   model: string,
   built: Model & Listing<State>,
   added: readonly Named[],
-  isReserved: (name: string) => boolean,
+  isReserved: (added: Named) => boolean,
 ): Model {
-  const isTaken = ({ name }: Named) => added.some((each) => each.name === name);
-  const isMovable = ({ name, isAdded, definedAt }: Named) =>
-    !isAdded && !isOwnDefinition(definedAt) && !isReserved(name);
-  const clash = built.properties.find((each) => isTaken(each) && !isMovable(each));
+  const isTaken = (name: string) => added.some((each) => each.name === name);
+  function isMovable(property: Property<never>): boolean {
+    const { name, isAdded, definedAt, companionOf } = property;
+    if (isAdded || isOwnDefinition(definedAt) || isRefinement(property) || companionOf !== undefined) return false;
+    return !isTaken(renamed(name)) && !added.some((each) => each.name === name && isReserved(each));
+  }
+  const clash = built.properties.find((each) => isTaken(each.name) && !isMovable(each));
   if (clash !== undefined)
     throw new SynodError("badDefinition", `${model} already has a property called ${clash.name}`, {
       hint: "Give the added property another name.",
     });
-  const moved = <Each extends Named>(property: Each): Each =>
-    isTaken(property) && isMovable(property) ? { ...property, name: `${property.name} (bundled)` } : property;
+  const moved = <Each extends Property<never>>(property: Each): Each =>
+    isTaken(property.name) && isMovable(property) ? { ...property, name: renamed(property.name) } : property;
   const skipped = built.skipped?.map((each) => ({ ...each, property: moved(each.property) }));
   return { ...built, properties: built.properties.map(moved), ...(skipped && { skipped }) };
 }

@@ -57,7 +57,7 @@ const isFile = (path: string): boolean =>
   orUndefined(() => statSync(path, { throwIfNoEntry: false })?.isFile()) === true;
 
 function candidatesFor(importer: string, specifier: string): string[] {
-  if (specifier === "synod/properties") return [join(PACKAGE, "properties", "index.ts")];
+  if (specifier === "synod/properties") return [join(PACKAGE, "entries", "properties", "index.ts")];
   if (specifier.startsWith("synod/models/")) return [join(PACKAGE, specifier.slice("synod/".length), "model.ts")];
   if (!specifier.startsWith(".")) return [];
   const path = join(dirname(importer), specifier);

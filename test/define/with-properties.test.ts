@@ -3,6 +3,7 @@ import { always, check, type Property, shrink, simulate, violation } from "synod
 import { type MultiPaxosView, multiPaxos } from "synod/models/multi-paxos";
 import { paxos } from "synod/models/paxos";
 import { raft } from "synod/models/raft";
+import { voting } from "synod/models/voting";
 import { logModel } from "synod/properties";
 import { expect, expectTypeOf, test } from "vitest";
 import { server } from "../../starter/raft/server.ts";
@@ -96,4 +97,14 @@ test("a seeded bug of a logModel can expect the user's property, whose name a le
   });
   const names = namesOf(log.withProperties(mine).configured("bug"));
   expect(names.filter((name) => name.startsWith(mine.name))).toEqual(["matches-are-true (bundled)", mine.name]);
+});
+
+test.each([
+  ["a refinement's companion", () => voting.withProperties(always("refines-consensus-advances", () => undefined))()],
+  [
+    "the renamed property",
+    () => paxos.withProperties(["agreement", "agreement (bundled)"].map((name) => always(name, () => undefined)))(),
+  ],
+])("the name of %s is refused", (_, build) => {
+  expect(build).toThrow("already has a property called");
 });
