@@ -23,6 +23,7 @@ import { exceptionTraceOf, nearLine } from "../report/trace/trace-of.ts";
 import { ModelError, type Reevaluated, reevaluate, subjectOf, withCurrentVerdict } from "../trace/exception.ts";
 import { type Execution, executionsOf } from "../trace/executions.ts";
 import { KEPT } from "../trace/kept.ts";
+import { requireNamesake, withPresentName } from "../trace/namesakes.ts";
 import { divertConsole } from "../trace/printed.ts";
 import { missingFromSystem } from "../trace/renamed.ts";
 import type { ReplayedStep } from "../trace/replay.ts";
@@ -230,7 +231,8 @@ export async function traceNamed(command: string, folder: string, options: Optio
   const model = withAdditions(modelNamed(models, folder, word), await additionsIn(folder, options.with));
   const whole: Checkable = { ...model({ ...trace.parameters, ...options.set }), name: trace.model };
   requireAdded(whole, trace, options);
-  const current = withCurrentVerdict(whole, trace);
+  requireNamesake(whole, trace);
+  const current = withCurrentVerdict(whole, withPresentName(whole, trace));
   return { path, file, with: options.with, trace: current, model, whole, subject: subjectOf(whole, current) };
 }
 

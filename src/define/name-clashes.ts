@@ -15,7 +15,7 @@ interface Listing<State> {
   readonly skipped?: readonly SkippedProperty[];
 }
 
-const renamed = (name: string): string => `${name} (bundled)`;
+export const bundledName = (name: string): string => `${name} (bundled)`;
 
 /**
  * Renames the properties that have the name of an added one, so that both are checked. Throws SYN006 instead if the
@@ -32,7 +32,7 @@ export function withNamesFreed<State, Model extends Listing<State>>(
   function isMovable(property: Property<never>): boolean {
     const { name, isAdded, definedAt, companionOf } = property;
     if (isAdded || isOwnDefinition(definedAt) || isRefinement(property) || companionOf !== undefined) return false;
-    return !isTaken(renamed(name)) && !added.some((each) => each.name === name && isReserved(each));
+    return !isTaken(bundledName(name)) && !added.some((each) => each.name === name && isReserved(each));
   }
   const clash = built.properties.find((each) => isTaken(each.name) && !isMovable(each));
   if (clash !== undefined)
@@ -40,7 +40,7 @@ export function withNamesFreed<State, Model extends Listing<State>>(
       hint: "Give the added property another name.",
     });
   const moved = <Each extends Property<never>>(property: Each): Each =>
-    isTaken(property.name) && isMovable(property) ? { ...property, name: renamed(property.name) } : property;
+    isTaken(property.name) && isMovable(property) ? { ...property, name: bundledName(property.name) } : property;
   const skipped = built.skipped?.map((each) => ({ ...each, property: moved(each.property) }));
   return { ...built, properties: built.properties.map(moved), ...(skipped && { skipped }) };
 }

@@ -199,7 +199,10 @@ export function subjectOf<State>(
 }
 
 /** The part of a trace that is needed to replay it. */
-export type FailingRun = Pick<Trace, "property" | "verdict" | "initial" | "steps" | "loop" | "random" | "with">;
+export type FailingRun = Pick<
+  Trace,
+  "property" | "verdict" | "initial" | "steps" | "loop" | "random" | "with" | "isOfAddedProperty"
+>;
 
 /**
  * Returns a trace as that of a violation, if its property threw when it was saved but is violated now. Otherwise its

@@ -21,6 +21,7 @@ import { reasonOf, SynodError } from "../errors.ts";
 import { canonicalText } from "../values/value.ts";
 import { type FailingRun, reevaluate, subjectOf, withCurrentVerdict } from "./exception.ts";
 import { KEPT, type Keeper, keepersFor, rebased } from "./kept.ts";
+import { requireNamesake } from "./namesakes.ts";
 import { missingFromSystem, renamedParameters } from "./renamed.ts";
 import type { Replay } from "./replay.ts";
 import { readTrace, type Trace } from "./trace-file.ts";
@@ -204,6 +205,7 @@ export const baseOf = (name: string): string => name.split("/")[0] ?? name;
 export function retry<State>(model: Checkable<State>, { path, trace }: { path: string; trace: FailingRun }): Retried {
   const known = { path, property: trace.property };
   try {
+    requireNamesake(model, trace);
     const current = withCurrentVerdict(model, trace);
     const { initial, run, evidence, exception } = reevaluate(model, subjectOf(model, current), current);
     if (exception !== undefined) throw exception;

@@ -75,7 +75,7 @@ export async function initCommand(terminal: Terminal, options: Options): Promise
     [`${manager.exec} synod check${manifest.hasOtherModels ? ` ${models}` : ""}`, starter.searched],
     [testCommand(project, manager.exec) ?? `${manager.exec} vitest run ${place.test}`, "run the test"],
     ...(scripts.verify && !scriptIn(project.manifest, "verify")
-      ? [[`${manager.name} run verify`, "run the whole job, with random runs"]]
+      ? [[`${manager.name} run verify`, "run the check, the tests and the type checker"]]
       : []),
   ];
   const paragraphs = [

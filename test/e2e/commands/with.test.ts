@@ -318,3 +318,23 @@ describe("synod.models", () => {
     expect(code).toBe(2);
   });
 });
+
+describe("an added property with the name of a bundled one", () => {
+  const SMALL = "check paxos/ --set servers=2 --set quorum=1 --property agreement --workers 1";
+  const projectWhere = (isBad: string) =>
+    projectWith({ "mine.ts": `export default ${invariant("agreement", isBad)};` }, "synod/models/paxos");
+
+  test("its failure does not count as fixed if --with is forgotten", async () => {
+    const synod = projectWhere("nodes.server[1].promised > 0");
+    const { text } = await synod(`${SMALL} --with mine.ts --save`);
+    const replayed = await synod(replayIn(text).replace(" --with mine.ts", ""));
+    expect([replayed.code, replayed.text]).toEqual([2, expect.stringContaining("Add --with mine.ts")]);
+    expect((await synod(SMALL)).text).not.toContain("fixed");
+  });
+
+  test("it does not make an earlier failure of the bundled one pass", async () => {
+    const synod = projectWhere("false");
+    const replayed = await synod(`${replayIn((await synod(SMALL)).text)} --with mine.ts`);
+    expect([replayed.code, replayed.text]).toEqual([1, expect.stringContaining("agreement (bundled)")]);
+  });
+});
