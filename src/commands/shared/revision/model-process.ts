@@ -25,7 +25,10 @@ const SLOWER = 4;
  * Parallel scavenger threads mostly wait for each other. Node 20 optimises a function after about a millisecond, which
  * takes a fifth of the CPU time of a short replay.
  */
-const V8_FLAGS = ["--no-parallel-scavenge", ...(process.version.startsWith("v20.") ? ["--interrupt-budget=1500000"] : [])];
+const V8_FLAGS = [
+  "--no-parallel-scavenge",
+  ...(process.version.startsWith("v20.") ? ["--interrupt-budget=1500000"] : []),
+];
 
 export class ModelProcess {
   private readonly model: ModelRequest;
