@@ -3,7 +3,7 @@
  * named violation or the named missed witness counts. A timeout, an uncaught error or a file that does not load shows
  * nothing about what a test or a property checks.
  */
-import { cpSync, existsSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { check, type Model } from "synod";
 import { expect, test } from "vitest";
@@ -93,6 +93,8 @@ export async function expectCaughtByProperty(fault: CaughtByProperty, parent: st
   const copy = mkdtempSync(join(parent, "copy-"));
   const [directory = ""] = model.file.split("/");
   cpSync(join(root, directory), join(copy, directory), { recursive: true });
+  // The properties beside the frozen models import their helpers from there.
+  if (directory === "models") symlinkSync(join(root, "properties"), join(copy, "properties"));
   writeFileSync(join(copy, fault.file), withEdit(textOf(copy, fault.file), fault));
 
   const { modelName, configurations, configured } = await load(model, copy);

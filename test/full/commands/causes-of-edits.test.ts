@@ -32,7 +32,8 @@ async function stepsThatProbe(folder: string, { argument }: Edit, path: string):
 
 async function outcomeOf(edit: Edit) {
   const { folder, commit, write, synod } = gitProject();
-  for (const name of ["models", "starter/protocols"]) cpSync(join(root, name), join(folder, name), { recursive: true });
+  for (const name of ["models", "properties", "starter/protocols"])
+    cpSync(join(root, name), join(folder, name), { recursive: true });
   commit();
   write({ [edit.file]: edited(edit) });
   const { code, stdout } = await synod(["check", edit.argument, "--workers", "1"], { COLUMNS: "200" });
