@@ -13,6 +13,7 @@ import { needsNoContinuation, type Property } from "../../define/property.ts";
 import { SECOND } from "../../engine/costs.ts";
 import { SynodError } from "../../errors.ts";
 import { eventText } from "../../trace/describe.ts";
+import { requireNamesake } from "../../trace/namesakes.ts";
 import { faultsWithoutBudget, missingNode } from "../../trace/renamed.ts";
 import type { Events } from "../../trace/retrace.ts";
 import { baseOf, otherFailure } from "../../trace/saved.ts";
@@ -23,7 +24,7 @@ import { Allowance } from "../allowance.ts";
 import { type CheckOptions, type Confining, MOST_EXTERNAL } from "../options.ts";
 
 /** A failing run, and the file that it was read from, if any. */
-export interface NearRun extends Events, Pick<Trace, "property" | "verdict" | "with"> {
+export interface NearRun extends Events, Pick<Trace, "property" | "verdict" | "with" | "isOfAddedProperty"> {
   readonly path?: string;
   /** The name of the model that the run was found in, if it is known. */
   readonly model?: string;
@@ -116,6 +117,7 @@ export function scopeOf(near: NearRun | undefined, level: number | undefined, al
  */
 function withPresentProperty<State>(run: NearRun, whole: Checkable<State>): NearRun {
   const { property, model, with: added, path = "" } = run;
+  requireNamesake(whole, run);
   if (run.verdict === "step threw" || whole.properties.some(({ name }) => name === property)) return run;
   const failure = added === undefined ? otherFailure(whole, { path, trace: run }, true) : undefined;
   if (failure !== undefined) return { ...run, property: failure.property };

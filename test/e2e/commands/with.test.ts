@@ -329,6 +329,8 @@ describe("an added property with the name of a bundled one", () => {
     const { text } = await synod(`${SMALL} --with mine.ts --save`);
     const replayed = await synod(replayIn(text).replace(" --with mine.ts", ""));
     expect([replayed.code, replayed.text]).toEqual([2, expect.stringContaining("Add --with mine.ts")]);
+    const near = await synod("check --near reports/traces/paxos.agreement.json --set quorum=0 --external 0");
+    expect([near.code, near.text]).toEqual([2, expect.stringContaining("Add --with mine.ts")]);
     expect((await synod(SMALL)).text).not.toContain("fixed");
   });
 
