@@ -23,7 +23,7 @@ import { exceptionTraceOf, nearLine } from "../report/trace/trace-of.ts";
 import { ModelError, type Reevaluated, reevaluate, subjectOf, withCurrentVerdict } from "../trace/exception.ts";
 import { type Execution, executionsOf } from "../trace/executions.ts";
 import { KEPT } from "../trace/kept.ts";
-import { requireNamesake, withPresentName } from "../trace/namesakes.ts";
+import { withPresentName } from "../trace/namesakes.ts";
 import { divertConsole } from "../trace/printed.ts";
 import { missingFromSystem } from "../trace/renamed.ts";
 import type { ReplayedStep } from "../trace/replay.ts";
@@ -230,9 +230,9 @@ export async function traceNamed(command: string, folder: string, options: Optio
   // The trace records every parameter, so it can be replayed even if its configuration no longer exists.
   const model = withAdditions(modelNamed(models, folder, word), await additionsIn(folder, options.with));
   const whole: Checkable = { ...model({ ...trace.parameters, ...options.set }), name: trace.model };
-  requireAdded(whole, trace, options);
-  requireNamesake(whole, trace);
-  const current = withCurrentVerdict(whole, withPresentName(whole, trace));
+  const named = withPresentName(whole, trace);
+  requireAdded(whole, named, options);
+  const current = withCurrentVerdict(whole, named);
   return { path, file, with: options.with, trace: current, model, whole, subject: subjectOf(whole, current) };
 }
 

@@ -141,7 +141,8 @@ export function replaysFor(
     if (!agreesWith(options.set, model, recorded.trace)) return [];
     if (!isInDoubt && isReplayedBy(searches, guessed, folder)) return [];
     const about = [model.about, "a saved failure"] as const;
-    const added = options.with.length > 0 && { with: options.with };
+    const addedNames = trace.isOfAddedProperty ? [trace.property] : [];
+    const added = options.with.length > 0 && { with: options.with, addedNames };
     const build = () => ({ ...builtFor(model, recorded, options.set), name });
     const entry = { name, file, ...added, about, replays, build, drawn: trace.drawn };
     if (isSelected(saved, options)) return { ...entry, ...drawsBehind(model, trace, name, options.set) };

@@ -21,7 +21,7 @@ import { reasonOf, SynodError } from "../errors.ts";
 import { canonicalText } from "../values/value.ts";
 import { type FailingRun, reevaluate, subjectOf, withCurrentVerdict } from "./exception.ts";
 import { KEPT, type Keeper, keepersFor, rebased } from "./kept.ts";
-import { requireNamesake } from "./namesakes.ts";
+import { withPresentName } from "./namesakes.ts";
 import { missingFromSystem, renamedParameters } from "./renamed.ts";
 import type { Replay } from "./replay.ts";
 import { readTrace, type Trace } from "./trace-file.ts";
@@ -119,7 +119,9 @@ function keptBy(keeper: Keeper, root: string, onError: OnError): SavedFailure[] 
  */
 export function retriedOn<State>(model: Checkable<State>, saved: readonly SavedFailure[], whole = model): Retried[] {
   if (model.draws !== undefined) return saved.flatMap((each) => retriedOnInstance(model, each, whole));
-  const own = saved.filter(({ trace }) => isAbout(trace, model));
+  const own = saved
+    .filter(({ trace }) => isAbout(trace, model))
+    .map(({ path, trace }) => ({ path, trace: withPresentName(whole, trace) }));
   return own.flatMap((each): Retried | [] => {
     const { trace } = each;
     const retried = retry(model, each);
@@ -205,7 +207,6 @@ export const baseOf = (name: string): string => name.split("/")[0] ?? name;
 export function retry<State>(model: Checkable<State>, { path, trace }: { path: string; trace: FailingRun }): Retried {
   const known = { path, property: trace.property };
   try {
-    requireNamesake(model, trace);
     const current = withCurrentVerdict(model, trace);
     const { initial, run, evidence, exception } = reevaluate(model, subjectOf(model, current), current);
     if (exception !== undefined) throw exception;

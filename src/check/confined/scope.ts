@@ -13,7 +13,7 @@ import { needsNoContinuation, type Property } from "../../define/property.ts";
 import { SECOND } from "../../engine/costs.ts";
 import { SynodError } from "../../errors.ts";
 import { eventText } from "../../trace/describe.ts";
-import { requireNamesake } from "../../trace/namesakes.ts";
+import { withPresentName } from "../../trace/namesakes.ts";
 import { faultsWithoutBudget, missingNode } from "../../trace/renamed.ts";
 import type { Events } from "../../trace/retrace.ts";
 import { baseOf, otherFailure } from "../../trace/saved.ts";
@@ -115,9 +115,9 @@ export function scopeOf(near: NearRun | undefined, level: number | undefined, al
  * Follows the renaming of a run's property. Throws SYN002 if the run violates no present one either: its own may have
  * been removed, and no search could then confirm a fix.
  */
-function withPresentProperty<State>(run: NearRun, whole: Checkable<State>): NearRun {
+function withPresentProperty<State>(given: NearRun, whole: Checkable<State>): NearRun {
+  const run = withPresentName(whole, given);
   const { property, model, with: added, path = "" } = run;
-  requireNamesake(whole, run);
   if (run.verdict === "step threw" || whole.properties.some(({ name }) => name === property)) return run;
   const failure = added === undefined ? otherFailure(whole, { path, trace: run }, true) : undefined;
   if (failure !== undefined) return { ...run, property: failure.property };

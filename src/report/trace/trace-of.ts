@@ -2,7 +2,6 @@
 
 import type { Counterexample } from "../../analysis/result.ts";
 import { quoted, withText } from "../../base/shell.ts";
-import { bundledName } from "../../define/name-clashes.ts";
 import type { ExceptionRun } from "../../trace/exception.ts";
 import { NOTHING_THROWS } from "../../trace/throwing.ts";
 import { type Files, fileName, savedSteps, type Trace, versionOf } from "../../trace/trace-file.ts";
@@ -11,16 +10,13 @@ import { type ErrorData, type Result, TOOL } from "../run.ts";
 
 type Origin = Files & Pick<Trace, "random" | "drawn">;
 
-type Listing = Partial<Record<"properties" | "unchecked", readonly { readonly name: string }[]>>;
-
 export function traceOf(
-  { name, parameters, properties = [], unchecked = [] }: Pick<Result, "name" | "parameters"> & Listing,
+  { name, parameters }: Pick<Result, "name" | "parameters">,
   run: Omit<Counterexample, "saved">,
   origin: Origin = {},
 ): Trace {
   const { property, evidence, initial, start, steps, loop } = run;
   const { random } = origin;
-  const hasNamesake = [...properties, ...unchecked].some((each) => each.name === bundledName(property));
   return {
     formatVersion: versionOf(run),
     tool: TOOL,
@@ -29,7 +25,6 @@ export function traceOf(
     ...(random && { random: { seed: random.seed, run: random.run, strategy: random.strategy } }),
     parameters: run.parameters ?? parameters,
     property,
-    ...(hasNamesake && { isOfAddedProperty: true }),
     verdict: "violated",
     evidence: writable(evidence),
     initial,

@@ -153,7 +153,10 @@ describe("traces", () => {
     const synod = projectWith(files);
     const merge = "merge reports/shard-1-of-2.json reports/shard-2-of-2.json";
     for (const part of [1, 2]) await synod(`check --with mine.ts --shard ${part}/2`);
-    expect((await synod(replayIn((await synod(merge)).text))).code).toBe(1);
+    const replay = replayIn((await synod(merge)).text);
+    expect((await synod(replay)).code).toBe(1);
+    const trace = JSON.parse(readFileSync(join(synod.folder, replay.split(" ")[1] ?? ""), "utf8"));
+    expect(trace.isOfAddedProperty).toBe(true);
     await synod("check --shard 2/2");
     expect((await synod(merge)).stderr).toContain("are not shards of the same check");
   });
@@ -320,23 +323,59 @@ describe("synod.models", () => {
 });
 
 describe("an added property with the name of a bundled one", () => {
-  const SMALL = "check paxos/ --set servers=2 --set quorum=1 --property agreement --workers 1";
+  const SMALL = "check paxos/ --set servers=2 --set requests=1 --set timeouts=1 --property agreement --workers 1";
+  const BROKEN = `${SMALL.replace("requests=1", "requests=2")} --set quorum=1`;
+  const HAS_PROMISED = "nodes.server[1].promised > 0";
+  const NEAR = "check --near reports/traces/paxos.agreement.json --external 0";
   const projectWhere = (isBad: string) =>
     projectWith({ "mine.ts": `export default ${invariant("agreement", isBad)};` }, "synod/models/paxos");
 
-  test("its failure does not count as fixed if --with is forgotten", async () => {
-    const synod = projectWhere("nodes.server[1].promised > 0");
+  test.each([
+    ["failure", HAS_PROMISED],
+    ["exception", `${HAS_PROMISED} && nodes.nobody[0]`],
+  ])("its %s does not count as fixed if --with is forgotten", async (_, isBad) => {
+    const synod = projectWhere(isBad);
     const { text } = await synod(`${SMALL} --with mine.ts --save`);
-    const replayed = await synod(replayIn(text).replace(" --with mine.ts", ""));
+    for (const command of [replayIn(text).replace(" --with mine.ts", ""), NEAR]) {
+      const forgotten = await synod(command);
+      expect([forgotten.code, forgotten.text]).toEqual([2, expect.stringContaining("Add --with mine.ts")]);
+    }
+    const checked = await synod(SMALL);
+    expect([checked.code, checked.text]).toEqual([0, expect.stringContaining("saved using --with mine.ts")]);
+    expect(checked.text).not.toContain("fixed");
+  });
+
+  test("its failure does not count as fixed if the model gains the name later", async () => {
+    const synod = projectWith({ "mine.ts": `export default ${WRONG};` });
+    const { text } = await synod("check lock/ --with mine.ts");
+    const gained = `import { lock } from "./lock.ts";
+      import { agreement } from "synod/properties";
+      import { defineModel } from "synod";
+      const bundled = { ...agreement, name: "one-at-a-time" };
+      export default defineModel({ name: "lock", about: "", parameters: lock.parameters,
+        build: (values) => ({ system: lock(values).system, properties: [bundled] }) });`;
+    writeFileSync(join(synod.folder, "gained.ts"), gained);
+    const replayed = await synod(replayIn(text).replace("--with mine.ts", "gained.ts"));
     expect([replayed.code, replayed.text]).toEqual([2, expect.stringContaining("Add --with mine.ts")]);
-    const near = await synod("check --near reports/traces/paxos.agreement.json --set quorum=0 --external 0");
-    expect([near.code, near.text]).toEqual([2, expect.stringContaining("Add --with mine.ts")]);
-    expect((await synod(SMALL)).text).not.toContain("fixed");
+  });
+
+  test("its trace still replays once the property is moved into the model", async () => {
+    const moved = `import { lock } from "./lock.ts";
+      import { defineModel } from "synod";
+      export default defineModel({ name: "lock", about: "", parameters: lock.parameters,
+        build: (values) => ({ system: lock(values).system, properties: [${WRONG}] }) });`;
+    const synod = projectWith({ "mine.ts": `export default ${WRONG};`, "moved.ts": moved });
+    const { text } = await synod("check lock/ --with mine.ts");
+    expect((await synod(replayIn(text).replace("--with mine.ts", "moved.ts"))).code).toBe(1);
   });
 
   test("it does not make an earlier failure of the bundled one pass", async () => {
     const synod = projectWhere("false");
-    const replayed = await synod(`${replayIn((await synod(SMALL)).text)} --with mine.ts`);
-    expect([replayed.code, replayed.text]).toEqual([1, expect.stringContaining("agreement (bundled)")]);
+    const { text } = await synod(`${BROKEN} --save`);
+    for (const command of [replayIn(text), NEAR]) {
+      const again = await synod(`${command} --with mine.ts`);
+      expect([again.code, again.text]).toEqual([1, expect.stringContaining("agreement (bundled)")]);
+    }
+    expect((await synod(`${BROKEN} --with mine.ts`)).text).not.toContain("fixed");
   });
 });

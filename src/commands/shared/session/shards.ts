@@ -36,6 +36,7 @@ export function shardReporter(
     name: each.name,
     file: each.file,
     with: each.with,
+    addedNames: each.addedNames,
     drawn: each.drawn,
     runs: each.runs,
   }));

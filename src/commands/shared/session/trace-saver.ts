@@ -28,6 +28,7 @@ import type { keepFailure } from "../../../shrink/keep.ts";
 import { digestOf } from "../../../trace/encoding.ts";
 import { type ExceptionRun, ModelError } from "../../../trace/exception.ts";
 import { KEPT, keeperForSaving, rebased } from "../../../trace/kept.ts";
+import { withAddedMarked } from "../../../trace/namesakes.ts";
 import type { ReplayedStep } from "../../../trace/replay.ts";
 import { type Events, textOfEvents } from "../../../trace/retrace.ts";
 import { type Trace, writeTrace } from "../../../trace/trace-file.ts";
@@ -265,7 +266,7 @@ export class TraceSaver {
     const { terminal, keepFailure } = this.context;
     if (keepFailure === undefined) return undefined;
     const keeper = keeperForSaving(terminal.folder, projectFilesOf([chosen], terminal.folder)[0]);
-    const kept = rebased(trace, terminal.folder, keeper);
+    const kept = rebased(withAddedMarked(trace, chosen.addedNames), terminal.folder, keeper);
     const { name } = keepFailure(join(keeper, KEPT), modelOfTrace(chosen, trace), kept, this.shardSuffix);
     return relative(terminal.folder, join(keeper, KEPT, name));
   }
@@ -297,7 +298,7 @@ export class TraceSaver {
       const { replays } = chosen;
       const name = replays ? basename(replays.path) : traceFileName(trace.model, trace.property, ...suffixes);
       const path = join(options.out, "traces", name);
-      writeTrace(resolve(folder, path), trace);
+      writeTrace(resolve(folder, path), withAddedMarked(trace, chosen.addedNames));
       files.trace = path;
       files.replay = replayLine(terminal.invocationOf("replay"), path, chosen);
       if (isKept) files.kept = this.keep(chosen, trace);
