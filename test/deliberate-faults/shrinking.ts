@@ -128,7 +128,7 @@ export const shrinkingFaults: readonly CaughtByTest[] = [
     right: "if (!steps.some(hasOutcome)) return;",
     wrong: "if (!steps.every(hasOutcome)) return;",
     test: "test/shrink/faults.test.ts",
-    name: "a needless crash is replaced",
+    name: "among steps that have none",
   },
   {
     what: "the shrinker accepted a run that violated another property",

@@ -24,7 +24,7 @@ test.each([
 test("that of 106f809a passes the random runs of its job", async () => {
   const { synod } = await paxosProject("106f809a");
   const ran = synod("simulate", "paxos/drawn", "--seed", "1", "--runs", "128", "--strict");
-  expect(ran).toMatchObject({ status: 0, stdout: expect.stringMatching(/no failure in .* 128 runs checked/s) });
+  expect(ran).toMatchObject({ status: 0, stdout: expect.stringMatching(/no failure in .* 128 batches: /s) });
 });
 
 test.each([

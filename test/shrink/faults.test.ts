@@ -1,6 +1,6 @@
 // Failures with choices, crashes within a sync, pauses, partitions and resets shrink to short runs that replay.
 import * as fc from "fast-check";
-import { always, type Checkable, type Event, shrink, violation } from "synod";
+import { actorSystem, always, bag, type Checkable, defineNode, type Event, shrink, violation } from "synod";
 import { schedules } from "synod/fast-check";
 import { describe, expect, test } from "vitest";
 import { withLowerNumbers } from "../../src/shrink/lower-numbers.ts";
@@ -16,6 +16,40 @@ test.each([earlyAck(), numbered()])(
 test.each([1, 2, 3])("choices shrink to low numbers (seed %i)", async (seed) => {
   const shrunk = await shrink(dice(), await failureOf(dice(), seed));
   expect(shrunk?.steps.map(({ event }) => event.chose)).toEqual([[3], [20]]);
+});
+
+test("a choice shrinks among steps that have none", async () => {
+  const player = defineNode<{ isReady: boolean; pips: number }, never>({
+    name: "player",
+    initial: () => ({ isReady: false, pips: 0 }),
+    on: {},
+    actions: {
+      prepare: {
+        enabled: ({ isReady }) => !isReady,
+        run(self) {
+          self.isReady = true;
+        },
+      },
+      roll: {
+        enabled: ({ isReady }) => isReady,
+        run(self, { choose }) {
+          self.pips = choose([1, 2, 3, 4]);
+        },
+      },
+    },
+  });
+  const system = actorSystem({ nodes: { player: [player] }, network: bag({ noop: "consume" }) });
+  type State = ReturnType<typeof system.state>;
+  const low = always<State>("low", ({ nodes }) =>
+    nodes.player.some(({ pips }) => pips > 1) ? violation("high") : undefined,
+  );
+  const events = [
+    { kind: "act", node: "player 0", action: "prepare" },
+    { kind: "act", node: "player 0", action: "roll", chose: [4] },
+  ] as Event[];
+  const failure = { property: "low", initial: 0, steps: events.map((event) => ({ event, choice: 0 })) };
+  const shrunk = await shrink({ ...dice(), system, properties: [low] } as Checkable, failure);
+  expect(shrunk?.steps.map(({ event }) => event.chose)).toEqual([undefined, [2]]);
 });
 
 test("nodes are renumbered in the step that a crash interrupts", () => {

@@ -77,7 +77,8 @@ test("refuses a model whose properties no run can check", async () => {
 });
 
 test("an unreached witness makes the simulation vacuous", async () => {
-  const result = await simulated([below(6), reaches(7)]);
+  // A wrong pass would throw, since the verdict is compared with the record of what was checked.
+  const result = await simulated([below(6), reaches(7)]).catch(String);
   expect(result).toMatchObject({
     verdict: "inconclusive",
     asExpected: false,

@@ -381,6 +381,7 @@ test("a suspect run that does not replay is a warning, in any shard", async () =
   const second = await simulate(overflowing(), { seed: 1, runs: ROUND + 6, shard: { part: 2, of: 2 } });
   expect(second.failures).toEqual([]);
   expect(second.namedWarnings).toContainEqual(unconfirmed);
+  expect(second.warnings.join()).toContain("look for a function that keeps data between calls");
   expect(merged([first, second]).namedWarnings).toContainEqual(unconfirmed);
 });
 
@@ -462,7 +463,9 @@ test("an observer of messages is updated throughout a run", async () => {
   const isLow = always<{ observed: { last: number } }>("low", ({ observed }) =>
     observed.last > 400 ? violation("too high") : undefined,
   );
-  expect((await simulate(modelOf(system, isLow), { seed: 1, runs: 1, strategy: "in-place" })).verdict).toBe("violated");
+  const { verdict, inPlace } = await simulate(modelOf(system, isLow), { seed: 1, runs: 1, strategy: "in-place" });
+  // A run that is repeated with every check would show the violation too, but few are.
+  expect([verdict, inPlace?.repeated ?? 0]).toEqual(["violated", 0]);
 });
 
 test("a run with many unsynced writes does not overwhelm the walk", async () => {
