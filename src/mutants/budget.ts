@@ -8,9 +8,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { performance } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
+import { realNow } from "../values/purity/ambient.ts";
 
-// Budgets are also checked inside handlers, where an audit moves the clocks (values/purity/audit.ts).
-const { now: timeOfDay } = Date;
+// Budgets are also checked inside handlers, where an audit moves the clocks, even a stored `Date.now`.
 export const milliseconds = performance.now.bind(performance);
 
 const SCHEDULER_FILE = "/proc/thread-self/schedstat";
@@ -38,7 +38,7 @@ export interface CommandLimits {
   readonly maxMemory: number;
 }
 
-export const isOver = ({ signal, until }: CommandLimits): boolean => signal.aborted || timeOfDay() >= until;
+export const isOver = ({ signal, until }: CommandLimits): boolean => signal.aborted || realNow() >= until;
 
 /** The time in which a search can stop by itself, and replay a violation that it has just found. */
 const GRACE_SECONDS = 0.25;

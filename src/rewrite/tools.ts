@@ -8,12 +8,28 @@ const require = createRequire(import.meta.url);
 
 export const esbuild = (): typeof Esbuild => require("esbuild");
 
-export const parser = (): typeof Parser => require("@babel/parser");
+let parsing: typeof Parser | undefined;
+
+export function parser(): typeof Parser {
+  parsing ??= withoutSourceMaps(() => require("@babel/parser") as typeof Parser);
+  return parsing;
+}
 
 let types: typeof Types | undefined;
 
 /** Returns Babel's functions on syntax trees. It is called for every node, for which `require` would be too slow. */
 export function babel(): typeof Types {
-  types ??= require("@babel/types") as typeof Types;
+  types ??= withoutSourceMaps(() => require("@babel/types") as typeof Types);
   return types;
+}
+
+/** Node would keep Babel's large source maps in memory, although no report shows a location in Babel. */
+function withoutSourceMaps<Module>(load: () => Module): Module {
+  if (!process.sourceMapsEnabled) return load();
+  process.setSourceMapsEnabled(false);
+  try {
+    return load();
+  } finally {
+    process.setSourceMapsEnabled(true);
+  }
 }

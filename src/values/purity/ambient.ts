@@ -41,7 +41,7 @@ function nextRandom(): number {
 const SHIFTED: Ambient = { time: (_source, _entry, real) => real + LATER, random: nextRandom, note: () => {} };
 
 /** The real clocks and random numbers. */
-const { now: realNow } = Date;
+export const { now: realNow } = Date;
 const { random: realRandom } = Math;
 const REAL: Ambient = { time: (_source, _entry, real) => real, random: () => realRandom(), note: () => {} };
 

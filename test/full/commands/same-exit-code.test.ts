@@ -39,10 +39,12 @@ test.each([
   expectSameExitCode({ ...check, counters: 8, isStrict: true }, withWorkers(GROUPS, workers), out),
 );
 
-test("the explicit search holds 16.8 million states in 400 MB", async () => {
+test("the explicit search holds 16.8 million states in 310 MB more than a tiny search needs", async () => {
   const model = join(import.meta.dirname, "../../fixtures/flawed-counters.ts");
-  const options = "--set counters=8 --set top=7 --engine explicit --max-memory 400M --workers 1".split(" ");
-  expect(await synod("check", model, ...options)).toMatchObject({
+  const check = (options: string) => synod("check", model, ...`--engine explicit --workers 1 ${options}`.split(" "));
+  const [tiny] = JSON.parse((await check("--reporter json")).stdout).models;
+  const megabytes = Math.round(tiny.memory / 1e6) + 310;
+  expect(await check(`--set counters=8 --set top=7 --max-memory ${megabytes}M`)).toMatchObject({
     code: 0,
     stdout: expect.stringContaining("16,777,216"),
   });

@@ -6,8 +6,9 @@ test.each(["vr.ts", "zab.ts", "chain.ts", "members.ts"])("%s passes", (model) =>
   expect(checkEdited(model)).toMatchObject({ status: 0, text: expect.stringContaining("1 held, 2 without a failure") });
 });
 
-test("the search of Mencius ends by itself", () => {
-  expect(checkEdited("mencius.ts/")).toMatchObject({ status: 3, text: expect.stringContaining("shrink it with") });
+test("the search of Mencius is too large, and says how to shrink it", () => {
+  const stopped = checkEdited("mencius.ts/", [], "--max-memory", "300M");
+  expect(stopped).toMatchObject({ status: 3, text: expect.stringContaining("shrink it with") });
 });
 
 test("the guided runs of the job find the lost operation in the state transfer of Viewstamped Replication", () => {

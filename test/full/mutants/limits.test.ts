@@ -68,6 +68,16 @@ test("mutants that --time leaves unfinished make the run inconclusive, even afte
   expect(JSON.parse(read("reports/mutation.json")).files["tally.ts"].mutants).toMatchObject([{ status: "Pending" }]);
 });
 
+test("a --time that does not run out decides every mutant as before", { timeout }, () => {
+  const { synod } = projectIn(parent, { "tally.ts": TALLY });
+  const countsWith = (options: string) => {
+    const line = lineOf(TALLY, "Math.max(self.highest");
+    return JSON.parse(synod(`mutants tally.ts --mutate tally.ts:${line} --reporter json${options}`).stdout).source
+      .counts;
+  };
+  expect(countsWith(" --time 1h")).toEqual({ ...countsWith(""), undecided: 0 });
+});
+
 describe("a mutant that doubles an array", { timeout }, () => {
   const inSteps = "const grown = (list) => (list.length > 2 ? list : [...list, ...list]);";
   const inLoop = `function grown(list) {
