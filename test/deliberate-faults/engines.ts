@@ -80,7 +80,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/check/scheduler.ts",
     right: "exception !== undefined && !isFinal(all)",
     wrong: "exception !== undefined && violatedIn(all).length === 0",
-    test: "test/check/random-runs.test.ts",
+    test: "test/e2e/check/random-runs.test.ts",
     name: "an exception that only guided runs reach",
   },
   {

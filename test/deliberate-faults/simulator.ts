@@ -105,7 +105,7 @@ export const simulatorFaults: readonly CaughtByTest[] = [
     file: "src/simulate/plan.ts",
     right: "if (simulator === undefined) return;",
     wrong: "if (run >= 0) return;",
-    test: "test/simulate/whole-runs.test.ts",
+    test: "test/e2e/simulate/whole-runs.test.ts",
     name: "finds a late deadlock",
   },
   {
@@ -113,7 +113,7 @@ export const simulatorFaults: readonly CaughtByTest[] = [
     file: "src/simulate/simulator/simulator.ts",
     right: "this.hasGivenUp = true;",
     wrong: "",
-    test: "test/simulate/whole-runs.test.ts",
+    test: "test/e2e/simulate/whole-runs.test.ts",
     name: "has given up",
   },
   {
@@ -121,7 +121,7 @@ export const simulatorFaults: readonly CaughtByTest[] = [
     file: "src/simulate/simulator/live-system.ts",
     right: "if (activity.hasEqualOptions)",
     wrong: "if (false)",
-    test: "test/simulate/whole-runs.test.ts",
+    test: "test/e2e/simulate/whole-runs.test.ts",
     name: "a choice among equal options",
   },
   {
@@ -129,7 +129,7 @@ export const simulatorFaults: readonly CaughtByTest[] = [
     file: "src/simulate/simulator/timeline.ts",
     right: "if (conditions.partition > 0) {",
     wrong: "if (false) {",
-    test: "test/simulate/whole-runs.test.ts",
+    test: "test/e2e/simulate/whole-runs.test.ts",
     name: "spends a partition budget",
   },
 ];

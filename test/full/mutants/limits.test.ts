@@ -69,7 +69,9 @@ test("mutants that --time leaves unfinished make the run inconclusive, even afte
 });
 
 test("a --time that does not run out decides every mutant as before", { timeout }, () => {
-  const { synod } = projectIn(parent, { "tally.ts": TALLY });
+  // The limits are checked inside a long loop, and so also while an audit has moved the clocks.
+  const slow = TALLY.replace("record(value);", "for (let i = 0; i < 100_000; i++); record(value);");
+  const { synod } = projectIn(parent, { "tally.ts": slow });
   const countsWith = (options: string) => {
     const line = lineOf(TALLY, "Math.max(self.highest");
     return JSON.parse(synod(`mutants tally.ts --mutate tally.ts:${line} --reporter json${options}`).stdout).source

@@ -14,11 +14,11 @@ import {
   violation,
 } from "synod";
 import { expect, test } from "vitest";
-import { PAGE } from "../../src/report/parts/layout.ts";
-import { cutText } from "../../src/report/text.ts";
-import { IndependentRuns } from "../../src/simulate/independent-runs.ts";
-import { ROUND, Runner } from "../../src/simulate/runner.ts";
-import { modelOf } from "../model-of.ts";
+import { PAGE } from "../../../src/report/parts/layout.ts";
+import { cutText } from "../../../src/report/text.ts";
+import { IndependentRuns } from "../../../src/simulate/independent-runs.ts";
+import { ROUND, Runner } from "../../../src/simulate/runner.ts";
+import { modelOf } from "../../model-of.ts";
 
 type Player = { count: number; hasQuit: boolean };
 type View = { nodes: { player: readonly Player[] } };

@@ -2,7 +2,7 @@
 import assert from "node:assert";
 import { always, alwaysEach, eventually, over, type Property, stepEach, violation } from "synod";
 import { describe, expect, test } from "vitest";
-import { all, first, type Loose, ROUTES } from "./tally.ts";
+import { all, first, type Loose, ROUTES } from "../../../check/silent/tally.ts";
 
 const invariant = (check: (view: Loose) => Loose) => always("p", check);
 

@@ -16,10 +16,10 @@ import {
   violation,
 } from "synod";
 import { describe, expect, test } from "vitest";
-import { simulatorText } from "../../src/report/shortcuts.ts";
-import { modelOf } from "../model-of.ts";
-import { seeds } from "../seeds.ts";
-import { backupIn, primaryIn, type Stream, stream } from "./stream.ts";
+import { simulatorText } from "../../../src/report/shortcuts.ts";
+import { modelOf } from "../../model-of.ts";
+import { seeds } from "../../seeds.ts";
+import { backupIn, primaryIn, type Stream, stream } from "../../simulate/stream.ts";
 
 const unless = (isFine: boolean) => (isFine ? undefined : violation("broken"));
 const isIdle = (state: Stream) => primaryIn(state).sent === primaryIn(state).acked;

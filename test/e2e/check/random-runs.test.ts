@@ -10,9 +10,9 @@ import {
   violation,
 } from "synod";
 import { expect, test } from "vitest";
-import { fitsIn, type Log, logOf, overflow } from "./overflow.ts";
-import { textOf } from "./result-text.ts";
-import { times, withTurns } from "./turns.ts";
+import { fitsIn, type Log, logOf, overflow } from "../../check/overflow.ts";
+import { textOf } from "../../check/result-text.ts";
+import { times, withTurns } from "../../check/turns.ts";
 
 const timeout = 120_000;
 
