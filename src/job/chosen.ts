@@ -8,7 +8,7 @@ import { type Checkable, type Model, withWarnings } from "../define/model.ts";
 import { ineffectiveAmong } from "../define/needs.ts";
 import type { Settings } from "../define/parameters.ts";
 import { SynodError } from "../errors.ts";
-import { addedNamesIn } from "../trace/namesakes.ts";
+import { namesToMarkIn } from "../trace/namesakes.ts";
 import type { SavedFailure } from "../trace/saved.ts";
 import type { Trace } from "../trace/trace-file.ts";
 import { drawnOriginOf, valuesOfOwnTrace } from "./drawn-traces.ts";
@@ -30,7 +30,7 @@ export interface Chosen {
   readonly file: string | undefined;
   /** The files whose properties were added with `--with`, if any. */
   readonly with?: readonly string[] | undefined;
-  /** The names of the added properties, if there are such files. A merge has no model that could tell. */
+  /** The added properties whose traces are marked as such. A merge has no model that could tell. */
   readonly addedNames?: readonly string[] | undefined;
   /** The descriptions of the model and of the configuration. */
   readonly about?: readonly [model: string, configuration: string];
@@ -167,7 +167,8 @@ export function chosenFrom(entry: Entry, name: string, options: JobOptions, impl
     const built = chosen.build();
     const { parameters, definedAt, addedAt, draws, searchLimit } = built;
     const outline = { name, parameters, definedAt, addedAt, searchLimit, ...(draws && { draws }) };
-    const names = added && { addedNames: addedNamesIn(built) };
+    const addedNames = namesToMarkIn(built, chosen.with);
+    const names = addedNames.length > 0 && { addedNames };
     return { ...chosen, ...names, outline, drawn: drawnOriginOf(model, built, draw) };
   } catch (failure) {
     if (failure instanceof SynodError && (failure.kind === "badParameter" || failure.kind === "unknownOption"))

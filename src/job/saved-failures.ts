@@ -10,6 +10,7 @@ import { resultOfSaved } from "../analysis/conclusion.ts";
 import { withStaleTraces } from "../analysis/stale-traces.ts";
 import { Abandoned, pollingWith } from "../base/long-work.ts";
 import { isAskedToEnd } from "../base/running.ts";
+import { unlessThrown } from "../base/unless-thrown.ts";
 import type { CheckOptions } from "../check/options.ts";
 import { isEvaluating } from "../define/evaluate.ts";
 import { setToIn } from "../define/instances.ts";
@@ -18,6 +19,7 @@ import { resolveParameters, type Settings } from "../define/parameters.ts";
 import { exceededSince, type Limits, limitsFrom } from "../engine/limits.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import type { Answer, Checked } from "../report/run.ts";
+import { withPresentName } from "../trace/namesakes.ts";
 import { namesOnlyIn, renamedParameters } from "../trace/renamed.ts";
 import { baseOf, isAbout, type Retried, retriedOn, type SavedFailure } from "../trace/saved.ts";
 import { type Chosen, type Entry, hasRuns, placeOf } from "./chosen.ts";
@@ -142,10 +144,10 @@ export function replaysFor(
     if (!isInDoubt && isReplayedBy(searches, guessed, folder)) return [];
     const about = [model.about, "a saved failure"] as const;
     const addedNames = trace.isOfAddedProperty ? [trace.property] : [];
-    const added = options.with.length > 0 && { with: options.with, addedNames };
+    const added = { addedNames, ...(options.with.length > 0 && { with: options.with }) };
     const build = () => ({ ...builtFor(model, recorded, options.set), name });
     const entry = { name, file, ...added, about, replays, build, drawn: trace.drawn };
-    if (isSelected(saved, options)) return { ...entry, ...drawsBehind(model, trace, name, options.set) };
+    if (isSelectedIn(build, saved, options)) return { ...entry, ...drawsBehind(model, trace, name, options.set) };
     const narrow = { ...entry, build: () => narrowed(build(), options.properties) };
     return failsUnderNewName(build, replays, options) ? narrow : [];
   });
@@ -165,6 +167,14 @@ function drawsBehind(model: Model, trace: SavedFailure["trace"], name: string, s
       return draws && { ...draws, name };
     },
   };
+}
+
+/** Like `isSelected`, but goes by the name that the property has in the model. */
+function isSelectedIn(build: Chosen["build"], saved: SavedFailure, options: JobOptions): boolean {
+  if (options.properties.length === 0) return true;
+  // If the model cannot be built, the replay reports that.
+  const trace = unlessThrown(() => withPresentName(build(), saved.trace)) ?? saved.trace;
+  return isSelected({ ...saved, trace }, options);
 }
 
 /** Returns whether the property of a saved failure is gone, and its run violates one that `--property` names. */

@@ -14,7 +14,7 @@ import { explainedApart, withoutCode } from "../report/test-failure.ts";
 import { replayLine, traceFileName } from "../report/trace/trace-of.ts";
 import { digestOf } from "../trace/encoding.ts";
 import { recordLatestFailure } from "../trace/latest-failure.ts";
-import { addedNamesIn, withAddedMarked } from "../trace/namesakes.ts";
+import { namesToMarkIn, withAddedMarked } from "../trace/namesakes.ts";
 import { replay } from "../trace/replay.ts";
 import { baseOf } from "../trace/saved.ts";
 import { type Files, type Trace, writeTrace, writeWhole } from "../trace/trace-file.ts";
@@ -50,7 +50,7 @@ export function savedTrace(model: Checkable, trace: Trace, text: string, test: R
   const path = `${TRACE_FOLDER}/${traceFileName(model.name, trace.property, digestOf(text))}`;
   const files = filesOf(model, trace.property, test);
   const withFiles = { ...trace, with: typeof files === "string" ? undefined : files.with };
-  writeTrace(resolve(path), withAddedMarked(withFiles, addedNamesIn(model)));
+  writeTrace(resolve(path), withAddedMarked(withFiles, namesToMarkIn(model, withFiles.with)));
   if (typeof files === "string")
     return { path, note: `The trace: ${path}. To use \`synod replay\`, ${ADVICE[files]}.` };
   if (!trace.wasFine) recordLatestFailure(process.cwd(), OUT, path, files);

@@ -1,21 +1,25 @@
 /** Keeps a trace to its own property, where an added property and one of the model's have the same name. */
 import { isOwnDefinition } from "../base/site.ts";
+import { unlessThrown } from "../base/unless-thrown.ts";
 import { addedTo, type Checkable } from "../define/model.ts";
 import { bundledName } from "../define/name-clashes.ts";
-import type { Property } from "../define/property.ts";
-import type { FailingRun } from "./exception.ts";
-import { reproduces } from "./reproduces.ts";
-import type { Trace } from "./trace-file.ts";
-
-export const addedNamesIn = (model: Checkable): string[] => addedTo(model).map(({ name }) => name);
+import { type FailingRun, reevaluate, subjectOf, withCurrentVerdict } from "./exception.ts";
+import type { Files, Trace } from "./trace-file.ts";
 
 /**
- * Marks the trace of a property that needs `--with`, which is easily forgotten. It does so even if no name clashes yet,
- * because a later release may give the model a property of that name.
+ * Returns the added properties whose traces must be marked: those that share a name with one of the model's own. With
+ * `--with`, it returns all. That option is easily forgotten, and a later release may give the model any of their names.
  */
-export function withAddedMarked(trace: Trace, addedNames: readonly string[] = []): Trace {
-  const isMarked = trace.with !== undefined && addedNames.includes(trace.property);
-  return isMarked ? { ...trace, isOfAddedProperty: true } : trace;
+export function namesToMarkIn(model: Checkable, files: Files["with"]): string[] {
+  const all = [...model.properties, ...(model.skipped ?? []).map(({ property }) => property)];
+  const hasNamesake = (name: string) => all.some((each) => each.name === bundledName(name));
+  return addedTo(model)
+    .map(({ name }) => name)
+    .filter((name) => files !== undefined || hasNamesake(name));
+}
+
+export function withAddedMarked(trace: Trace, namesToMark: readonly string[] = []): Trace {
+  return namesToMark.includes(trace.property) ? { ...trace, isOfAddedProperty: true } : trace;
 }
 
 /**
@@ -30,9 +34,14 @@ export function withPresentName<State, Run extends FailingRun>(whole: Checkable<
     const isUsers = namesake.isAdded || isOwnDefinition(namesake.definedAt);
     return isUsers ? trace : { ...trace, property: `${trace.property} (added)` };
   }
-  // The trace may have been saved before the other property was added.
+  // The trace was saved before the other property was added, or by a release that did not mark it.
   const bundled = named(bundledName(trace.property));
-  if (bundled === undefined || trace.verdict !== "violated") return trace;
-  const violates = (property: Property<State>) => reproduces(whole.system.fresh(), [property], trace);
-  return violates(bundled) && !violates(namesake) ? { ...trace, property: bundled.name } : trace;
+  if (bundled === undefined || stillFails(whole, trace)) return trace;
+  const ofBundled = { ...trace, property: bundled.name };
+  return trace.with === undefined || stillFails(whole, ofBundled) ? ofBundled : trace;
+}
+
+function stillFails<State>(whole: Checkable<State>, trace: FailingRun): boolean {
+  const current = withCurrentVerdict(whole, trace);
+  return unlessThrown(() => reevaluate(whole, subjectOf(whole, current), current).evidence) !== undefined;
 }

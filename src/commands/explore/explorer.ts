@@ -17,6 +17,7 @@ import { changesBy } from "../../trace/change-text.ts";
 import { eventWords, showValue } from "../../trace/describe.ts";
 import { differences } from "../../trace/difference.ts";
 import { choicesIn, type Enabled, startOf, stepsWith, type Values } from "../../trace/interpret.ts";
+import { namesToMarkIn, withAddedMarked } from "../../trace/namesakes.ts";
 import { evidenceAtEnd, initialDifferences, type Replay, replay, type TraceStep } from "../../trace/replay.ts";
 import type { Way } from "../../trace/retrace.ts";
 import { baseOf } from "../../trace/saved.ts";
@@ -119,7 +120,8 @@ export class Explorer<State> {
     const property = broken?.property.name ?? this.model.properties[0]?.name ?? "";
     const evidence = broken?.evidence ?? { message: "holds at the end of this run", details: {} };
     const trace = traceOf(this.model, { ...run, initial: this.walk(path).initial, property, evidence });
-    return broken === undefined ? { ...trace, wasFine: true } : trace;
+    if (broken === undefined) return { ...trace, wasFine: true };
+    return withAddedMarked(trace, namesToMarkIn(this.model, trace.with));
   }
 
   scenario(path: Path): string {

@@ -379,3 +379,64 @@ describe("an added property with the name of a bundled one", () => {
     expect((await synod(`${BROKEN} --with mine.ts`)).text).not.toContain("fixed");
   });
 });
+
+describe("a trace of a property that has a namesake", () => {
+  /** Its `agreement` comes from Synod, and sees a second value once the node has counted to 2. */
+  const counter = (action = "count", second = "1") => `
+    import { actorSystem, bag, defineModel, defineNode, integer, over } from "synod";
+    import { agreement } from "synod/properties";
+    const view = ({ nodes }) => ({
+      decisions: [{ by: "x", value: 0 }, { by: "y", value: nodes.node[0].n < 2 ? 0 : ${second} }],
+    });
+    const build = ({ top }) => {
+      const actions = { ${action}: { enabled: ({ n }) => n < top, run: (self) => void self.n++ } };
+      const node = defineNode({ name: "node", initial: () => ({ n: 0 }), on: {}, actions });
+      const system = actorSystem({ nodes: { node: [node] }, network: bag({ noop: "leave" }) });
+      return { system, properties: over(view, [agreement]) };
+    };
+    const parameters = { top: integer({ default: 1, min: 1, max: 9, about: "where it stops" }) };
+    export default defineModel({ name: "counter", about: "", parameters, build });`;
+  const TRACE = "reports/traces/counter.agreement.json";
+  const projectOf = (model: string, isBad = "false") =>
+    projectWith({ "model.ts": model, "mine.ts": `export default ${invariant("agreement", isBad)};` }, "./model.ts");
+
+  test("--property selects it by the present name of its property", async () => {
+    const synod = projectOf(counter());
+    expect((await synod("check --set top=3 --save")).code).toBe(1);
+    expect((await synod("check --with mine.ts --property", "agreement (bundled)")).code).toBe(1);
+    expect((await synod("check --with mine.ts --property agreement")).code).toBe(0);
+  });
+
+  test("an exception of the bundled property does not count as fixed", async () => {
+    const synod = projectOf(counter("count", "nodes.nobody[0]"));
+    expect((await synod("check --set top=3")).code).toBe(2);
+    const { code, text } = await synod(`replay ${TRACE} --with mine.ts`);
+    expect([code, text]).toEqual([2, expect.stringContaining("agreement (bundled)")]);
+  });
+
+  test("a run that is no longer possible does not count as fixed while the bundled property fails", async () => {
+    const synod = projectOf(counter());
+    expect((await synod("check --set top=3")).code).toBe(1);
+    writeFileSync(join(synod.folder, "renamed.ts"), IMPORTS + counter("advance"));
+    const { code, text } = await synod(`shrink ${TRACE} renamed.ts --with mine.ts`);
+    expect([code, text]).toEqual([2, expect.stringContaining("SYN022")]);
+  });
+
+  test.each([
+    ["check", "check stricter.ts", []],
+    ["explore", "explore stricter.ts --text", ["1", `save ${TRACE}`]],
+  ])("%s marks that of a property from withProperties", async (_, command, typed) => {
+    const synod = projectOf(counter(), "nodes.node[0].n > 0");
+    const stricter = `import counter from "./model.ts";
+      import mine from "./mine.ts";
+      export default counter.withProperties(mine);`;
+    writeFileSync(join(synod.folder, "stricter.ts"), stricter);
+    async function* lines() {
+      yield* typed;
+    }
+    await run(synod.folder, command.split(" "), { lines });
+    expect((await synod(`replay ${TRACE} stricter.ts`)).code).toBe(1);
+    const { code, text } = await synod(`replay ${TRACE} model.ts`);
+    expect([code, text]).toEqual([2, expect.stringContaining("no property agreement (added)")]);
+  });
+});

@@ -22,6 +22,7 @@ const project = new Scratch({
   "package.json": JSON.stringify({ type: "module", synod: { models: "./stricter.ts" } }),
   "mine.ts": `${IMPORTS}export const mine = ${property("in-a-file")};`,
   "stricter.ts": `${IMPORTS}export const stricter = primaryBackup.withProperties(${property("in-the-model")});`,
+  "two-phase-commit.ts": 'export * from "synod/models/two-phase-commit";',
   "factory.ts": `${DEFINING}export const make = () => ${counter("made")};`,
   "local.test.ts": `${DEFINING}import "synod/vitest";
 import * as fc from "fast-check";
@@ -45,6 +46,7 @@ test("properties", () => fc.assert(fc.property(schedules({ ...kept(), properties
 test("system", () => expect({ ...other(), system: kept().system }).toHold());
 `,
   "added.test.ts": `${IMPORTS}import "synod/vitest";
+import { twoPhaseCommit } from "synod/models/two-phase-commit";
 import { expect, test } from "vitest";
 import { mine } from "./mine.ts";
 import { stricter } from "./stricter.ts";
@@ -52,6 +54,8 @@ import { stricter } from "./stricter.ts";
 test("file", () => expect(primaryBackup.withProperties(mine)).toHold("in-a-file"));
 test("model", () => expect(stricter).toHold("in-the-model"));
 test("test", () => expect(primaryBackup.withProperties(${property("in-the-test")})).toHold("in-the-test"));
+const namesake = always("outcomes-are-final", () => violation("not final"));
+test("namesake", () => expect(twoPhaseCommit.withProperties(namesake)).toHold("outcomes-are-final"));
 test("state", () => expect(primaryBackup).toHold(${property("on-the-state")}));
 `,
 });
@@ -73,6 +77,12 @@ test.each(["in-a-file", "in-the-model"])("the trace of the property %s replays a
 test("a property that is defined in the test gets advice instead of a command that would fail", () => {
   expect(printed).not.toMatch(/replay \S*in-the-test/);
   expect(printed).toMatch(/in-the-test\S*\.json\. To use `synod replay`, export the property/);
+});
+
+test("the trace of such a property is not judged by a bundled one of the same name", async () => {
+  const [path = "no trace"] = /reports\/traces\/two-phase-commit\.\S*\.json/.exec(printed) ?? [];
+  const { code, text } = await project.synod("replay", path, "two-phase-commit.ts");
+  expect([code, text]).toEqual([2, expect.stringContaining("no property outcomes-are-final (added)")]);
 });
 
 test.each(["local", "made", "drawn"])("the model %s, which a test defines, gets advice instead", (name) => {

@@ -17,6 +17,7 @@ import { type Answer, errorData, type Result } from "../../../report/run.ts";
 import { exceptionTraceOf, traceFileName, traceOf } from "../../../report/trace/trace-of.ts";
 import { withSavedRuns } from "../../../simulate/results/conclusion.ts";
 import { ModelError } from "../../../trace/exception.ts";
+import { withAddedMarked } from "../../../trace/namesakes.ts";
 import type { Retried } from "../../../trace/saved.ts";
 import { type Trace, writeTrace } from "../../../trace/trace-file.ts";
 import type { Options } from "../cli/options.ts";
@@ -78,16 +79,17 @@ export class LastFailures {
 
   noteViolation(chosen: Chosen, counterexample: Counterexample): void {
     if (chosen.outline === undefined) return;
-    this.note(traceOf(chosen.outline, counterexample, originOf(this.terminal.folder, chosen)));
+    this.note(chosen, traceOf(chosen.outline, counterexample, originOf(this.terminal.folder, chosen)));
   }
 
   noteError(chosen: Chosen, thrown: unknown): void {
     if (chosen.outline === undefined || !(thrown instanceof ModelError)) return;
     const { folder } = this.terminal;
-    this.note(exceptionTraceOf(chosen.name, errorData(thrown, folder), thrown.run, originOf(folder, chosen)));
+    this.note(chosen, exceptionTraceOf(chosen.name, errorData(thrown, folder), thrown.run, originOf(folder, chosen)));
   }
 
-  private note(trace: Trace): void {
+  private note({ addedNames }: Chosen, found: Trace): void {
+    const trace = withAddedMarked(found, addedNames);
     const rival = this.traces.find(
       ({ model, property, verdict }) =>
         model === trace.model && property === trace.property && verdict === trace.verdict,
