@@ -55,7 +55,8 @@ export class Scratch {
   }
 
   private node(...args: readonly string[]): ChildProcess {
-    const env = { PATH: process.env.PATH, NO_COLOR: "1", CI: "1", COLUMNS: "100" };
+    const { PATH, GIT_CEILING_DIRECTORIES } = process.env;
+    const env = { PATH, GIT_CEILING_DIRECTORIES, NO_COLOR: "1", CI: "1", COLUMNS: "100" };
     return spawn(process.execPath, args, { cwd: this.folder, env });
   }
 
