@@ -5,7 +5,7 @@ import { afterAll, expect, test } from "vitest";
 import { Scratch } from "../testing/scratch.ts";
 
 const project = new Scratch({
-  "letters.ts": readFileSync(join(import.meta.dirname, "../../objects/set-of-letters.ts"), "utf8"),
+  "letters.ts": readFileSync(join(import.meta.dirname, "../objects/set-of-letters.ts"), "utf8"),
 });
 afterAll(() => project.remove());
 

@@ -20,9 +20,9 @@ import {
 } from "synod";
 import { type Fact, type ObservedMachine, replicatedStateMachine } from "synod/properties";
 import { describe, expect, test } from "vitest";
-import { Random } from "../../src/walk/random.ts";
-import { compareSimulated } from "../differential/simulated-runs.ts";
-import { modelOf } from "../model-of.ts";
+import { Random } from "../../../src/walk/random.ts";
+import { compareSimulated } from "../../differential/simulated-runs.ts";
+import { modelOf } from "../../model-of.ts";
 
 const LEMMA = "answers-follow-a-round-trip";
 type Message = { type: "read" | "confirm" | "confirmed" | "reply"; round: number };

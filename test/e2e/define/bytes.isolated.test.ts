@@ -21,8 +21,8 @@ import {
   violation,
 } from "synod";
 import { describe, expect, expectTypeOf, test } from "vitest";
-import { bytesSystem, isolated, summed } from "../fixtures/bytes.ts";
-import { modelOf } from "../model-of.ts";
+import { bytesSystem, isolated, summed } from "../../fixtures/bytes.ts";
+import { modelOf } from "../../model-of.ts";
 
 const correct = () => modelOf(bytesSystem(0), isolated, summed);
 const crashing = () => modelOf(bytesSystem(1), isolated, summed);

@@ -24,7 +24,7 @@ import {
   violation,
 } from "synod";
 import { describe, expect, test } from "vitest";
-import { modelOf } from "../model-of.ts";
+import { modelOf } from "../../model-of.ts";
 import letters from "./set-of-letters.ts";
 
 const harmless = always("harmless", ({ nodes }) => (Object.keys(nodes).length > 0 ? undefined : violation("no node")));
