@@ -19,7 +19,7 @@ import { resolveParameters, type Settings } from "../define/parameters.ts";
 import { exceededSince, type Limits, limitsFrom } from "../engine/limits.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import type { Answer, Checked } from "../report/run.ts";
-import { withPresentName } from "../trace/namesakes.ts";
+import { namesToMarkIn, withPresentName } from "../trace/namesakes.ts";
 import { namesOnlyIn, renamedParameters } from "../trace/renamed.ts";
 import { baseOf, isAbout, type Retried, retriedOn, type SavedFailure } from "../trace/saved.ts";
 import { type Chosen, type Entry, hasRuns, placeOf } from "./chosen.ts";
@@ -40,9 +40,13 @@ export function savedOf(saved: readonly SavedFailure[], folder: string, { file }
   );
 }
 
-/** Returns whether `--property` includes a saved failure by name. */
-export function isSelected({ trace }: SavedFailure, { properties }: JobOptions): boolean {
-  return properties.length === 0 || trace.verdict !== "violated" || properties.includes(trace.property);
+/**
+ * Returns whether `--property` includes a saved failure, given the name that its property has now. An added property
+ * keeps its name even while it is missing, so that a forgotten `--with` is reported.
+ */
+export function isSelected({ trace }: SavedFailure, { properties }: JobOptions, presentName = trace.property): boolean {
+  const name = trace.isOfAddedProperty ? trace.property : presentName;
+  return properties.length === 0 || trace.verdict !== "violated" || properties.includes(name);
 }
 
 /** Replays the saved failures of a configuration. One that is not selected counts if it violates a property that is. */
@@ -81,10 +85,9 @@ function retriedWith(build: () => Checkable, saved: SavedFailure, { properties }
 const ACCEPTING_MODEL = "a model that accepts its parameters";
 
 function selectedAmong(own: readonly SavedFailure[], options: JobOptions, replay: () => Retried[]): Retried[] {
-  const selected = own.filter((each) => isSelected(each, options)).map(({ path }) => path);
-  return withinLimits(options.limits, replay).filter(
-    ({ outcome, path }) => outcome === "fails" || selected.includes(path),
-  );
+  const isAsked = ({ path, property }: Retried) =>
+    own.some((each) => each.path === path && isSelected(each, options, property));
+  return withinLimits(options.limits, replay).filter((each) => each.outcome === "fails" || isAsked(each));
 }
 
 /** Lets a limit end a long fault-free run of a replay, which leaves that saved failure undecided. */
@@ -143,9 +146,11 @@ export function replaysFor(
     if (!agreesWith(options.set, model, recorded.trace)) return [];
     if (!isInDoubt && isReplayedBy(searches, guessed, folder)) return [];
     const about = [model.about, "a saved failure"] as const;
-    const addedNames = trace.isOfAddedProperty ? [trace.property] : [];
-    const added = { addedNames, ...(options.with.length > 0 && { with: options.with }) };
     const build = () => ({ ...builtFor(model, recorded, options.set), name });
+    const files = options.with.length > 0 ? options.with : undefined;
+    // The run may now violate another property than its own. If the model cannot be built, the replay reports that.
+    const addedNames = unlessThrown(() => namesToMarkIn(build(), files)) ?? [];
+    const added = { addedNames, ...(files && { with: files }) };
     const entry = { name, file, ...added, about, replays, build, drawn: trace.drawn };
     if (isSelectedIn(build, saved, options)) return { ...entry, ...drawsBehind(model, trace, name, options.set) };
     const narrow = { ...entry, build: () => narrowed(build(), options.properties) };
@@ -173,8 +178,8 @@ function drawsBehind(model: Model, trace: SavedFailure["trace"], name: string, s
 function isSelectedIn(build: Chosen["build"], saved: SavedFailure, options: JobOptions): boolean {
   if (options.properties.length === 0) return true;
   // If the model cannot be built, the replay reports that.
-  const trace = unlessThrown(() => withPresentName(build(), saved.trace)) ?? saved.trace;
-  return isSelected({ ...saved, trace }, options);
+  const trace = unlessThrown(() => withPresentName(build(), saved.trace, options.properties)) ?? saved.trace;
+  return isSelected(saved, options, trace.property);
 }
 
 /** Returns whether the property of a saved failure is gone, and its run violates one that `--property` names. */

@@ -24,9 +24,14 @@ export function withAddedMarked(trace: Trace, namesToMark: readonly string[] = [
 
 /**
  * Gives a trace the name that its property has in a model. If the property was added and is missing, that is a name
- * which the model lacks, so the trace is treated like any other whose property is gone.
+ * which the model lacks, so the trace is treated like any other whose property is gone. An unmarked trace belongs
+ * to the namesake that it violates. If it violates both, a `selected` one comes first, and then the user's.
  */
-export function withPresentName<State, Run extends FailingRun>(whole: Checkable<State>, trace: Run): Run {
+export function withPresentName<State, Run extends FailingRun>(
+  whole: Checkable<State>,
+  trace: Run,
+  selected: readonly string[] = [],
+): Run {
   const named = (name: string) => whole.properties.find((each) => each.name === name);
   const namesake = named(trace.property);
   if (namesake === undefined) return trace;
@@ -36,9 +41,13 @@ export function withPresentName<State, Run extends FailingRun>(whole: Checkable<
   }
   // The trace was saved before the other property was added, or by a release that did not mark it.
   const bundled = named(bundledName(trace.property));
-  if (bundled === undefined || stillFails(whole, trace)) return trace;
+  if (bundled === undefined) return trace;
+  // The mark passes to the traces that are derived from this one.
+  const ofAdded = { ...trace, isOfAddedProperty: true };
   const ofBundled = { ...trace, property: bundled.name };
-  return trace.with === undefined || stillFails(whole, ofBundled) ? ofBundled : trace;
+  const isBundledFirst = selected.includes(bundled.name) && !selected.includes(namesake.name);
+  const candidates = isBundledFirst ? [ofBundled, ofAdded] : [ofAdded, ofBundled];
+  return candidates.find((each) => stillFails(whole, each)) ?? (trace.with === undefined ? ofBundled : trace);
 }
 
 function stillFails<State>(whole: Checkable<State>, trace: FailingRun): boolean {

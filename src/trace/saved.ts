@@ -119,9 +119,10 @@ function keptBy(keeper: Keeper, root: string, onError: OnError): SavedFailure[] 
  */
 export function retriedOn<State>(model: Checkable<State>, saved: readonly SavedFailure[], whole = model): Retried[] {
   if (model.draws !== undefined) return saved.flatMap((each) => retriedOnInstance(model, each, whole));
+  const checked = model.properties.map(({ name }) => name);
   const own = saved
     .filter(({ trace }) => isAbout(trace, model))
-    .map(({ path, trace }) => ({ path, trace: withPresentName(whole, trace) }));
+    .map(({ path, trace }) => ({ path, trace: withPresentName(whole, trace, checked) }));
   return own.flatMap((each): Retried | [] => {
     const { trace } = each;
     const retried = retry(model, each);

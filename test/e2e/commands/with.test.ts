@@ -407,6 +407,51 @@ describe("a trace of a property that has a namesake", () => {
     expect((await synod("check --with mine.ts --property agreement")).code).toBe(0);
   });
 
+  const BOTH_FAIL = "nodes.node[0].n > 1";
+  /** The model gets a new file, since this process loads each file once. */
+  const edit = ({ folder }: { folder: string }, model: string) =>
+    writeFileSync(join(folder, "edited.ts"), IMPORTS + model);
+
+  test.each(["agreement", "agreement (bundled)"])("--property %s selects it if both fail", async (name) => {
+    const synod = projectOf(counter(), BOTH_FAIL);
+    expect((await synod("check --set top=3 --save")).code).toBe(1);
+    expect((await synod("check --with mine.ts --property", name)).code).toBe(1);
+  });
+
+  test("a stale one is reported under the present name of its property only", async () => {
+    const withRuns = (model: string) =>
+      model
+        .replace("default: 1", "default: 3")
+        .replace("build });", 'build, configurations: [{ name: "runs", about: "", runs: 2 }] });');
+    const synod = projectOf(withRuns(counter()));
+    expect((await synod("check --save")).code).toBe(1);
+    edit(synod, withRuns(counter("advance", "0")));
+    const simulate = "simulate edited.ts --runs 2 --seed 1 --with mine.ts --strict --property";
+    const { code, text } = await synod(simulate, "agreement (bundled)");
+    expect([code, text]).toEqual([2, expect.stringContaining("stale-trace")]);
+    expect((await synod(simulate, "agreement")).text).not.toContain("can no longer be replayed");
+  });
+
+  test("if the user's saved run violates the bundled property, the new trace is the bundled one's", async () => {
+    const synod = projectOf(counter(), BOTH_FAIL);
+    expect((await synod("check --set top=3 --with mine.ts --property agreement --save")).code).toBe(1);
+    const { text } = await synod("check");
+    expect((await synod(replayIn(text))).code).toBe(1);
+  });
+
+  test.each([
+    ["check", "check", BOTH_FAIL],
+    ["shrink", `shrink ${TRACE}`, "nodes.node[0].n > 0"],
+  ])("%s marks the new trace if an unmarked run violates the user's property", async (_, command, isBad) => {
+    const synod = projectOf(counter(), isBad);
+    expect((await synod("check --set top=3 --save")).code).toBe(1);
+    edit(synod, counter("count", "0"));
+    const replay = replayIn((await synod(`${command} edited.ts --with mine.ts`)).text);
+    expect((await synod(replay)).code).toBe(1);
+    const { code, text } = await synod(replay.replace(" --with mine.ts", ""));
+    expect([code, text]).toEqual([2, expect.stringContaining("no property agreement (added)")]);
+  });
+
   test("an exception of the bundled property does not count as fixed", async () => {
     const synod = projectOf(counter("count", "nodes.nobody[0]"));
     expect((await synod("check --set top=3")).code).toBe(2);
@@ -417,8 +462,8 @@ describe("a trace of a property that has a namesake", () => {
   test("a run that is no longer possible does not count as fixed while the bundled property fails", async () => {
     const synod = projectOf(counter());
     expect((await synod("check --set top=3")).code).toBe(1);
-    writeFileSync(join(synod.folder, "renamed.ts"), IMPORTS + counter("advance"));
-    const { code, text } = await synod(`shrink ${TRACE} renamed.ts --with mine.ts`);
+    edit(synod, counter("advance"));
+    const { code, text } = await synod(`shrink ${TRACE} edited.ts --with mine.ts`);
     expect([code, text]).toEqual([2, expect.stringContaining("SYN022")]);
   });
 
