@@ -58,7 +58,13 @@ export async function withSurroundings(
   const uncovered = uncoveredBy(answer.result, answer.gone);
   if (uncovered.length === 0 || answer.result.verdict === "violated") return answer;
   const model = build();
-  const guarded = saved.filter((each) => uncovered.some(({ path }) => path === each.path) && canGuard(model, each));
+  const guarded = saved.flatMap(({ path, trace }) => {
+    // The replay has found the name that the property has now.
+    const property = uncovered.find((each) => each.path === path)?.property;
+    if (property === undefined) return [];
+    const present = { path, trace: { ...trace, property } };
+    return canGuard(model, present) ? present : [];
+  });
   const end = performance.now() / 1000 + (options.time ?? Number.POSITIVE_INFINITY);
   lookingAt(name, options.time);
   let { gone } = answer;

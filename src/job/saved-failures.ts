@@ -152,7 +152,9 @@ export function replaysFor(
     const addedNames = unlessThrown(() => namesToMarkIn(build(), files)) ?? [];
     const added = { addedNames, ...(files && { with: files }) };
     const entry = { name, file, ...added, about, replays, build, drawn: trace.drawn };
-    if (isSelectedIn(build, saved, options)) return { ...entry, ...drawsBehind(model, trace, name, options.set) };
+    const present = namedForSelection(build, replays, options);
+    if (isSelected(saved, options, present.trace.property))
+      return { ...entry, replays: present, ...drawsBehind(model, trace, name, options.set) };
     const narrow = { ...entry, build: () => narrowed(build(), options.properties) };
     return failsUnderNewName(build, replays, options) ? narrow : [];
   });
@@ -174,12 +176,12 @@ function drawsBehind(model: Model, trace: SavedFailure["trace"], name: string, s
   };
 }
 
-/** Like `isSelected`, but goes by the name that the property has in the model. */
-function isSelectedIn(build: Chosen["build"], saved: SavedFailure, options: JobOptions): boolean {
-  if (options.properties.length === 0) return true;
+/** Gives a saved failure the present name of its property, if `--property` needs that before the replay. */
+function namedForSelection(build: Chosen["build"], saved: SavedFailure, { properties }: JobOptions): SavedFailure {
+  if (properties.length === 0) return saved;
   // If the model cannot be built, the replay reports that.
-  const trace = unlessThrown(() => withPresentName(build(), saved.trace, options.properties)) ?? saved.trace;
-  return isSelected(saved, options, trace.property);
+  const trace = unlessThrown(() => withPresentName(build(), saved.trace, properties)) ?? saved.trace;
+  return { ...saved, trace };
 }
 
 /** Returns whether the property of a saved failure is gone, and its run violates one that `--property` names. */

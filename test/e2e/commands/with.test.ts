@@ -415,7 +415,16 @@ describe("a trace of a property that has a namesake", () => {
   test.each(["agreement", "agreement (bundled)"])("--property %s selects it if both fail", async (name) => {
     const synod = projectOf(counter(), BOTH_FAIL);
     expect((await synod("check --set top=3 --save")).code).toBe(1);
-    expect((await synod("check --with mine.ts --property", name)).code).toBe(1);
+    const { code, text } = await synod("check --with mine.ts --property", name);
+    expect([code, text]).toEqual([1, expect.stringContaining(`✗ ${name}  counter`)]);
+  });
+
+  test("the runs near it are searched if the bundled property now fails a step later", async () => {
+    const model = counter().replace("default: 1", "default: 3");
+    const synod = projectOf(model);
+    expect((await synod("check --save")).code).toBe(1);
+    edit(synod, model.replace("n < 2", "n < 3"));
+    expect((await synod("check edited.ts --external 1 --with mine.ts --property", "agreement (bundled)")).code).toBe(1);
   });
 
   test("a stale one is reported under the present name of its property only", async () => {
