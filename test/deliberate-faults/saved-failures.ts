@@ -39,8 +39,8 @@ export const savedFailureFaults: readonly CaughtByTest[] = [
   {
     what: "--property left out a failure that was saved under the old name",
     file: "src/job/saved-failures.ts",
-    right: 'each.outcome === "fails" || isAsked',
-    wrong: "isAsked",
+    right: 'each.outcome === "fails" || isAsked(each)',
+    wrong: "own.some((saved) => saved.path === each.path && isSelected(saved, options))",
     test,
     name: "includes a trace that has the old name",
   },
