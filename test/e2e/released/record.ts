@@ -155,6 +155,16 @@ const commands: Readonly<Record<string, string>> = {
     simulate basic-paxos --unsearched --property agreement --runs 5 --seed 7 --workers 1
     init --paxos
   `,
+  "031d9908": `
+    list paxos mirror.ts --reporter json
+    check mirror.ts --strict --no-statistics --workers 1 --reporter json
+    check mirror.ts --set older=true --workers 1 --reporter json
+    replay reports/traces/mirror.catches-up.json mirror.ts --reporter json
+    check paxos/burst --set requests=2 --strict --no-statistics --workers 1 --reporter json
+    check paxos/ --set quorum=1 --property agreement --engine explicit --workers 1
+    replay reports/traces/paxos.agreement.json --reporter json
+    init --paxos
+  `,
 };
 
 const PROJECT = /^(?:paxos\/.*|package\.json|tsconfig\.json|reports\/traces\/.*\.json)$/;
@@ -165,6 +175,7 @@ const kept: Readonly<Record<string, RegExp>> = {
   "106f809a": PROJECT,
   "182baf4b": PROJECT,
   e1926203: PROJECT,
+  "031d9908": PROJECT,
 };
 
 const [commit = ""] = process.argv.slice(2);

@@ -15,6 +15,7 @@ export const RELEASES = [
   "106f809a",
   "182baf4b",
   "e1926203",
+  "031d9908",
 ];
 
 interface Recorded {

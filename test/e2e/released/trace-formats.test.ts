@@ -1,19 +1,20 @@
 // Users keep their traces, so every format version must still replay as it did when it was written. format-1/ holds
-// traces from the first release. format-3/ holds the infinite runs and nothing else, and format-4/ the runs
-// with times, pauses and disks.
+// traces from the first release. format-3/ holds the infinite runs and nothing else, format-4/ the runs with
+// times, pauses and disks, and format-5/ a run with bytes.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { run } from "../../run-cli.ts";
 
 const fixtures = join(import.meta.dirname, "../../trace/fixtures");
-const kept = [1, 2, 3, 4].flatMap((version) =>
+const kept = [1, 2, 3, 4, 5].flatMap((version) =>
   readdirSync(join(fixtures, `format-${version}`)).map((name) => [version, name] as const),
 );
 
 function modelOf(trace: string): string {
   const [model = ""] = trace.split(".");
   if (model === "lease" || model === "store") return `../../e2e/released/2b02b5a2/${model}.ts`;
+  if (model === "mirror") return "../../e2e/released/031d9908/mirror.ts";
   return model === "lock" || model === "key" ? `../../fixtures/${model}.ts` : "parcels.ts";
 }
 
