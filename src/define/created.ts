@@ -1,16 +1,53 @@
 /** Notices the properties that some code creates, so that none of them can go unchecked by mistake. */
 
+import { findSecondCaller, isOwnFile, type Sites } from "../base/site.ts";
 import { isKind } from "../values/value.ts";
 import type { Named } from "./evidence.ts";
 import { isProperty } from "./misplaced.ts";
+import type { Settings } from "./parameters.ts";
 
 /** The list that receives new properties. It is global because a model may import its own copy of this package. */
 const CREATED = Symbol.for("synod.created-properties");
-const shared: typeof globalThis & { [CREATED]?: Named[] | undefined } = globalThis;
+const LOADED = Symbol.for("synod.loaded-definitions");
+const shared: typeof globalThis & { [CREATED]?: Named[] | undefined; [LOADED]?: Loaded } = globalThis;
 
+/** What has been defined outside any list, as while a file loads. Under Vitest, Synod does not load the files. */
+interface Loaded {
+  readonly properties: Named[];
+  readonly models: NotedModel[];
+}
+
+export interface NotedModel {
+  readonly definedAt?: Sites | undefined;
+  readonly addedAt?: Sites | undefined;
+  readonly configurations: readonly string[];
+  /** Builds a configuration, or the model with given values, and returns all the properties that it lists. */
+  listProperties(configuration: string | Settings): readonly Named[];
+}
+
+shared[LOADED] ??= { properties: [], models: [] };
+export const loaded: Loaded = shared[LOADED];
+
+/** The limit on the properties, and on the models, that are kept. A test may generate any number of them. */
+const MOST_KEPT = 2000;
+
+function keepLatest<Item>(list: Item[], item: Item): void {
+  if (list.push(item) > MOST_KEPT) list.shift();
+}
+
+/** Call it directly from the function that the user has called. */
 export function noteCreated<Property extends Named>(property: Property): Property {
-  shared[CREATED]?.push(property);
+  if (shared[CREATED] !== undefined) shared[CREATED].push(property);
+  else {
+    // The engines create properties too, whose call stacks would keep a whole search in memory.
+    const caller = findSecondCaller(noteCreated);
+    if (caller !== undefined && isOwnFile(caller)) keepLatest(loaded.properties, property);
+  }
   return property;
+}
+
+export function noteModel(model: NotedModel): void {
+  if (shared[CREATED] === undefined) keepLatest(loaded.models, model);
 }
 
 /** Starts a new list. Until it ends, an enclosing list receives no properties. */

@@ -6,6 +6,7 @@
 
 import { paced } from "../base/long-work.ts";
 import { callersOf } from "../base/site.ts";
+import { noteCreated } from "../define/created.ts";
 import { unchangedVariables } from "../define/evaluate.ts";
 import type { About, Finding } from "../define/evidence.ts";
 import { requireForm } from "../define/form.ts";
@@ -107,7 +108,7 @@ export function refines<View, Abstract extends object>(
 
   const companionsFor = (start: Start<View>) => companionsOf(start).map((each) => ({ ...each, definedAt }));
   const variables = abstract.variables.filter((each) => !constant.includes(each));
-  return { ...step(name, checkStep, about), definedAt, abstractionOf, companionsFor, variables };
+  return noteCreated({ ...step(name, checkStep, about), definedAt, abstractionOf, companionsFor, variables });
 }
 
 function rethrow(thrown: unknown): never {

@@ -1,7 +1,8 @@
 /** Reads the files that define a model. A file that cannot be read or parsed gives no grounds for a warning. */
-import { statSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { readdirSync, statSync } from "node:fs";
+import { dirname, join, parse } from "node:path";
 import type { Node } from "@babel/types";
+import { filesAbove } from "../base/files-above.ts";
 import { memoised } from "../base/memo.ts";
 import { PACKAGE } from "../base/site.ts";
 import { textIn } from "../base/text-in.ts";
@@ -51,6 +52,37 @@ export function mayImport(importer: string, file: string, name: string): boolean
     if (!KNOWN_PACKAGE.test(specifier)) return name !== "default" && isNamed;
     return (isNamed || clause.includes("*")) && candidatesFor(importer, specifier).find(isFile) === file;
   });
+}
+
+/** Returns whether a file may import more than types from another. */
+export function mayLoad(importer: string, file: string): boolean {
+  return [...textOf(importer).matchAll(CLAUSE)].some(([, clause = "", specifier = ""]) => {
+    if (/^type\s|^\{(\s*type\s[^,}]+,?)+\s*\}$/.test(clause)) return false;
+    if (!KNOWN_PACKAGE.test(specifier)) return parse(specifier).name === parse(file).name;
+    return candidatesFor(importer, specifier).includes(file);
+  });
+}
+
+export const isScript = (file: string): boolean => /\.[mc]?[jt]sx?$/.test(file);
+
+/** The limit on the files and folders of a package that are looked at. */
+const MOST_ENTRIES = 20_000;
+
+/** Returns whether some script in the package of a file passes a test, or the package is too large to tell. */
+export function mayHaveScript(file: string, isWanted: (script: string) => boolean): boolean {
+  const [manifest = file] = filesAbove(dirname(file), "package.json");
+  let entries = 0;
+  for (const path of pathsIn(dirname(manifest)))
+    if (++entries > MOST_ENTRIES || (isScript(path) && isWanted(path))) return true;
+  return false;
+}
+
+function* pathsIn(folder: string): Generator<string> {
+  for (const entry of orUndefined(() => readdirSync(folder, { withFileTypes: true })) ?? []) {
+    if (entry.name.startsWith(".") || entry.name === "node_modules") continue;
+    yield join(folder, entry.name);
+    if (entry.isDirectory()) yield* pathsIn(join(folder, entry.name));
+  }
 }
 
 const isFile = (path: string): boolean =>

@@ -1,7 +1,11 @@
 // A property in the file of a model or in its invariants.ts gets a warning if nothing in the project uses it.
-import { always, check, simulate } from "synod";
+import { join } from "node:path";
+import { always, check, defineModel, type Model, simulate, violation } from "synod";
+import { schedules } from "synod/fast-check";
 import { expect, test } from "vitest";
+import { IN_REPOSITORY, temporaryFolder } from "../../folder.ts";
 import { counter, ofTests } from "./project/model.ts";
+import { type Form, UNLISTED, USED, writeProject } from "./unlisted-forms.ts";
 
 const OF_MODEL = "model.ts defines property overlooked, but it is never checked; add it to the properties of the model";
 const OF_LIST = "invariants.ts defines property forgotten, but it is never checked; add it to its list of invariants";
@@ -21,4 +25,41 @@ test.each([
 test("a property that is added without being imported, as by --with, is not named", async () => {
   const added = counter.withProperties(always("overlooked", () => undefined));
   expect((await check(added())).warnings).toEqual([OF_LIST]);
+});
+
+test("strict schedules names them before the first run", () => {
+  expect(() => schedules(counter(), { strict: true })).toThrow(OF_MODEL);
+});
+
+const root = temporaryFolder("unlisted", IN_REPOSITORY);
+
+async function load(form: Form): Promise<Model> {
+  return (await import(join(writeProject(root, form), "model.ts"))).counter;
+}
+
+test.each(Object.entries(UNLISTED))("a property that nothing lists is named: %s", async (_, form) => {
+  const { namedWarnings } = await check((await load(form))());
+  expect(namedWarnings).toMatchObject([{ name: "unchecked-property", subject: "p" }]);
+});
+
+test.each(Object.entries(USED))("a property that is used is not named: %s", async (_, form) => {
+  expect((await check((await load(form))())).warnings).toEqual([]);
+});
+
+test("looking at the other configurations leaves a variable that `build` sets as it was", async () => {
+  const before = 'let bound;\nalways("p", isSmall);';
+  const model = await load({ before, listed: '(bound = limit, always("bounded", ({ n }) => assert(n <= bound)))' });
+  expect((await check(model({ limit: 5 }))).verdict).toBe("held");
+});
+
+// A test file may define a model, and keep properties for its matchers.
+const isSmall = ({ n }: { readonly n: number }) => (n < 9 ? undefined : violation("large"));
+const ofMatcher = always("of-a-matcher", isSmall);
+const { system, properties } = counter();
+const local = defineModel({ name: "local", about: "of this file", build: () => ({ system, properties }) });
+
+test.each([always("of-a-table", isSmall)])("the properties of a test file are not named", async (ofTable) => {
+  const { warnings } = await check(local.withProperties(always("of-a-test", isSmall))());
+  expect(warnings).toEqual([OF_LIST]);
+  expect((await check(local.withProperties(ofTable, ofMatcher)())).verdict).toBe("held");
 });

@@ -1,0 +1,105 @@
+/** Ways to create a property named `p` in the file of a model or in its invariants.ts, and to use it or not. */
+import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+export interface Form {
+  /** Statements before and after the definition of the model, and further items of its `properties`. */
+  readonly before?: string;
+  readonly after?: string;
+  readonly listed?: string;
+  /** Statements at the end of invariants.ts. */
+  readonly list?: string;
+  /** The text of model.test.ts. */
+  readonly test?: string;
+}
+
+const P = 'always<State>("p", isSmall)';
+
+export const UNLISTED: Readonly<Record<string, Form>> = {
+  "a bare statement": { before: `${P};` },
+  "a bare statement after the model": { after: `${P};` },
+  "a bare statement in invariants.ts": { list: `${P};` },
+  "the result of a function": { list: `const make = (name) => always(name, isSmall);\nexport const p = make("p");` },
+  "the ignored result of a function": { before: `function make() { const p = ${P}; return p; }\nmake();` },
+  "a name in backquotes": { list: "export const p = always(`p`, isSmall);" },
+  "an argument of concat": { list: `invariants.concat(${P});` },
+  "a variable that is given to concat": { list: `const p = ${P};\ninvariants.concat(p);` },
+  "a longer copy of the list": { list: `const p = ${P};\nexport const all = invariants.concat([p]);` },
+  "an array that nothing lists": { before: `const more = [];\nmore.push(${P});` },
+  "a loop": { before: 'for (const name of ["p"]) always(name, isSmall);' },
+  "a callback": { before: 'export const all = ["p"].map((name) => always(name, isSmall));' },
+  "a view": { before: `export const all = over((state) => state, [${P}]);` },
+  "an object": { before: `const group = { p: ${P} };\nexport { group };` },
+  "a default export": { list: `export default ${P};` },
+  alwaysEach: { before: 'export const p = alwaysEach("p", (state) => [state], isSmall);' },
+};
+
+export const USED: Readonly<Record<string, Form>> = {
+  "pushed to the list": { list: `invariants.push(${P});` },
+  "pushed to the list of another configuration": {
+    before: `const more = [];\nmore.push(${P});`,
+    listed: "...(limit === 3 ? more : [])",
+  },
+  "listed with values that no configuration has": {
+    before: `const p = ${P};\nconst more = [p];`,
+    listed: "...(limit > 5 ? more : [])",
+  },
+  "skipped by `where`": { list: 'invariants.push(always("p", isSmall, { where: ({ limit }) => limit === 3 }));' },
+  "a part of a conjunction": { before: `const p = ${P};`, listed: 'always("both", (state) => p.check(state))' },
+  "wrapped by a function": {
+    before: `const wrap = (inner) => always("outer", (state) => inner.check(state));\nconst outer = wrap(${P});`,
+    listed: "outer",
+  },
+  "wrapped and pushed": {
+    list: `const wrap = (inner) => always("outer", (state) => inner.check(state));\ninvariants.push(wrap(${P}));`,
+  },
+  "created and wrapped by a function": {
+    list: `function add() { const p = ${P}; invariants.push(always("outer", (state) => p.check(state))); }\nadd();`,
+  },
+  "wrapped in a loop": {
+    list: `for (const p of [${P}]) invariants.push({ ...invariants[0], name: "outer", check: p.check });`,
+  },
+  renamed: { list: 'invariants.push({ ...alwaysEach("p", (state) => [state], isSmall), name: "other" });' },
+  "seen through a view": { list: `invariants.push(...over((state) => state, [${P}]));` },
+  "listed by another model": { after: `export const other = define("other", [${P}]);` },
+  "added by withProperties": { after: `const p = ${P};\nexport const more = define("other", []).withProperties(p);` },
+  "imported by a test": { before: `export const p = ${P};`, test: 'import { p } from "./model.ts";' },
+};
+
+const COMMON = `import assert from "node:assert";
+import { always, alwaysEach, defineModel, integer, over, transitionSystem } from "synod";
+type State = { n: number };
+const isSmall = ({ n }: State) => assert(n < 9);`;
+
+/** Creates a project, and returns its folder. */
+export function writeProject(root: string, form: Form, type = "module"): string {
+  const { before = "", after = "", listed = "", list = "", test } = form;
+  const folder = mkdtempSync(join(root, "project-"));
+  const model = `${COMMON}
+import { invariants } from "./invariants.ts";
+${before}
+const define = (name, own) =>
+  defineModel({
+    name,
+    about: "counts to a limit",
+    parameters: { limit: integer({ default: 2, about: "the last number" }) },
+    configurations: [{ name: "", about: "two" }, { name: "three", about: "three", set: { limit: 3 } }],
+    build: ({ limit }) => ({
+      system: transitionSystem({
+        initial: { n: 0 },
+        actions: [{ name: "add", reads: ["n"], next: ({ n }) => (n < limit ? { n: n + 1 } : undefined) }],
+      }),
+      properties: [...invariants, ...own, ${listed}],
+    }),
+  });
+export const counter = define("counter", []);
+${after}`;
+  const invariants = `${COMMON}\nexport const invariants = [always("small", isSmall)];\n${list}`;
+  writeFileSync(join(folder, "package.json"), JSON.stringify({ type }));
+  mkdirSync(join(folder, "node_modules"));
+  symlinkSync(join(import.meta.dirname, "../../.."), join(folder, "node_modules/synod"));
+  writeFileSync(join(folder, "model.ts"), model);
+  writeFileSync(join(folder, "invariants.ts"), invariants);
+  if (test !== undefined) writeFileSync(join(folder, "model.test.ts"), test);
+  return folder;
+}
