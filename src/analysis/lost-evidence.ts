@@ -37,7 +37,7 @@ export function withheldWarnings(unviolated: readonly Evaluated[]): string[] {
     );
 }
 
-/** The same for a progress property, whose goal creates no violations. */
+/** Returns those that need no evaluation. A progress property has no others, since it creates no violations. */
 export const idleGoalWarnings = (property: Named): string[] => warningsAbout(property, idleChecksOf(property));
 
 function warningsAbout({ name }: Named, mistakes: readonly (keyof typeof WARNINGS)[]): string[] {

@@ -1,7 +1,7 @@
 // Runs as fast-check values. They replay from its seed, and print as a trace on failure. See also shrinking.test.ts.
 import { join } from "node:path";
 import fc from "fast-check";
-import { canonicalText, type Run, schedules, sometimes, transitionSystem } from "synod";
+import { always, canonicalText, type Run, schedules, sometimes, transitionSystem } from "synod";
 import { expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { primaryBackup } from "../../models/primary-backup/index.ts";
@@ -162,4 +162,13 @@ test("the fields of a run are the same objects on every read", () => {
   const [run] = fc.sample(schedules(lamp, { depth: 3 }), { seed: 1, numRuns: 1 });
   expect(run?.states.indexOf(run.states.find(({ isOn }) => isOn) as never)).toBe(1);
   expect(run?.events).toBe(run?.events);
+});
+
+test("a property that checks nothing is refused in strict mode, however few the runs", () => {
+  const discards = always<{ n: number }>("discards", ({ n }) => {
+    [n].every((each) => each < 1);
+  });
+  const system = transitionSystem({ initial: { n: 0 }, actions: [] });
+  const model = { name: "idle", parameters: {}, system, properties: [discards] };
+  expect(() => fc.sample(schedules(model, { strict: true }), 1)).toThrow("[unreturned-violation: discards]");
 });
