@@ -1,4 +1,4 @@
-// `--set` with the name of a model that declares runs.
+// `--set` with the name of a model.
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -117,4 +117,17 @@ test("--unsearched keeps a staged configuration, and names what it skips", async
 test("--unsearched skips nothing if everything is searched", async () => {
   const report = await counting({ name: "plain" }).report("simulate model.ts --unsearched --runs 8");
   expect(report).toMatchObject({ exitCode: 0, models: [{ name: "counting/plain" }] });
+});
+
+test.each([
+  ["check", { name: "far", set: { limit: 5 } }],
+  ["simulate", { name: "far", set: { limit: 5 } }],
+  ["simulate", { name: "far", set: { limit: 5 }, simulateOnly: true }],
+])("without declared runs, %s names what it skips, and a command that finds the bug (%#)", async (command, far) => {
+  const { synod } = counting({ name: "" }, far);
+  const { code, stdout } = await synod(`${command} model.ts --set bug=true${command === "check" ? "" : " --runs 8"}`);
+  expect(code).toBe(0);
+  expect(stdout).toMatch(/1 skipped \(.*\): counting\/far\n +--set starts from the defaults/);
+  const [, line = ""] = /^ +synod (.*)/m.exec(stdout) ?? [];
+  expect((await synod(line)).code).toBe(1);
 });

@@ -18,8 +18,8 @@ export function skipsOf(skipped: readonly Skipped[], command: Command, terminal:
   const unsearchable = withReason("simulateOnly");
   const replaced = withReason("settings").filter(({ entry }) => {
     const { runs, expect, full, simulateOnly } = configurationOf(entry) ?? {};
-    const isOfJob = expect === undefined && (options.full || !full) && (runs !== undefined || !simulateOnly);
-    return declaresRuns(entry.model) && isOfJob;
+    const isOfCommand = command === "simulate" || runs !== undefined || !simulateOnly;
+    return expect === undefined && (options.full || !full) && isOfCommand;
   });
   const runs = replaced.filter(({ entry }) => configurationOf(entry)?.runs !== undefined);
   const searches = replaced.filter((each) => !runs.includes(each) && differsFromDefaults(each, options));
@@ -45,7 +45,8 @@ const namesOf = (skipped: readonly Skipped[]): string[] => skipped.map(({ name }
 
 /** Returns whether a configuration would be anything but the single check that has replaced it. */
 function differsFromDefaults({ entry }: Skipped, { set, draw }: Options): boolean {
-  return Object.entries(configurationOf(entry)?.set ?? {}).some(
+  const own = configurationOf(entry);
+  return Object.entries({ ...own?.set, ...own?.draw }).some(
     ([name, value]) => !Object.hasOwn({ ...set, ...draw }, name) && value !== entry.model.parameters[name]?.default,
   );
 }
@@ -90,7 +91,8 @@ function howToMake(skipped: readonly Skipped[], command: Command, terminal: Term
 function causeOf(skipped: readonly Skipped[], options: Options): string {
   const configured = [...new Set(skipped.flatMap(({ entry }) => configuredAmong(options.set, entry.model)))];
   if (configured.length > 0) return `a configuration sets or draws ${configured.join(", ")}`;
-  return `${asksForSearch(options) ? "--set with --engine or --external" : "--draw"} starts from the defaults`;
+  if (asksForSearch(options)) return "--set with --engine or --external starts from the defaults";
+  return `${Object.keys(options.draw).length > 0 ? "--draw" : "--set"} starts from the defaults`;
 }
 
 /** The values that are set may leave `where` nothing to draw, or make a stage wider than its configuration. */
