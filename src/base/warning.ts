@@ -124,6 +124,8 @@ export const UNACCEPTABLE = [
   "trace-without-model",
   // A field of the view of `conforms` was always undefined.
   "uncompared-field",
+  // A file beside a listed model defines a model too, but nothing lists or imports it.
+  "unlisted-model",
   // A quorum depends on what a crash has left of a log. Record the log again in `restart`.
   "unrecorded-log",
   // `catchUp` depends on what a crash has left of the state of a replica. Record `restored` in `restart`.

@@ -10,6 +10,7 @@ import type { Options } from "../shared/cli/options.ts";
 import { isContinued, type Terminal } from "../shared/cli/terminal.ts";
 import { projectFilesOf } from "../shared/loading/manifest.ts";
 import { selectionOf } from "../shared/loading/selection.ts";
+import { findUnlistedModels } from "../shared/loading/unlisted-models.ts";
 import { type OnChosen, watchingFiles } from "../shared/loading/watched.ts";
 import { previewedAmong } from "../shared/session/previews.ts";
 import { needsStatistics } from "../shared/session/reporters.ts";
@@ -56,7 +57,8 @@ async function checkOnce(terminal: Terminal, options: Options, onChosen: OnChose
     return new CheckSource(terminal, request, chosen, displays);
   }
   const skips = skipsOf(skipped, "check", terminal, options);
-  return await runSession({ command: "check", terminal, options, all, chosen, ...skips, sourceFor });
+  const warnings = findUnlistedModels(folder, options);
+  return await runSession({ command: "check", terminal, options, all, chosen, ...skips, warnings, sourceFor });
 }
 
 /** Throws SYN007 instead with `--strict`, and SYN003 for `--depth`, which is probably meant for the search. */

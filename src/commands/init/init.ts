@@ -81,7 +81,7 @@ export async function initCommand(terminal: Terminal, options: Options): Promise
   const paragraphs = [
     alignRows(rows, 2),
     alignRows(commands, 3),
-    [starter.next(place.model)],
+    [starter.next(place.model), 'To check further models, add their files to "synod.models" in package.json.'],
     scripts.verify && !files.some(({ path }) => path === WORKFLOW)
       ? [`${WORKFLOW} is unchanged, so add these commands to it: ${scripts.verify}`]
       : [],

@@ -140,6 +140,12 @@ export class Printer {
     this.print(indented(texts, width, style.yellow, 0).join("\n"), "block");
   }
 
+  /** No result has these warnings, so other reports need them on stderr. */
+  warnAboutProject(warnings: readonly string[]): void {
+    if (this.options.isText) this.gaps(warnings);
+    else for (const each of warnings) this.warning(`warning: ${printable(each, 1000)}`);
+  }
+
   /** Prints the failures that have waited. */
   ending(ending: Ending): void {
     const { isBrief, isOverview } = this;
