@@ -26,14 +26,23 @@ export function systemOf(options: Resolved, values: AllValues, observers: Machin
     loss: { times: losses },
     duplication: { times: duplicates },
   };
+  const allFaults = withOptions(faults, more.faults);
   const system = actorSystem({
     network: bag({ noop: "leave" }),
     ...definedIn(more),
     nodes,
-    faults: withOptions(faults, more.faults),
+    faults: allFaults,
     observers: extended("observers", observers, more.observers),
   });
-  return { system, server, isOrdered: more.network?.kind === "fifo" };
+  return { system, server, isOrdered: more.network?.kind === "fifo", canCrash: canAnyCrash(nodes, allFaults) };
+}
+
+/** The actions of a system do not tell, since they leave out the crashes of object nodes. */
+function canAnyCrash(nodes: Roles, { restart }: Faults): boolean {
+  const only = typeof restart === "object" ? restart.only : undefined;
+  return Object.entries(nodes).some(([role, members]) =>
+    members.some(({ durable }, index) => durable !== undefined && (only?.includes(`${role} ${index}`) ?? true)),
+  );
 }
 
 /** A takeover starts at a server or its contact, or else at a node of a further role, such as a master. */

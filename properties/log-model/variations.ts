@@ -12,6 +12,8 @@ export function losesNothing({ initial, durable, restart, unsynced }: AnyNode): 
 /** A log is a collection, whereas an epoch or a vote is not. */
 function hasNoDurableLog({ initial, durable = [] }: AnyNode): boolean {
   const state = initial(0);
+  // An object node has no fields until it starts, so nothing is known about what it saves.
+  if (Object.keys(state).length === 0) return false;
   return durable.every((field) => typeof state[field] !== "object" || state[field] === null);
 }
 

@@ -1,5 +1,5 @@
 // `logModel` gives a server a job, keeps what the user adds, and refuses what it would have to ignore.
-import { always, check, defineNode, flag, simulate, violation } from "synod";
+import { always, check, defineNode, defineObjectNode, flag, simulate, violation } from "synod";
 import { type ClientMessage, type Fact, logModel } from "synod/properties";
 import { expect, expectTypeOf, test } from "vitest";
 
@@ -40,6 +40,19 @@ test("the search holds and says what it leaves out, and the client retries", asy
   expect((await check(model.configured(""))).verdict).toBe("held");
   expect(model.configured("").leavesOut).toEqual(expect.arrayContaining(["crashes", "termination"]));
   expect(await violatedIn(model({ repeats: true }))).toEqual(["exactly-once"]);
+});
+
+test("crashes count as covered if an object node can be saved, and if the budget may strike it", () => {
+  const held = { name: "server", create: () => ({}), view: () => ({}), on: { request() {} } };
+  const saved = { ...held, save: () => null, load: () => ({}) };
+  const leavesOut = (node: typeof held, system = (_: { restarts: number }) => ({})) =>
+    logModel({ ...BASE, server: () => defineObjectNode(node) as never, system })({ restarts: 1 }).leavesOut;
+  expect(leavesOut(saved)).not.toContain("crashes");
+  expect(leavesOut(held)).toContain("crashes");
+  const ofClient = ({ restarts }: { restarts: number }) => ({
+    faults: { restart: { times: restarts, only: ["client 0"] } },
+  });
+  expect(leavesOut(saved, ofClient)).toContain("crashes");
 });
 
 test("termination is checked with any minority down", async () => {
