@@ -1,6 +1,8 @@
 /** Reads from source code whether an expression is there for its value or its effect. If unclear, it has an effect. */
+
 import type { Function as FunctionNode, Node } from "@babel/types";
 import type { Bindings } from "./bindings.ts";
+import { isImportedAssertion } from "./imported-assertions.ts";
 import { type Call, chainOf, isFunction, isMember, type Lineage, lineagesIn, unwrapped } from "./lineage.ts";
 
 /** A constant or a variable is `inert`. A `computed` expression, such as a comparison, does work only for its value. */
@@ -34,8 +36,10 @@ export class Effects {
   /** The functions that are being examined. A recursive call is unclear. */
   private readonly open = new Set<Node>();
   private readonly bindings: Bindings;
+  private readonly file: string;
 
-  constructor(bindings: Bindings) {
+  constructor(bindings: Bindings, file: string) {
+    this.file = file;
     this.bindings = bindings;
   }
 
@@ -107,7 +111,9 @@ export class Effects {
   /** Returns whether a function, or the one that an expression names, may assert or change something. */
   mayAct(callee: Node): boolean {
     const fn = this.bindings.functionIn(callee);
-    return fn === undefined ? mayAssert(chainOf(callee)) : this.hasEffect(fn);
+    if (fn !== undefined) return this.hasEffect(fn);
+    const chain = chainOf(callee);
+    return mayAssert(chain) || isImportedAssertion(this.file, chain);
   }
 
   private isQuery({ callee, arguments: [callback] }: Call): boolean {

@@ -19,11 +19,13 @@ const MATCHERS = /^(to[A-Z].*|eq|eql|equals?|above|below|least|most|within|inclu
 
 const ASSERT = /^assert(\.strict)?(\.ok|\.isOk)?$/;
 
-const examiners = new Map<Node | undefined, Examiner>();
+/** By tree, and then by path, since the same text may import other files elsewhere. */
+const examiners = new Map<Node | undefined, Map<string, Examiner>>();
 
 /** Returns the kinds of mistakes in a function that has been passed to a definition in `file`. */
 export function idleChecksIn(written: (...args: never) => unknown, file: string): readonly IdleCheck[] {
-  return memoised(examiners, treeOf(file), (tree) => new Examiner(tree)).mistakesIn(String(written));
+  const ofTree = memoised(examiners, treeOf(file), () => new Map<string, Examiner>());
+  return memoised(ofTree, file, () => new Examiner(file)).mistakesIn(String(written));
 }
 
 class Examiner {
@@ -32,9 +34,9 @@ class Examiner {
   /** Each draw of the parameters creates the functions again, with the same text. */
   private readonly known = new Map<string, readonly IdleCheck[]>();
 
-  constructor(file: Node | undefined) {
-    this.bindings = new Bindings(file);
-    this.effects = new Effects(this.bindings);
+  constructor(file: string) {
+    this.bindings = new Bindings(treeOf(file));
+    this.effects = new Effects(this.bindings, file);
   }
 
   mistakesIn(source: string): readonly IdleCheck[] {

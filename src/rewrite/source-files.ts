@@ -30,9 +30,7 @@ const IMPORT = /\b(?:from|import|require)\s*\(?\s*["']([^"'\n]+)["']/g;
 
 /** Returns the files that a file imports from its project and from Synod's library. It needs no parser. */
 function importsOf(file: string): string[] {
-  return [...textOf(file).matchAll(IMPORT)].flatMap(
-    ([, specifier = ""]) => candidatesFor(file, specifier).find(isFile) ?? [],
-  );
+  return [...textOf(file).matchAll(IMPORT)].flatMap(([, specifier = ""]) => resolveImport(file, specifier) ?? []);
 }
 
 /** These packages define no nodes, apart from those in Synod's library. */
@@ -50,7 +48,7 @@ export function mayImport(importer: string, file: string, name: string): boolean
     const isNamed = mentions(clause, name) || (name === "default" && /^(?!type\b)\w/.test(clause));
     // An alias, or the name of a package in the workspace, may stand for any file.
     if (!KNOWN_PACKAGE.test(specifier)) return name !== "default" && isNamed;
-    return (isNamed || clause.includes("*")) && candidatesFor(importer, specifier).find(isFile) === file;
+    return (isNamed || clause.includes("*")) && resolveImport(importer, specifier) === file;
   });
 }
 
@@ -87,6 +85,10 @@ function* pathsIn(folder: string): Generator<string> {
 
 const isFile = (path: string): boolean =>
   orUndefined(() => statSync(path, { throwIfNoEntry: false })?.isFile()) === true;
+
+/** Returns the file that an import refers to, if that is in the project or in Synod's library. */
+export const resolveImport = (importer: string, specifier: string): string | undefined =>
+  candidatesFor(importer, specifier).find(isFile);
 
 function candidatesFor(importer: string, specifier: string): string[] {
   if (specifier === "synod/properties") return [join(PACKAGE, "entries", "properties", "index.ts")];

@@ -3,6 +3,8 @@ import assert from "node:assert";
 import { always, alwaysEach, eventually, over, type Property, stepEach, violation } from "synod";
 import { describe, expect, test } from "vitest";
 import { all, first, type Loose, ROUTES } from "../../../check/silent/tally.ts";
+import * as imported from "./imported-checks.ts";
+import { bothSmall, comparisons, isSmallServer, smallOrThrow as renamed } from "./imported-checks.ts";
 
 const invariant = (check: (view: Loose) => Loose) => always("p", check);
 
@@ -28,6 +30,20 @@ const MISTAKES: [string, string, ...Property<Loose>[]][] = [
     DISCARDED,
     invariant((view) => {
       all(view).every(({ n }) => n < 9);
+    }),
+  ],
+  [
+    "every with an imported predicate",
+    DISCARDED,
+    invariant((view) => {
+      all(view).every((server) => isSmallServer(server));
+    }),
+  ],
+  [
+    "some with an imported predicate",
+    DISCARDED,
+    invariant((view) => {
+      all(view).some(imported.isSmallServer);
     }),
   ],
   [
@@ -147,6 +163,18 @@ const CORRECT = [
     all(view).every(insistsOnSmall);
   }),
   invariant((view) => all(view).forEach(insistsOnSmall)),
+  invariant((view) => {
+    all(view).every((server) => bothSmall(server, first(view)));
+  }),
+  invariant((view) => {
+    all(view).every((server) => imported.bothSmall(server, first(view)));
+  }),
+  invariant((view) => {
+    all(view).every((server) => comparisons.bothSmall(server, first(view)));
+  }),
+  invariant((view) => {
+    all(view).every(renamed);
+  }),
   invariant((view) => {
     const seen = new Set<number>();
     all(view).forEach(({ n }) => seen.has(n) || seen.add(n));

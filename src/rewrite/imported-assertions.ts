@@ -1,0 +1,104 @@
+/** Follows the imports of a file within its project, to find out whether an imported function may assert or throw. */
+import type { Node, Statement } from "@babel/types";
+import { chainOf, isCall, isFunction, lineagesIn } from "./lineage.ts";
+import { resolveImport, treeOf } from "./source-files.ts";
+
+/** The source of a package is not read, so its name or that of its export must tell. */
+const ASSERTING_PACKAGE = /^(node:)?assert($|\/)|invariant/;
+const ASSERTING_NAMES = ["assert", "expect"];
+
+/** `chain` has the names in a call, such as `logs` and `compare`. It may come from the compiled code of the file. */
+export function isImportedAssertion(file: string, chain: readonly string[]): boolean {
+  return new AssertionSearch().isInImport(file, chain);
+}
+
+class AssertionSearch {
+  /** The declarations that have been visited, by file and name. */
+  private readonly visited = new Set<string>();
+
+  isInImport(file: string, [first = "", second]: readonly string[]): boolean {
+    return listStatements(file).some((statement) => {
+      if (statement.type !== "ImportDeclaration") return false;
+      const specifier = statement.source.value;
+      const isIn = (name: string) => this.isInExport(file, specifier, name);
+      return statement.specifiers.some((each) => {
+        const isLocalName = each.local.name === first;
+        // A compiler may replace a local name with the exported one, and drop the name of a namespace.
+        if (each.type === "ImportNamespaceSpecifier")
+          return isLocalName ? isIn(second ?? "") : second === undefined && this.isInModule(file, specifier, first);
+        const name = each.type === "ImportSpecifier" ? readName(each.imported) : "default";
+        return (isLocalName || name === first) && isIn(name);
+      });
+    });
+  }
+
+  private isInExport(importer: string, specifier: string, name: string): boolean {
+    if (specifier.startsWith(".")) return this.isInModule(importer, specifier, name);
+    return ASSERTING_PACKAGE.test(specifier) || ASSERTING_NAMES.includes(name);
+  }
+
+  /** Only the project's own modules are read. */
+  private isInModule(importer: string, specifier: string, name: string): boolean {
+    const file = specifier.startsWith(".") ? resolveImport(importer, specifier) : undefined;
+    return file !== undefined && this.isInDeclaration(file, name);
+  }
+
+  /** Looks at what a file declares or exports under a name. */
+  private isInDeclaration(file: string, name: string): boolean {
+    const key = `${file}\0${name}`;
+    if (this.visited.has(key)) return false;
+    this.visited.add(key);
+    return listStatements(file).some(
+      (statement) =>
+        this.isInReexport(file, statement, name) ||
+        findDeclarations(statement, name).some((each) => this.isInCode(file, each)),
+    );
+  }
+
+  private isInReexport(file: string, statement: Statement, name: string): boolean {
+    if (statement.type === "ExportAllDeclaration") return this.isInModule(file, statement.source.value, name);
+    if (statement.type !== "ExportNamedDeclaration") return false;
+    const { source, specifiers } = statement;
+    return specifiers.some((each) => {
+      if (each.type !== "ExportSpecifier" || readName(each.exported) !== name) return false;
+      return source ? this.isInExport(file, source.value, each.local.name) : this.isInName(file, [each.local.name]);
+    });
+  }
+
+  private isInCode(file: string, code: Node): boolean {
+    if (code.type === "Identifier") return this.isInName(file, [code.name]);
+    return lineagesIn(code, () => true).some(([node]) => {
+      if (!isCall(node)) return node.type === "ThrowStatement";
+      const callbacks = node.arguments.filter((each) => each.type === "Identifier" && isFunctionName(file, each.name));
+      return [node.callee, ...callbacks].some((each) => this.isInName(file, chainOf(each)));
+    });
+  }
+
+  private isInName(file: string, chain: readonly string[]): boolean {
+    const [first = ""] = chain;
+    if (ASSERTING_NAMES.includes(first) || this.isInImport(file, chain)) return true;
+    // In `node.log.at(0)`, the first name is far more likely to be a parameter than a declaration of the file.
+    return chain.length === 1 && this.isInDeclaration(file, first);
+  }
+}
+
+function listStatements(file: string): readonly Statement[] {
+  const tree = treeOf(file);
+  return tree?.type === "File" ? tree.program.body : [];
+}
+
+/** A function that is passed by its name, as in `log.forEach(check)`, is presumably called. */
+const isFunctionName = (file: string, name: string): boolean =>
+  listStatements(file).some((statement) => findDeclarations(statement, name).some(isFunction));
+
+const readName = (node: Node): string =>
+  node.type === "Identifier" ? node.name : node.type === "StringLiteral" ? node.value : "";
+
+/** Returns the code that a statement gives a name. */
+function findDeclarations(statement: Statement, name: string): Node[] {
+  if (statement.type === "ExportDefaultDeclaration" && name === "default") return [statement.declaration];
+  const node = "declaration" in statement ? statement.declaration : statement;
+  if (node?.type === "FunctionDeclaration") return node.id?.name === name ? [node] : [];
+  if (node?.type !== "VariableDeclaration") return [];
+  return node.declarations.flatMap(({ id, init }) => (init && readName(id) === name ? [init] : []));
+}
