@@ -4,7 +4,7 @@ import { Extension } from "../base/extension.ts";
 import { memoised } from "../base/memo.ts";
 import type { Time } from "../define/durations.ts";
 import type { Address, Event, Message, OfType } from "../define/event.ts";
-import type { Scope } from "../define/host.ts";
+import type { Host, Scope } from "../define/host.ts";
 import { addedTo, type Inbox, type Network } from "../define/network.ts";
 import type { NodeDefinition } from "../define/node.ts";
 import { printedAs, printedAsRead, type Show } from "../define/shown.ts";
@@ -147,6 +147,7 @@ export interface Identity {
   readonly index: number;
   readonly addressesOf: (role: string) => readonly Address[];
   readonly scope?: Scope;
+  readonly isUnordered?: Host["isUnordered"];
 }
 
 /** A node instance within a system. */

@@ -44,7 +44,7 @@ export function handlerContext(identity: Identity, from: Address, effects: Effec
 
   return {
     [EXCHANGED]: effects.listExchanged,
-    [HOST]: { scope: identity.scope, currentRun: effects.currentRun },
+    [HOST]: { scope: identity.scope, isUnordered: identity.isUnordered, currentRun: effects.currentRun },
     from,
     self: address,
     index,

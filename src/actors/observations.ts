@@ -71,6 +71,9 @@ export function measureOf(name: string, observer: AnyObserver): NonNullable<Comp
   };
 }
 
+export const seesMessagesOf = ({ of, observeMessage }: AnyObserver, node: Address): boolean =>
+  observeMessage !== undefined && (of ?? node) === node;
+
 /** The key of each update is the node, followed by its events. Traces and measures read them there. */
 export class Observations {
   readonly seesMessages: boolean;
@@ -85,7 +88,7 @@ export class Observations {
     this.address = address;
     this.shared = shared;
     this.observers = shared.observers.filter(({ definition }) => (definition.of ?? address) === address);
-    this.seesMessages = this.observers.some(({ definition }) => definition.observeMessage !== undefined);
+    this.seesMessages = this.observers.some(({ definition }) => seesMessagesOf(definition, address));
   }
 
   /** Returns one update for each observer that sees something of a step. */

@@ -6,7 +6,7 @@
 import { type Draft, enableMapSet, Immer } from "immer";
 import { handlerWarning } from "../base/warning.ts";
 import type { Address, Answer, Message } from "../define/event.ts";
-import type { Envelope } from "../define/network.ts";
+import { type Envelope, sortSends } from "../define/network.ts";
 import type { Delivery } from "../define/node.ts";
 import { printable } from "../define/shown.ts";
 import { SynodError } from "../errors.ts";
@@ -144,8 +144,8 @@ function reactionOf(
     mutate: (copy, message) =>
       runOnCopy(node, base, copy, { stimulus, answers, message: message as Message | undefined }),
     leaves: ({ local }) => [local],
-    differenceBetween,
-    shown,
+    differenceBetween: (a, b) => differenceBetween(node.identity, a, b),
+    shown: (result) => shown(node.identity, result),
   });
   return reaction;
 }
@@ -309,24 +309,26 @@ function recorderOf(
   return { context, warnings, listExchanged, outcomeWith };
 }
 
-function differenceBetween(a: ReducerResult, b: ReducerResult): string | undefined {
+function differenceBetween(identity: Identity, a: ReducerResult, b: ReducerResult): string | undefined {
+  const { isUnordered } = identity;
   if (!sameValue(a.answer, b.answer)) return "it answered differently";
   if (!sameValue(a.local, b.local)) return `it produced two different ${differingPartOf(a.local, b.local)}`;
-  if (!sameValue(byReceiver(a.sent), byReceiver(b.sent))) return "it sent different messages";
+  if (!sameValue(sortSends(a.sent, isUnordered), sortSends(b.sent, isUnordered))) return "it sent different messages";
   if (!sameValue(a.recorded, b.recorded)) return "it recorded different events";
-  if (a.requests === b.requests || sameValue(comparable(a.requests), comparable(b.requests))) return undefined;
+  if (a.requests === b.requests) return undefined;
+  if (sameValue(comparable(identity, a.requests), comparable(identity, b.requests))) return undefined;
   return "it made different choices, syncs or timer resets";
 }
 
-const shown = ({ answer, local, sent, recorded }: ReducerResult) => ({
+const shown = ({ isUnordered }: Identity, { answer, local, sent, recorded }: ReducerResult) => ({
   answer,
   ...(isObject(local) ? local : { self: local }),
-  "(sent)": byReceiver(sent),
+  "(sent)": sortSends(sent, isUnordered),
   "(recorded)": recorded,
 });
 
-function comparable({ choices, syncs, resets }: Requests = noRequests()): Value {
-  const soFar = syncs.map(({ local, sent, recorded }) => [local, byReceiver(sent), recorded]);
+function comparable({ isUnordered }: Identity, { choices, syncs, resets }: Requests = noRequests()): Value {
+  const soFar = syncs.map(({ local, sent, recorded }) => [local, sortSends(sent, isUnordered), recorded]);
   return [choices.map(({ count }) => count), soFar, new Set(resets)];
 }
 
@@ -335,9 +337,6 @@ function differingPartOf(a: Value, b: Value): string {
   const field = Object.keys({ ...a, ...b }).find((name) => !sameValue(a[name], b[name]));
   return field === undefined ? "states" : `values in ${field}`;
 }
-
-/** Sorts messages by receiver, since networks preserve order only among messages to the same receiver. */
-const byReceiver = (sent: readonly Sent[]) => sent.toSorted((a, b) => (a.to < b.to ? -1 : Number(a.to > b.to)));
 
 /** Returns whether a node handles a self-addressed message within the step that sends it. */
 export function handlesAtOnce({ toSelf, on }: AnyNode, { type }: Message): boolean {

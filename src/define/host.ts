@@ -4,7 +4,7 @@
  */
 import type { SynodError } from "../errors.ts";
 import type { Value } from "../values/value.ts";
-import type { Address, Event } from "./event.ts";
+import type { Address, Event, Message } from "./event.ts";
 
 /** It is the same object for a system and all of its copies, which exchange their states. */
 export interface Scope {
@@ -19,6 +19,8 @@ export const HOST = Symbol.for("synod.host");
 
 export interface Host {
   readonly scope?: Scope | undefined;
+  /** Returns whether nothing in the system can tell a message's position among those that its step sends. */
+  readonly isUnordered?: ((sent: { readonly to: Address; readonly message: Message }) => boolean) | undefined;
   /** Set if the engine never returns to an earlier state within a run. It returns another object in each run. */
   readonly currentRun?: (() => object) | undefined;
 }

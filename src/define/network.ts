@@ -94,6 +94,21 @@ export function orderOf(kind: Network["kind"], { from, message }: Envelope): str
   return kind === "fifo" ? from : `${from}\0${canonicalText(message)}`;
 }
 
+/**
+ * Sorts what one step sends, so that two steps get equal results unless the order of their sends can make a difference.
+ * The order among receivers never does. For one receiver it may, except for the messages that `isUnordered` selects.
+ */
+export function sortSends<Sent extends { readonly to: Address; readonly message: Message }>(
+  sent: readonly Sent[],
+  isUnordered: ((each: Sent) => boolean) | undefined,
+): readonly Sent[] {
+  if (sent.length < 2) return sent;
+  return sent
+    .map((each) => ({ each, key: `${each.to}\0${isUnordered?.(each) ? canonicalText(each.message) : ""}` }))
+    .sort((a, b) => (a.key < b.key ? -1 : Number(a.key > b.key)))
+    .map(({ each }) => each);
+}
+
 /** Removes the first copy of an envelope from an inbox. */
 function without(inbox: Inbox, envelope: Envelope): Inbox {
   const position = inbox.findIndex((each) => sameEnvelope(each, envelope));

@@ -39,7 +39,8 @@ export function mismatchOf(stepper: Stepper, input: Input, one: History, other: 
     const step = stepper.take(before, input.cause, { chose: input.chose, notesOutputs: true });
     const result = resultOf(stepper, step);
     stepper.dispose(step.after);
-    return { history, result, digest: `${view} ${digestOfResult(result, result.state && keyOf(result.state))}` };
+    const digest = digestOfResult(stepper, result, result.state && keyOf(result.state));
+    return { history, result, digest: `${view} ${digest}` };
   }
 
   const [first, second] = [trialOf(one), trialOf(other)];

@@ -129,6 +129,7 @@ function tableOf(definition: AnyObjectNode, scope: Scope, context: EngineContext
   const address = context.self;
   const ofScope = memoised(tables, scope, () => new Map<Address, Views>());
   return memoised(ofScope, address, () => {
-    return new Views(new Stepper(definition, context), scope, (other) => tables.get(other)?.get(address));
+    const stepper = new Stepper(definition, context, Reflect.get(context, HOST) ?? {});
+    return new Views(stepper, scope, (other) => tables.get(other)?.get(address));
   });
 }

@@ -1,8 +1,10 @@
 /** What a step of an object has done, in a form that can be compared. */
+
 import { hash } from "node:crypto";
+import { sortSends } from "../define/network.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { canonicalText } from "../values/value.ts";
-import type { Output, Step, Stepper } from "./stepper.ts";
+import type { Step, Stepper } from "./stepper.ts";
 
 /** A step, with the state that it has left unless it has thrown. */
 export interface Result extends Omit<Step, "after"> {
@@ -24,12 +26,10 @@ const digestOf = (text: string): string => hash("sha256", text, "base64");
 
 export const keyOf = (state: object): string => digestOf(canonicalText(state));
 
-const receiverOf = (output: Output): string => (output.kind === "sends" ? output.to : "");
-
-/** `key` is that of the state. Networks keep only the order of the messages to one receiver, and so does the digest. */
-export function digestOfResult({ outputs, thrown }: Result, key: string | undefined): string {
-  const sorted = outputs.toSorted((a, b) =>
-    receiverOf(a) < receiverOf(b) ? -1 : Number(receiverOf(a) > receiverOf(b)),
-  );
+/** `key` is that of the state. The digest depends on the order of the messages only as far as the system does. */
+export function digestOfResult(stepper: Stepper, { outputs, thrown }: Result, key: string | undefined): string {
+  const sent = outputs.filter((each) => each.kind === "sends");
+  const others = outputs.filter((each) => each.kind !== "sends");
+  const sorted = [...others, ...sortSends(sent, stepper.isUnordered)];
   return digestOf(`${key ?? reasonOf(thrown)} ${canonicalText(sorted)}`);
 }

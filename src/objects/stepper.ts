@@ -1,5 +1,6 @@
 /** Runs the user's code on a real object, and notes all that it does. */
 import type { Address, Message } from "../define/event.ts";
+import type { Host } from "../define/host.ts";
 import type { HandlerContext } from "../define/node.ts";
 import { isRecord } from "../define/views.ts";
 import { SynodError } from "../errors.ts";
@@ -147,8 +148,10 @@ function askEngine<Result>(running: Running, ask: (engine: EngineContext) => Res
 export class Stepper {
   readonly definition: AnyObjectNode;
   readonly identity: Identity;
+  readonly isUnordered: Host["isUnordered"];
 
-  constructor(definition: AnyObjectNode, { self, index, peers }: Identity) {
+  constructor(definition: AnyObjectNode, { self, index, peers }: Identity, { isUnordered }: Host) {
+    this.isUnordered = isUnordered;
     this.definition = definition;
     this.identity = { self, index, peers };
   }

@@ -5,10 +5,12 @@
  *
  * The simulator never returns to an earlier state, so its steps use one live object, and add nothing to the table.
  */
+
 import { memoised } from "../base/memo.ts";
 import type { Event } from "../define/event.ts";
 import type { NodeRun, Scope } from "../define/host.ts";
 import { SynodError } from "../errors.ts";
+import { withoutAssertParsing } from "../values/purity/node-assert.ts";
 import { sameValue } from "../values/value.ts";
 import { SAVED } from "./definition.ts";
 import {
@@ -190,7 +192,7 @@ export class Views {
   private guarded<Returned>(work: () => Returned): Returned {
     if (this.scope.failure !== undefined) throw this.scope.failure;
     try {
-      return work();
+      return withoutAssertParsing(work);
     } catch (thrown) {
       if (thrown instanceof Mismatch) for (const scope of this.scopes) scope.failure = thrown;
       throw thrown;
@@ -236,7 +238,7 @@ export class Views {
     const text = textOfInput(input);
     const key = state && keyOf(state);
     if (from !== undefined && history !== undefined)
-      this.learn(from, text, { input, history, digest: digestOfResult(result, key) });
+      this.learn(from, text, { input, history, digest: digestOfResult(this.stepper, result, key) });
     if (key === undefined || isCutOff) return undefined;
     const next = extended(history, input, text);
     const to = this.entries.get(key);
