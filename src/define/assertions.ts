@@ -2,12 +2,13 @@
  * Lets an invariant use `node:assert`, or the `expect` of Vitest, Chai or Jest. Synod depends on none of these
  * libraries, so it recognises their errors and results by their fields.
  */
+
 import { basename } from "node:path";
 import { inspect, stripVTControlCharacters } from "node:util";
 import { printable } from "../base/printable.ts";
-import { authorIn, isOfSynod, type Site, type Sites } from "../base/site.ts";
-import { textIn } from "../base/text-in.ts";
+import { authorIn, isOfSynod, type Sites } from "../base/site.ts";
 import { SynodError } from "../errors.ts";
+import { describeFalsyAssertion } from "../values/purity/node-assert.ts";
 import { isObject } from "../values/value.ts";
 import type { Finding } from "./evidence.ts";
 
@@ -82,36 +83,26 @@ const LONGEST = 340;
 
 function messageOf(failure: FailedAssertion): string {
   const site = authorIn(failure.stack);
-  const oneLine = stripVTControlCharacters(textOf(failure, site))
+  const oneLine = stripVTControlCharacters(describeFalsyAssertion(failure) ?? textOf(failure))
     .trim()
     .replaceAll(/\s*\n\s*/g, " ");
   const text = printable(oneLine, LONGEST);
   return site === undefined ? text : `${text} (${basename(site.file)}:${site.line})`;
 }
 
-function textOf(failure: FailedAssertion, site: Site | undefined): string {
+function textOf(failure: FailedAssertion): string {
   const { message, actual, expected, generatedMessage, operator = "", matcherResult: ofJest } = failure;
   // Jest's diff is unreadable on one line.
   if (ofJest?.pass === false && /^to(Strict)?Equal$/.test(ofJest.name ?? ""))
     return differenceOf(ofJest.actual, ofJest.expected);
   if (generatedMessage) {
-    // Node quotes the wrong code if a file has been compiled, and prints the target of a proxy instead of its fields.
-    if (operator === "==" && expected === true) return `assertion failed: ${codeAt(site) ?? shown(actual)}`;
+    // Node prints the target of a proxy instead of its fields.
     if (/^not.*Equal$/.test(operator)) return `expected a value other than ${shown(expected)}`;
     if (/^deep.*Equal$/.test(operator)) return differenceOf(actual, expected);
   }
   // Chai abbreviates all but the smallest objects, so that both sides may look the same.
   const isAbbreviated = /…|\.\.\.|Array\(/.test(message) && / to (deeply|strictly) equal /.test(message);
   return isAbbreviated ? `${message}: ${differenceOf(actual, expected)}` : message;
-}
-
-function codeAt(site: Site | undefined): string | undefined {
-  try {
-    return site && textIn(site.file).split("\n")[site.line - 1]?.trim();
-  } catch {
-    // A source map may name a file that is not installed.
-    return undefined;
-  }
 }
 
 const DEEPEST = 8;

@@ -1,5 +1,8 @@
 // A failed assertion in an invariant or a step property is a violation. Anywhere else, it is an error.
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join } from "node:path";
 import * as fc from "fast-check";
 import {
   actorSystem,
@@ -23,6 +26,7 @@ import {
 import { schedules } from "synod/fast-check";
 import "synod/vitest";
 import { chai, describe, expect, test } from "vitest";
+import { temporaryFolder } from "../folder.ts";
 import { modelOf } from "../model-of.ts";
 
 type Counter = { n: number; seen: Set<number> };
@@ -114,6 +118,45 @@ test("an assertion without a message is quoted", async () => {
     assert(n < 2);
   });
   expect(message).toMatch(/^assertion failed: assert\(n < 2\); \(/);
+});
+
+test("an assertion of several lines is quoted whole", async () => {
+  const message = await messageOf(({ n, seen }) => {
+    assert.ok(
+      [...seen].every((each) => Number.isInteger(each) && each > 0 && each <= n && seen.size === n && each < 2),
+    );
+  });
+  expect(message).toMatch(/^assertion failed: assert\.ok\( \[\.\.\.seen\]\.every.* each < 2\), \); \(/);
+});
+
+test("the error of a handler quotes its assertion, and no global stays changed", async () => {
+  const { allocUnsafe } = Buffer;
+  const { stackTraceLimit } = Error;
+  const node = nodeWith((n) => {
+    assert.ok(Buffer.allocUnsafe(n).length < 2);
+  });
+  const model = modelWith(
+    always("p", () => undefined),
+    node,
+  );
+  for (const examine of [check, (given: typeof model) => simulate(given, { seed: 1, strategy: "in-place" })])
+    await expect(examine(model)).rejects.toThrow(
+      "threw: assertion failed: assert.ok(Buffer.allocUnsafe(n).length < 2);",
+    );
+  expect([Buffer.allocUnsafe, Error.stackTraceLimit]).toEqual([allocUnsafe, stackTraceLimit]);
+});
+
+const folder = temporaryFolder("compiled-assertions");
+
+test("Node does not parse the file on disk, which may take minutes and quote other code", async () => {
+  const file = join(folder, "compiled.cjs");
+  const codeWith = (call: string) => `const assert = require("node:assert");
+exports.fail = () => { try { ${call}; } catch ({ message }) { return message; } };`;
+  writeFileSync(file, codeWith("assert.ok(1 > 2)"));
+  const { fail } = createRequire(file)(file);
+  writeFileSync(file, codeWith("another.call(3)"));
+  const message = await messageOf(() => assert.fail(fail()));
+  expect(message).toMatch(/false == true|1 > 2/);
 });
 
 test("the difference between abbreviated values is named", async () => {

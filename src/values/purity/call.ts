@@ -6,6 +6,7 @@ import { during } from "../../base/running.ts";
 import { reasonOf, SynodError } from "../../errors.ts";
 import { restoreSnapshot, watchedBytes } from "../bytes.ts";
 import { hintOnFreezing } from "../frozen-drafts.ts";
+import { quoteFalsyAssertion, withoutAssertParsing } from "./node-assert.ts";
 import { withPlainClones } from "./structured-clone.ts";
 
 /** Matches V8's messages for mutating a frozen object, and the message in freeze.ts for a frozen Map or Set. */
@@ -32,12 +33,13 @@ export function callUserCode<T>(
   { thrown: kind = "reducerThrew", frozen = "frozen data", hint = "It must not change its arguments." }: Blame = {},
 ): T {
   try {
-    const returned = during(what, () => withPlainClones(run));
+    const returned = during(what, () => withModelGlobals(run));
     if (restoreWatchedBytes()) throw new SynodError("mutation", `${what} changes stored bytes`, { hint: COPY_BYTES });
     return requireFinished(what, returned);
   } catch (thrown) {
     restoreWatchedBytes();
     if (thrown instanceof SynodError || thrown instanceof Abandoned) throw thrown;
+    quoteFalsyAssertion(thrown);
     const reason = reasonOf(thrown);
     // The message is the only way to tell that a TypeError came from mutating a frozen object.
     if (thrown instanceof TypeError && MUTATION.test(thrown.message))
@@ -48,6 +50,9 @@ export function callUserCode<T>(
     throw new SynodError(kind, `${what} threw: ${reason}`, { ...hintOnFreezing(thrown), cause: thrown });
   }
 }
+
+/** Runs a function with the replacements for globals that the functions of a model get. */
+export const withModelGlobals = <T>(run: () => T): T => withPlainClones(() => withoutAssertParsing(run));
 
 const COPY_BYTES = "Only a handler may change bytes in place. Change a copy, such as Uint8Array.from(bytes).";
 

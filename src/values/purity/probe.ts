@@ -6,7 +6,7 @@ import { Console } from "node:console";
 import { Writable } from "node:stream";
 import { type Context, createContext, Script } from "node:vm";
 import { during } from "../../base/running.ts";
-import { withPlainClones } from "./structured-clone.ts";
+import { withModelGlobals } from "./call.ts";
 
 /** About a thousand times what a batch of probes needs. With much more, a loop that allocates could fill the heap. */
 const TIMEOUT_MS = 1000;
@@ -30,7 +30,7 @@ export function asProbe(makeProbes: () => void): "finished" | "timed out" {
   try {
     // A timeout skips the `finally` blocks within the script, so these two restore what a call of user code changes.
     during("a probe step", () =>
-      withPlainClones(() => script.runInContext(context, { timeout: TIMEOUT_MS, displayErrors: false })),
+      withModelGlobals(() => script.runInContext(context, { timeout: TIMEOUT_MS, displayErrors: false })),
     );
     return "finished";
   } catch (thrown) {
