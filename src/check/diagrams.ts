@@ -5,9 +5,11 @@
  * layers continue without a bound, and a limit leaves only a warning that the property fails in some state. If the
  * layers finish, only the violations that they found are reported, and a property that fails deeper stays undecided.
  */
+
 import { eventsAlong } from "../analysis/counterexample.ts";
 import { diagramFindings } from "../analysis/diagram-findings.ts";
 import type { Findings } from "../analysis/findings.ts";
+import { restoreBuild } from "../define/builds.ts";
 import { type DiagramOptions, DiagramSearch, ThrownOnRun } from "../engine/diagrams/search.ts";
 import { type LimitKind, MAX_STATES } from "../engine/limits.ts";
 import type { Part } from "../engine/reduce/reduction.ts";
@@ -37,6 +39,7 @@ export class DiagramRun<State> implements Method {
     const limits = context.limits();
     // The default state limit is the capacity of the explicit search, which does not apply here.
     const maxStates = limits.maxStates === MAX_STATES ? Number.POSITIVE_INFINITY : limits.maxStates;
+    restoreBuild(part.system);
     this.search = new DiagramSearch(part.system, part.properties, { ...options, limits: { ...limits, maxStates } });
     this.part = part;
     this.isPart = options.isPart ?? false;
@@ -69,6 +72,7 @@ export class DiagramRun<State> implements Method {
 
   advance(target: number): boolean {
     const { search } = this;
+    restoreBuild(this.part.system);
     try {
       search.run(SLICE, () => search.work >= target);
     } catch (thrown) {
@@ -111,6 +115,7 @@ export class DiagramRun<State> implements Method {
   /** Returns the findings, or throws the exception that has ended the search. The search must be done. */
   findings(): Findings {
     const { search, exception } = this;
+    restoreBuild(this.part.system);
     if (exception?.thrown instanceof ThrownOnRun) {
       const { cause, run } = exception.thrown;
       throw new ThrownAfter(cause, { ...eventsAlong(search.space, run), mayHaveDetours: true });

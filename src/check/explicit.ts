@@ -1,7 +1,9 @@
 /** Runs the explicit search, followed by the analysis of liveness on its states. */
+
 import { thrownIn } from "../analysis/counterexample.ts";
 import { type Findings, findingsOf } from "../analysis/findings.ts";
 import { ProgressCheck } from "../analysis/liveness/liveness.ts";
+import { restoreBuild } from "../define/builds.ts";
 import { forecast } from "../engine/forecast.ts";
 import type { LimitKind } from "../engine/limits.ts";
 import type { Part } from "../engine/reduce/reduction.ts";
@@ -19,6 +21,7 @@ export class ExplicitRun<State> implements Method {
   private analysis: ProgressCheck<State> | undefined;
 
   constructor({ system, properties }: Part<State>, options: Partial<SearchOptions<State>>, context: CheckContext) {
+    restoreBuild(system);
     this.search = new Search(system, properties, { limits: context.limits(), ...options });
     this.context = context;
   }
@@ -54,6 +57,7 @@ export class ExplicitRun<State> implements Method {
       isOver = search.work >= target;
       return isOver;
     };
+    restoreBuild(search.space.system);
     try {
       if (!search.isDone) search.run(SLICE, mustPause);
       else if (!this.isDone) this.progress.run(SLICE);
@@ -108,6 +112,7 @@ export class ExplicitRun<State> implements Method {
 
   /** The search must be done. */
   findings(): Findings {
+    restoreBuild(this.search.space.system);
     return findingsOf(this.search, this.progress, this.context.definedAt);
   }
 }

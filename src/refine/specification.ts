@@ -1,7 +1,9 @@
 /** The abstract side of a refinement: which states a specification starts in, and which steps it allows. */
+
 import { types } from "node:util";
 import { pacer } from "../base/long-work.ts";
 import { memoised } from "../base/memo.ts";
+import { detachFromBuild } from "../define/builds.ts";
 import { isSystem } from "../define/model.ts";
 import { insteadOf } from "../define/names.ts";
 import type { System } from "../define/system.ts";
@@ -39,7 +41,7 @@ export class Specification {
   /** Throws SYN006 unless `given` is a transition system without constraints, or a model that has one. */
   constructor(property: string, given: unknown) {
     this.property = property;
-    this.system = systemIn(property, given);
+    this.system = detachFromBuild(systemIn(property, given));
     this.variables = this.system.components.map(({ name }) => name);
   }
 

@@ -4,6 +4,7 @@
  */
 
 import { performance } from "node:perf_hooks";
+import { restoreBuild } from "../define/builds.ts";
 import { ignoringExceptionsIn } from "../define/ignoring-exceptions.ts";
 import { instanceOf } from "../define/instances.ts";
 import type { Checkable } from "../define/model.ts";
@@ -121,6 +122,7 @@ export class Executor<State> {
   playRun(): void {
     const { stretch, runner } = this;
     const number = stretch.first + stretch.runs.length;
+    restoreBuild(runner.checked.walk.system);
     const run = play(runner, number);
     stretch.runs.push(run);
     if (run.end === "thrown") {
@@ -137,6 +139,7 @@ export class Executor<State> {
   /** Ends the stretch, even if runs remain. */
   end(): void {
     if (this.stretch.hasEnded) return;
+    restoreBuild(this.runner.checked.walk.system);
     this.stretch.statistics = this.recorder.endStretch?.(this.stretch);
     this.stretch.hasEnded = true;
   }

@@ -5,6 +5,7 @@
  */
 
 import { heartbeat } from "../base/running.ts";
+import { restoreBuild } from "../define/builds.ts";
 import type { Views } from "../define/evaluate.ts";
 import { type Address, type Event, type Message, sameEvent } from "../define/event.ts";
 import {
@@ -41,8 +42,9 @@ export interface Course {
 export type Enabled = { readonly event: Event; readonly after: Values };
 
 /** Returns the enabled steps in definition order. If `asked` is given, steps for other events may be omitted. */
-export function enabledIn({ groups }: System<unknown>, values: Values, asked?: Asked): Enabled[] {
-  return groups.flatMap((group) =>
+export function enabledIn(system: System<unknown>, values: Values, asked?: Asked): Enabled[] {
+  restoreBuild(system);
+  return system.groups.flatMap((group) =>
     effectsOf(group, values, asked).map((effect) => ({ event: effect.event, after: applied(effect, values) })),
   );
 }
@@ -50,6 +52,7 @@ export function enabledIn({ groups }: System<unknown>, values: Values, asked?: A
 /** Returns the effects of the enabled steps for an event. */
 export function effectsWith(system: System<unknown>, values: Values, event: Event): Effect[] {
   heartbeat();
+  restoreBuild(system);
   return inEitherTurn(system, event).flatMap((wanted) => {
     const asked = askingForOutcome(wanted);
     const effects = system.groups.flatMap((group) => effectsOf(group, values, asked));
@@ -114,6 +117,7 @@ export function startOf({ initial }: System<unknown>, number: number): Values {
 }
 
 export function stateOf<State>(system: System<State>, values: Values): State {
+  restoreBuild(system);
   const read: Read = (component, projection) =>
     projection === undefined ? values[component] : projection.of(values[component]);
   return system.state(read);
@@ -122,6 +126,7 @@ export function stateOf<State>(system: System<State>, values: Values): State {
 /** Returns views of the states before and after a step. For a state property, pass the same state twice. */
 export function viewsOf<State>(system: System<State>, before: Values, after: Values): Views<State> {
   heartbeat();
+  restoreBuild(system);
   let hasChanged = false;
   const view = (values: Values) =>
     frozen(

@@ -16,6 +16,7 @@
  */
 
 import { memoised } from "../base/memo.ts";
+import { restoreBuild } from "../define/builds.ts";
 import type { Event } from "../define/event.ts";
 import { actsOn } from "../define/event-kinds.ts";
 import type { Fairness } from "../define/liveness.ts";
@@ -150,6 +151,7 @@ export class Walk<State> implements Position {
 
   /** Moves to a state that was reached before. */
   resume({ cells, initial, trail, depth }: Position): void {
+    restoreBuild(this.system);
     this.cells = cells;
     this.cellsBefore = cells;
     this.initial = initial;

@@ -3,6 +3,7 @@ import { builtInModelFaults } from "./built-in-models.ts";
 import { claimFaults } from "./claims.ts";
 import { confinementFaults } from "./confined.ts";
 import { conformanceFaults } from "./conformance.ts";
+import { correctModelFaults } from "./correct-models.ts";
 import { diagramLivenessFaults } from "./diagram-liveness.ts";
 import { engineFaults } from "./engines.ts";
 import { livenessFaults } from "./liveness.ts";
@@ -34,6 +35,7 @@ export const checkerFaults = [
   ...randomRunFaults,
   ...simulatorFaults,
   ...conformanceFaults,
+  ...correctModelFaults,
   ...verdictFaults,
 ];
 

@@ -1,6 +1,6 @@
 /**
  * Lets the configurations of a job take turns in one thread, so that a bug that one of them finds at once does not wait
- * for all runs of another. Turns change only the order of the work, and never a result.
+ * for all runs of another. Turns change only the order of the work, and never a result (define/builds.ts).
  *
  * Declared runs pause between runs, and those that have made the least progress go next. A search cannot pause, since
  * it would keep its memory and use up its time limit. It gets one early attempt instead, and if it proves long, it

@@ -6,6 +6,7 @@
 import { existsSync, rmSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { isAuthored, isOwnFile } from "../../../base/site.ts";
+import { suspendTracking } from "../../../define/builds.ts";
 import type { Attempted } from "../../../define/continuations.ts";
 import type { Checkable, Model } from "../../../define/model.ts";
 import { reasonOf } from "../../../errors.ts";
@@ -213,7 +214,10 @@ async function compare(
   const [, configuration] = trace.model.split("/");
   const isIn = ({ configurations }: Model) => configurations.some(({ name }) => name === configuration);
   if (isIn(current) && !isIn(earlier)) throw new Error(`it has no configuration ${trace.model}`);
-  const built = [current(parameters), inFolder(earlierFolder, () => earlier(parameters))] as const;
+  // The versions share no variables, and the earlier one can be built only in its own directory.
+  const built = suspendTracking(
+    () => [current(parameters), inFolder(earlierFolder, () => earlier(parameters))] as const,
+  );
   if (trace.verdict !== "violated") return compareException(...built, trace);
   // The command has audited the run already.
   const [model, sound] = [withoutAudits(built[0]), withoutAudits(built[1])];
