@@ -94,7 +94,8 @@ test.each(["explicit", "diagrams"] as const)(
   "a build between two slices leaves the %s engine alone",
   async (engine) => {
     const onProgress = vi.fn(() => void model());
-    const { verdict } = await check(model({ limit: 600, most: 599 }), { engine, onProgress });
+    const checking = check(model({ limit: 600, most: 599 }), { engine, onProgress });
+    const verdict = await checking.then((result) => result.verdict, String);
     expect(onProgress.mock.calls.length).toBeGreaterThan(0);
     expect(verdict).toBe("violated");
   },
@@ -108,7 +109,13 @@ test("a build during a pause does not affect the runs that follow", async () => 
     initial: () => ({ n: 0, tags: [] }),
     on: {},
     actions: {
-      up: { enabled: ({ n }) => n < LIMIT, run: (self, { choose }) => void self.tags.push(choose(tags), ++self.n) },
+      up: {
+        enabled: (self) => self.tags.length < 3,
+        run(self, { choose }) {
+          self.tags = [...self.tags, choose(tags)];
+          self.n = LIMIT;
+        },
+      },
     },
   });
   const tagged = defineModel({
@@ -124,7 +131,8 @@ test("a build during a pause does not affect the runs that follow", async () => 
     model({ limit: 9 });
     return false;
   });
-  const { verdict } = await simulateInTurns(tagged(), { seed: 1, runs: 2 * ROUND, strategy: "uniform" }, pause);
+  const simulating = simulateInTurns(tagged(), { seed: 1, runs: 2 * ROUND, strategy: "uniform" }, pause);
+  const verdict = await simulating.then((result) => result.verdict, String);
   expect(pause).toHaveBeenCalled();
   expect(verdict).toBe("no-failure");
 });

@@ -105,7 +105,8 @@ describe.each([
   });
 
   test("may send in any order if only another node's messages are observed", async () => {
-    expect((await check(modelWith(outbox(), { observers: lastSent("user 0") }))).verdict).toBe("held");
+    const checking = check(modelWith(outbox(), { observers: lastSent("user 0") }));
+    expect(await checking.then(({ verdict }) => verdict, String)).toBe("held");
   });
 
   test("may send in any order in a fault-free run", async () => {
