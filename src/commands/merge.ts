@@ -6,9 +6,10 @@ import type { Chosen } from "../job/chosen.ts";
 import { present } from "../report/parts/layout.ts";
 import { type Answer, statusOf } from "../report/run.ts";
 import { readShard, type ShardOutcome, thrownFrom } from "../report/shard.ts";
-import { merged, withSavedRuns } from "../simulate/results/conclusion.ts";
+import type { ReplayOutcome } from "../saved/outcome.ts";
+import { addToRuns } from "../saved/results.ts";
+import { merged } from "../simulate/results/conclusion.ts";
 import type { SimulationResult } from "../simulate/results/result.ts";
-import type { Retried } from "../trace/saved.ts";
 import type { Options } from "./shared/cli/options.ts";
 import type { Terminal } from "./shared/cli/terminal.ts";
 import { runSession } from "./shared/session/session.ts";
@@ -117,11 +118,11 @@ function answerIn(outcomes: readonly ShardOutcome[]): Answer {
   if ("gone" in first || others.length === 0) return first;
   const runs = answers.flatMap((each) => ("retried" in each ? [each] : []));
   // Every shard replays the same saved failures. A saved run still fails if any shard reproduces it.
-  const retried = new Map<string, Retried>();
+  const retried = new Map<string, ReplayOutcome>();
   for (const each of runs.flatMap((run) => run.retried))
     if (retried.get(each.path)?.outcome !== "fails") retried.set(each.path, each);
   const result = merged(runs.map((run) => run.result) as [SimulationResult, ...SimulationResult[]]);
-  const all = withSavedRuns(result, [...retried.values()]);
+  const all = addToRuns(result, [...retried.values()]);
   /** Takes a detail of each failure from the shard that found it. */
   function fromFinders<Detail>(detailsOf: (answer: Answer) => ReadonlyMap<string, Detail> | undefined) {
     const details = all.failures.flatMap(({ run, counterexample: { property } }) => {

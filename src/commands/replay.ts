@@ -16,19 +16,19 @@ import { explanationOf, explanationOfException } from "../report/explanation.ts"
 import { replayJson } from "../report/json.ts";
 import { type Confirmation, type Replayed, replayText, undecidedText } from "../report/parts/failure.ts";
 import { impossibleRunText } from "../report/parts/impossible-run.ts";
-import { present } from "../report/parts/layout.ts";
+import { present, printable } from "../report/parts/layout.ts";
 import { briefSettings } from "../report/parts/trace-text.ts";
 import { errorData } from "../report/run.ts";
 import { exceptionTraceOf, nearLine } from "../report/trace/trace-of.ts";
+import { SAVED_FOLDER } from "../saved/folders.ts";
+import { isDeparture } from "../saved/load.ts";
+import { resolveProperty } from "../saved/namesakes.ts";
+import { missingFromSystem } from "../saved/renamed.ts";
 import { ModelError, type Reevaluated, reevaluate, subjectOf, withCurrentVerdict } from "../trace/exception.ts";
 import { type Execution, executionsOf } from "../trace/executions.ts";
-import { KEPT } from "../trace/kept.ts";
-import { withPresentName } from "../trace/namesakes.ts";
 import { divertConsole } from "../trace/printed.ts";
-import { missingFromSystem } from "../trace/renamed.ts";
 import type { ReplayedStep } from "../trace/replay.ts";
 import type { Events } from "../trace/retrace.ts";
-import { isDeparture } from "../trace/saved.ts";
 import { readTrace, type Trace } from "../trace/trace-file.ts";
 import { debugStep } from "./debugger.ts";
 import { EXIT } from "./shared/cli/exit.ts";
@@ -38,13 +38,14 @@ import { additionsIn, withAdditions } from "./shared/loading/additions.ts";
 import { withLatestFailure } from "./shared/loading/latest-failure.ts";
 import { loadModels, modelNamed } from "./shared/loading/models.ts";
 import { recheckLine } from "./shared/loading/recheck.ts";
-import { requireModelOf } from "./shared/loading/selection.ts";
+import { compareFiles, requireModelOf } from "./shared/loading/trace-model.ts";
 import { Comparison } from "./shared/revision/comparison.ts";
 import type { FailedRun } from "./shared/revision/covered-run.ts";
 
 export async function replayCommand(terminal: Terminal, given: Options): Promise<number> {
   const options = withLatestFailure(terminal, given);
   const named = await traceNamed("replay", terminal.folder, options);
+  printRemark(named, terminal);
   // Checking and explaining a run calls each handler many times, so the output comes from a separate execution.
   let hasPrinted = false;
   const restoreConsole = divertConsole(() => {
@@ -210,7 +211,7 @@ export async function traceNamed(command: string, folder: string, options: Optio
   const traces = options.words.filter(isJson);
   if (traces.length > 1)
     throw new SynodError("unknownOption", `${command} takes one trace, but was given ${traces.length}`, {
-      hint: `Run it once for each. \`synod check\` replays all the traces in ${KEPT}/.`,
+      hint: `Run it once for each. \`synod check\` replays all the traces in ${SAVED_FOLDER}/.`,
     });
   const [first, second] = options.words;
   const words = isJson(second) && !isJson(first) ? options.words.toReversed() : options.words;
@@ -227,13 +228,20 @@ export async function traceNamed(command: string, folder: string, options: Optio
   const word = { file, name: trace.model };
   const models = await loadModels(folder, word);
   if (file === undefined) requireModelOf(trace, models, "after the trace");
+  const plain = modelNamed(models, folder, word);
+  const remark = compareFiles(trace, { model: plain, file }, folder, "after the trace");
+  const model = withAdditions(plain, await additionsIn(folder, options.with));
   // The trace records every parameter, so it can be replayed even if its configuration no longer exists.
-  const model = withAdditions(modelNamed(models, folder, word), await additionsIn(folder, options.with));
   const whole: Checkable = { ...model({ ...trace.parameters, ...options.set }), name: trace.model };
-  const named = withPresentName(whole, trace);
+  const named = resolveProperty(whole, trace);
   requireAdded(whole, named, options);
   const current = withCurrentVerdict(whole, named);
-  return { path, file, with: options.with, trace: current, model, whole, subject: subjectOf(whole, current) };
+  return { path, file, remark, with: options.with, trace: current, model, whole, subject: subjectOf(whole, current) };
+}
+
+/** Says so if the result will not be about the model that has saved the trace. */
+export function printRemark({ remark }: NamedTrace, { stderr }: Terminal): void {
+  if (remark !== undefined) stderr.write(`note: ${printable(remark, 1000)}\n`);
 }
 
 /** Throws SYN002 if the trace needs a property that was added with `--with`, and that is now missing. */

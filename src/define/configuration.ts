@@ -75,3 +75,6 @@ export interface Configuration<P extends Parameters = Parameters> {
 /** Returns the full name of a configuration, such as `basic-paxos/duel`. */
 export const labelOf = (model: string, configuration: string): string =>
   configuration === "" ? model : `${model}/${configuration}`;
+
+/** Strips the configuration from a model name. */
+export const baseOf = (name: string): string => name.split("/")[0] ?? name;

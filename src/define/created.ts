@@ -18,6 +18,7 @@ interface Loaded {
 }
 
 export interface NotedModel {
+  readonly name: string;
   readonly definedAt?: Sites | undefined;
   readonly addedAt?: Sites | undefined;
   readonly configurations: readonly string[];

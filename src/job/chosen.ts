@@ -4,14 +4,13 @@ import { relative, resolve } from "node:path";
 import { quoted, withText } from "../base/shell.ts";
 import { labelOf } from "../define/configuration.ts";
 import { drawing } from "../define/draws.ts";
-import { type Checkable, type Model, withWarnings } from "../define/model.ts";
+import { type Checkable, listAddedNames, type Model, withWarnings } from "../define/model.ts";
 import { ineffectiveAmong } from "../define/needs.ts";
 import type { Settings } from "../define/parameters.ts";
 import { SynodError } from "../errors.ts";
-import { namesToMarkIn } from "../trace/namesakes.ts";
-import type { SavedFailure } from "../trace/saved.ts";
+import { drawnOriginOf, valuesOfOwnTrace } from "../saved/drawn-traces.ts";
+import type { OwnerlessFailure, ResolvedFailure } from "../saved/resolve.ts";
 import type { Trace } from "../trace/trace-file.ts";
-import { drawnOriginOf, valuesOfOwnTrace } from "./drawn-traces.ts";
 import type { JobOptions } from "./options.ts";
 import { settingThatAdds } from "./other-settings.ts";
 
@@ -25,13 +24,20 @@ export interface Chosen {
    * Metadata that is available without rebuilding the model. Absent if the definition throws; the search reports that
    * error.
    */
-  readonly outline?: Pick<Checkable, "name" | "parameters" | "definedAt" | "addedAt" | "draws" | "searchLimit">;
+  readonly outline?: Pick<
+    Checkable,
+    "name" | "parameters" | "definedAt" | "addedAt" | "draws" | "searchLimit" | "expect"
+  >;
+  /** What it was built from. A matcher has only the built model. */
+  readonly entry?: Entry;
   /** The model's file, if it was given on the command line. */
   readonly file: string | undefined;
   /** The files whose properties were added with `--with`, if any. */
   readonly with?: readonly string[] | undefined;
-  /** The added properties whose traces are marked as such. A merge has no model that could tell. */
+  /** The added properties, which traces mark as such. A merge has no model that could tell. */
   readonly addedNames?: readonly string[] | undefined;
+  /** What its traces record as `definedIn`, if it comes from a shard and so has no outline. */
+  readonly definedIn?: string | undefined;
   /** The descriptions of the model and of the configuration. */
   readonly about?: readonly [model: string, configuration: string];
   /** The command-line arguments that select only this configuration. */
@@ -39,7 +45,9 @@ export interface Chosen {
   /** Returns a change of one parameter that adds a missing property, if there is one. */
   readonly settingFor?: (property: string) => Settings | undefined;
   /** Set if this is not a configuration to search, but a saved failure to replay. */
-  readonly replays?: SavedFailure;
+  readonly replays?: ResolvedFailure | OwnerlessFailure;
+  /** The saved failures that are reported with its result, although they have other parameters or no model. */
+  readonly alsoReplays?: readonly Chosen[];
   /** Set if `synod check` makes so many random runs instead of a search. */
   readonly runs?: number | undefined;
   /** Whether other configurations of its model in the job have declared runs. */
@@ -149,6 +157,7 @@ export function chosenFrom(entry: Entry, name: string, options: JobOptions, impl
   const chosen = {
     name,
     file,
+    entry,
     ...added,
     about,
     words,
@@ -165,9 +174,17 @@ export function chosenFrom(entry: Entry, name: string, options: JobOptions, impl
   };
   try {
     const built = chosen.build();
-    const { parameters, definedAt, addedAt, draws, searchLimit } = built;
-    const outline = { name, parameters, definedAt, addedAt, searchLimit, ...(draws && { draws }) };
-    const addedNames = namesToMarkIn(built, chosen.with);
+    const { parameters, definedAt, addedAt, draws, searchLimit, expect } = built;
+    const outline = {
+      name,
+      parameters,
+      definedAt,
+      addedAt,
+      searchLimit,
+      ...(draws && { draws }),
+      ...(expect && { expect }),
+    };
+    const addedNames = listAddedNames(built);
     const names = addedNames.length > 0 && { addedNames };
     return { ...chosen, ...names, outline, drawn: drawnOriginOf(model, built, draw) };
   } catch (failure) {

@@ -4,12 +4,12 @@
  */
 
 import type { Configuration } from "../define/configuration.ts";
+import { baseOf } from "../define/configuration.ts";
 import { valuesToDraw } from "../define/draws.ts";
 import { isPinned } from "../define/job-part.ts";
 import type { Model } from "../define/model.ts";
 import { hasEffect, needsIn } from "../define/needs.ts";
 import { resolveParameters, type Settings } from "../define/parameters.ts";
-import { baseOf } from "../trace/saved.ts";
 import { type Chosen, chosenFrom, configurationOf, type Entry, hasRuns, nameAmong } from "./chosen.ts";
 import type { JobOptions } from "./options.ts";
 

@@ -1,11 +1,10 @@
-/** The confined searches of `synod check`: the one that its options ask for, and those around saved failures. */
-import { resolve } from "node:path";
+/** The searches for one bug: the one that `--near` asks for, and those that stand in for saved failures. */
 import { performance } from "node:perf_hooks";
 import { hasLostTrace, isSafety } from "../analysis/conclusion.ts";
 import { knowsViolationWithoutTrace } from "../analysis/findings.ts";
 import type { CheckResult } from "../analysis/result.ts";
-import { uncoveredBy } from "../analysis/stale-traces.ts";
 import { lookingAt } from "../base/running.ts";
+import { unlessThrown } from "../base/unless-thrown.ts";
 import { Allowance } from "../check/allowance.ts";
 import { checkWithin } from "../check/check.ts";
 import { requireDecided, type Scope, scopeFrom, scopeOf, withOtherDraws } from "../check/confined/scope.ts";
@@ -13,8 +12,11 @@ import type { CheckOptions } from "../check/options.ts";
 import type { Checkable } from "../define/model.ts";
 import { needsNoContinuation } from "../define/property.ts";
 import { SECOND } from "../engine/costs.ts";
-import type { Checked } from "../report/run.ts";
-import type { SavedFailure, Surroundings } from "../trace/saved.ts";
+import { settleBySearch } from "../saved/coverage.ts";
+import type { SavedFailure } from "../saved/load.ts";
+import type { ReplayOutcome, Surroundings } from "../saved/outcome.ts";
+import type { ResolvedFailure } from "../saved/resolve.ts";
+import type { Trace } from "../trace/trace-file.ts";
 import type { Chosen } from "./chosen.ts";
 import { narrowed } from "./only-properties.ts";
 import type { JobOptions } from "./options.ts";
@@ -38,50 +40,88 @@ function drawsOf({ buildDraws }: Chosen, properties: readonly string[]): Checkab
   return model && properties.length > 0 ? narrowed(model, properties) : model;
 }
 
-/** The work for the surroundings of one saved failure, and for those of all saved failures of a configuration. */
+/** The work for the bug of one saved failure, and for those of all saved failures of a configuration. */
 const FOR_ONE = 4 * SECOND;
 const FOR_ALL = 20 * SECOND;
 
-type Answer = Pick<Checked, "result" | "gone">;
+interface SearchSubject {
+  readonly name: string;
+  readonly buildDraws?: Chosen["buildDraws"] | undefined;
+  /** Builds the model in which a trace was replayed. */
+  readonly buildFor: (trace: Trace) => Checkable;
+}
+
+interface SavedBugSearch {
+  /** The outcomes, with what the searches have added. That of `found` is left out. */
+  readonly gone: readonly ReplayOutcome[];
+  /** The first violation, and the saved failure that has led to it. */
+  readonly found?: { readonly result: CheckResult; readonly of: ReplayOutcome };
+}
 
 /**
- * Searches the runs near each saved failure that no longer fails, unless the answer already covers them. A violation
- * there becomes the result, and anything else is only noted. These searches together get the time limit once more,
- * because the check itself may have used all of it.
+ * Searches for the bugs of the `uncovered` saved failures, since a fix may only have moved them. These searches
+ * together get the time limit once more, because the check itself may have used all of it.
  */
-export async function withSurroundings(
-  answer: Answer,
-  { name, build, buildDraws }: Chosen,
-  saved: readonly SavedFailure[],
+export async function searchForSavedBugs(
+  subject: SearchSubject,
+  outcomes: readonly ReplayOutcome[],
+  uncovered: readonly ReplayOutcome[],
+  saved: readonly ResolvedFailure[],
   options: CheckOptions,
-): Promise<Answer> {
-  const uncovered = uncoveredBy(answer.result, answer.gone);
-  if (uncovered.length === 0 || answer.result.verdict === "violated") return answer;
-  const model = build();
-  const guarded = saved.flatMap(({ path, trace }) => {
+): Promise<SavedBugSearch> {
+  const open = uncovered.flatMap((replayed) => {
+    const failure = saved.find(({ path }) => path === replayed.path);
+    // A run that was saved without a failure has no fix to confirm.
+    if (failure === undefined || failure.trace.wasFine || failure.isLeftToSearch) return [];
     // The replay has found the name that the property has now.
-    const property = uncovered.find((each) => each.path === path)?.property;
-    if (property === undefined) return [];
-    const present = { path, trace: { ...trace, property } };
-    return canGuard(model, present) ? present : [];
+    return { replayed, failure: { ...failure, trace: { ...failure.trace, property: replayed.property } } };
   });
   const end = performance.now() / 1000 + (options.time ?? Number.POSITIVE_INFINITY);
-  lookingAt(name, options.time);
-  let { gone } = answer;
-  for (const { path, trace } of guarded) {
+  const work = Math.min(FOR_ONE, FOR_ALL / open.length);
+  let gone = outcomes;
+  if (open.length > 0) lookingAt(subject.name, options.time);
+  for (const { replayed, failure } of open) {
     if (options.signal?.aborted) break;
-    const work = Math.min(FOR_ONE, FOR_ALL / guarded.length);
-    const allowance = new Allowance(work);
-    const levels = scopeOf({ ...trace, path }, undefined, { first: allowance, higher: allowance });
-    const scope = withOtherDraws(levels, buildDraws?.(), work / 2);
     const time = Math.max(0, end - performance.now() / 1000);
-    const result = await checkWithin(model, { ...options, time }, scope);
-    const hasFailed = result.verdict === "violated" || knowsViolationWithoutTrace(result);
-    if (hasFailed) return { result, gone: gone.filter((each) => each.path !== path) };
-    const near = surroundingsIn(result);
-    gone = gone.map((each) => (each.path === path ? { ...each, near } : each));
+    const searched = await searchForBug(subject, failure, replayed, { ...options, time }, work);
+    if (searched === undefined) continue;
+    const { result, outcome } = searched;
+    if (result.verdict === "violated" || knowsViolationWithoutTrace(result))
+      return { gone: gone.filter((each) => each !== replayed), found: { result, of: replayed } };
+    gone = gone.map((each) => (each === replayed ? outcome : each));
   }
-  return { result: answer.result, gone };
+  return { gone };
+}
+
+/** Searches near the trace. That decides only safety, so for any other property it tries the whole model. */
+async function searchForBug(
+  { buildFor, buildDraws }: SearchSubject,
+  failure: SavedFailure,
+  replayed: ReplayOutcome,
+  options: CheckOptions,
+  work: number,
+): Promise<{ readonly result: CheckResult; readonly outcome: ReplayOutcome } | undefined> {
+  const { path, trace } = failure;
+  const lacksSomething = replayed.outcome === "lost" && replayed.missing !== undefined;
+  // The replay has already reported a model that refuses the parameters.
+  const model = lacksSomething ? unlessThrown(() => buildFor(trace)) : buildFor(trace);
+  if (model === undefined) return undefined;
+  const property = model.properties.find(({ name }) => name === trace.property);
+  const allowance = new Allowance(work);
+  if (trace.verdict === "step threw" || (property !== undefined && needsNoContinuation(property))) {
+    const levels = scopeOf({ ...trace, path }, undefined, { first: allowance, higher: allowance });
+    const result = await checkWithin(model, options, withOtherDraws(levels, buildDraws?.(), work / 2));
+    return { result, outcome: replayed.outcome === "fails" ? replayed : { ...replayed, near: surroundingsIn(result) } };
+  }
+  // A trace that names something which is gone needs an update, whatever a search finds.
+  if (property === undefined || lacksSomething) return undefined;
+  const { stages: _, ...unstaged } = narrowed(model, [property.name]);
+  // Workers would load the model with all of its properties.
+  const { workers: __, ...alone } = options;
+  const wanted = { ...alone, until: [property.name], statistics: false };
+  const result = await checkWithin(unstaged, wanted, undefined, { allowance });
+  const [outcome = replayed] = settleBySearch(result, model, [replayed], [failure]);
+  return { result, outcome };
 }
 
 /** These searches do not look for witnesses beyond their levels, so one that is unreached casts no doubt. */
@@ -90,18 +130,4 @@ function surroundingsIn({ external, properties, inconclusive }: CheckResult): Su
   const isDead = external?.isWhole && inconclusive?.kind === "vacuous";
   const hasHeld = !isVacuous && !isDead && properties.filter(isSafety).every(({ status }) => status === "held");
   return { level: hasHeld ? (external?.level ?? null) : null, isVacuous };
-}
-
-/** The result of `--near` is the verdict on its trace, so a note that the trace is gone would only cast doubt on it. */
-export function withoutSavedFailure({ result, gone }: Answer, trace: string, folder: string): Answer {
-  return { result, gone: gone.filter(({ path }) => resolve(folder, path) !== resolve(folder, trace)) };
-}
-
-/** A confined search decides only safety. A run that was saved without a failure has no fix to confirm. */
-function canGuard({ properties }: Checkable, { trace }: SavedFailure): boolean {
-  if (trace.wasFine) return false;
-  return (
-    trace.verdict === "step threw" ||
-    properties.some((each) => each.name === trace.property && needsNoContinuation(each))
-  );
 }

@@ -1,9 +1,11 @@
 /** The JSON reporter. It writes all results as one document; traces are stored in separate files. */
+
 import type { CheckResult, Counterexample, PropertyResult } from "../analysis/result.ts";
 import { placeless } from "../base/site.ts";
 import type { Evidence } from "../define/evidence.ts";
 import type { Skip } from "../define/unchecked.ts";
 import { reasonOf } from "../errors.ts";
+import type { ReplayOutcome, Unreplayed } from "../saved/outcome.ts";
 import type { Shrunk } from "../shrink/shrink.ts";
 import { type SimulatedProperty, typicalOf } from "../simulate/results/result.ts";
 import { decoded, replacer, withTypes } from "../trace/encoding.ts";
@@ -105,12 +107,18 @@ function resultData(outcome: AnyOutcome): object {
     ...(external && { external: { ...external, covered: coveredText(external) || undefined } }),
     stages: stages.length > 0 ? stages : undefined,
     warnings: warnings.length > 0 ? warnings : undefined,
-    savedFailures: gone.length > 0 ? gone : undefined,
+    savedFailures: gone.length > 0 ? gone.map(outcomeData) : undefined,
     timings: { seconds, [isOfRuns(result) ? "stepsPerSecond" : "statesPerSecond"]: Math.round(rate) },
   };
 }
 
 /** Leaves out the fields that only the verdict needs. */
+function outcomeData(replayed: ReplayOutcome): object {
+  const { path, property, outcome, reason, missing, undecided, near } = replayed as Omit<Unreplayed, "outcome"> &
+    ReplayOutcome;
+  return { path, property, outcome, reason, undecided, missing, near };
+}
+
 function recordData(record: CheckRecord): object {
   const { name, of, status, runs, sampledRuns, reason, detail } = record as CheckRecord & Partial<RunCounts & Skip>;
   return { name, of, status, runs, sampledRuns, reason, detail };

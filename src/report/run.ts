@@ -9,11 +9,12 @@ import { ledgerOfSearch } from "../analysis/records.ts";
 import type { CheckResult, Counterexample } from "../analysis/result.ts";
 import type { Site } from "../base/site.ts";
 import { SynodError } from "../errors.ts";
+import type { ReplayOutcome } from "../saved/outcome.ts";
+import { addSavedRecords } from "../saved/records.ts";
 import type { Shrunk } from "../shrink/shrink.ts";
 import { ledgerOfRuns } from "../simulate/results/records.ts";
 import type { RunFailure, SimulationResult } from "../simulate/results/result.ts";
 import { type ExceptionRun, ModelError } from "../trace/exception.ts";
-import type { Retried } from "../trace/saved.ts";
 import type { Ledger } from "../verdict/records.ts";
 import type { Explanation } from "./page/picture.ts";
 import type { Status } from "./page/survey.ts";
@@ -73,7 +74,7 @@ export interface Found<Of extends Result = Result> extends Described {
 
 export interface Checked extends Found<CheckResult> {
   /** The saved failures that no longer fail or can no longer be replayed to the end. */
-  readonly gone: readonly Retried[];
+  readonly gone: readonly ReplayOutcome[];
 }
 
 /** What `synod simulate` made of a failing run by shrinking it. */
@@ -105,7 +106,7 @@ export interface ShownResult extends SimulationResult {
 
 export interface Simulated extends Found<ShownResult> {
   /** Every saved failure that was replayed. */
-  readonly retried: readonly Retried[];
+  readonly retried: readonly ReplayOutcome[];
 }
 
 /** A result, together with the saved failures that were replayed. */
@@ -195,10 +196,10 @@ export const isLeftToMerge = (result: Result): boolean => ledgerOf({ result }).o
 
 /** Returns the account of the engine that has produced a result. */
 export function ledgerOf(
-  answer: Pick<Found, "result"> & Partial<Record<"gone" | "retried", readonly Retried[]>>,
+  answer: Pick<Found, "result"> & Partial<Record<"gone" | "retried", readonly ReplayOutcome[]>>,
 ): Ledger {
-  const { result, gone, retried = gone } = answer;
-  return isOfRuns(result) ? ledgerOfRuns(result, retried) : ledgerOfSearch(result, retried);
+  const { result, gone = [], retried = gone } = answer;
+  return addSavedRecords(isOfRuns(result) ? ledgerOfRuns(result) : ledgerOfSearch(result), retried);
 }
 
 export function statusOf(result: Result): Status {
@@ -209,7 +210,7 @@ export function statusOf(result: Result): Status {
 }
 
 /** Returns the saved failures that no longer fail or can no longer be replayed to the end. */
-export function goneIn(found: Checked | Simulated): readonly Retried[] {
+export function goneIn(found: Checked | Simulated): readonly ReplayOutcome[] {
   return "gone" in found ? found.gone : found.retried.filter(({ outcome }) => outcome !== "fails");
 }
 

@@ -36,6 +36,7 @@ export interface Whole {
     readonly name: string;
     readonly file: string | undefined;
     readonly with?: readonly string[] | undefined;
+    readonly definedIn?: string | undefined;
     readonly addedNames?: readonly string[] | undefined;
     readonly runs?: number | undefined;
     readonly drawn?: DrawnOrigin | undefined;

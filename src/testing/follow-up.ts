@@ -4,7 +4,8 @@ import { relative, resolve, sep } from "node:path";
 import { packageManagerOf } from "../base/package-manager.ts";
 import { quoted } from "../base/shell.ts";
 import { definingSites, isAuthored, isOwnFile, PACKAGE, type Site, type Sites, shippedFile } from "../base/site.ts";
-import type { Checkable } from "../define/model.ts";
+import { baseOf } from "../define/configuration.ts";
+import { type Checkable, listAddedNames } from "../define/model.ts";
 import { reasonOf } from "../errors.ts";
 import { explanationOfException } from "../report/explanation.ts";
 import { pageOf } from "../report/page/page.ts";
@@ -12,11 +13,10 @@ import { pictureOf } from "../report/page/picture-of.ts";
 import type { TraceView } from "../report/parts/trace-text.ts";
 import { explainedApart, withoutCode } from "../report/test-failure.ts";
 import { replayLine, traceFileName } from "../report/trace/trace-of.ts";
+import { findDefiningFile } from "../saved/origin.ts";
 import { digestOf } from "../trace/encoding.ts";
 import { recordLatestFailure } from "../trace/latest-failure.ts";
-import { namesToMarkIn, withAddedMarked } from "../trace/namesakes.ts";
 import { replay } from "../trace/replay.ts";
-import { baseOf } from "../trace/saved.ts";
 import { type Files, type Trace, writeTrace, writeWhole } from "../trace/trace-file.ts";
 import { canonicalText } from "../values/value.ts";
 import type { RunningTest } from "./running-test.ts";
@@ -49,8 +49,9 @@ interface Saved {
 export function savedTrace(model: Checkable, trace: Trace, text: string, test: RunningTest = {}): Saved {
   const path = `${TRACE_FOLDER}/${traceFileName(model.name, trace.property, digestOf(text))}`;
   const files = filesOf(model, trace.property, test);
-  const withFiles = { ...trace, with: typeof files === "string" ? undefined : files.with };
-  writeTrace(resolve(path), withAddedMarked(withFiles, namesToMarkIn(model, withFiles.with)));
+  const origin = typeof files === "string" ? {} : { ...files, definedIn: findDefiningFile(model, process.cwd()) };
+  const isAdded = listAddedNames(model).includes(trace.property);
+  writeTrace(resolve(path), { ...trace, ...origin, ...(isAdded && { isOfAddedProperty: true }) });
   if (typeof files === "string")
     return { path, note: `The trace: ${path}. To use \`synod replay\`, ${ADVICE[files]}.` };
   if (!trace.wasFine) recordLatestFailure(process.cwd(), OUT, path, files);

@@ -2,18 +2,26 @@
 
 import { performance } from "node:perf_hooks";
 import { printable } from "../base/printable.ts";
+import type { CheckOptions } from "../check/options.ts";
 import type { Checkable } from "../define/model.ts";
 import { type Chosen, hasRuns } from "../job/chosen.ts";
 import { type CheckRequest, checkOne } from "../job/configuration.ts";
+import type { JobOptions } from "../job/options.ts";
 import { adviceOnOverrun, type Covered } from "../job/progress.ts";
+import { attachReplays, planReplays } from "../job/replay-plan.ts";
 import { shrunkError, shrunkFailures } from "../job/shrink-failures.ts";
 import { isOfRuns, ledgerOf, type Result } from "../report/run.ts";
+import { loadSavedFailures } from "../saved/load.ts";
 import { ModelError } from "../trace/exception.ts";
 import type { Ledger } from "../verdict/records.ts";
-import { type RunningTest, secondsFor } from "./running-test.ts";
-import { errorWithTrace, now } from "./search-for-test.ts";
+import { now, projectFilesOf, type RunningTest, secondsFor } from "./running-test.ts";
+import { errorWithTrace } from "./test-result.ts";
 
-export type TestRequest = Pick<CheckRequest, "options" | "saved" | "replayedApart">;
+export type TestRequest = Pick<CheckRequest, "options" | "saved" | "scope"> & {
+  readonly statistics?: boolean | undefined;
+  /** The hooks that the test itself has given. */
+  readonly hooks?: Pick<CheckOptions, "signal" | "onProgress">;
+};
 
 /**
  * Returns the result, with a failing run shrunk, and its account. `model` locates the files from which a command
@@ -26,23 +34,26 @@ export async function checkForTest(
   test: RunningTest = {},
 ): Promise<{ readonly result: Result; readonly ledger: Ledger }> {
   const { limits } = request.options;
-  const time = Math.min(limits.time ?? Number.POSITIVE_INFINITY, secondsFor(test, now()));
+  const secondsLeft = () => secondsFor(test, now());
+  const time = Math.min(limits.time ?? Number.POSITIVE_INFINITY, secondsLeft());
   const options = { ...request.options, limits: { ...limits, time } };
-  const { signal = new AbortController().signal } = test.context ?? {};
+  const signal = test.context?.signal ?? request.hooks?.signal ?? new AbortController().signal;
   let hasAdvised = false;
   // Vitest shows an annotation only once the test has ended.
   function onProgress(covered: Covered, elapsed: number): void {
-    const advice = hasAdvised || "runs" in covered ? undefined : adviceOnOverrun(model, elapsed);
+    if ("runs" in covered) return;
+    request.hooks?.onProgress?.(covered, elapsed);
+    const advice = hasAdvised ? undefined : adviceOnOverrun(model, elapsed);
     if (advice === undefined) return;
     hasAdvised = true;
     process.stderr.write(`${printable(`${chosen.name}: ${advice}`, 1000)}\n`);
   }
-  const hooks = { signal, onProgress };
+  const hooks = { signal, onProgress, secondsLeft };
   const startedAt = performance.now();
   try {
     const answer = await checkOne(
       chosen,
-      { ...request, options, folder: process.cwd(), previewed: "none", statistics: false },
+      { ...request, options, folder: process.cwd(), previewed: "none", statistics: request.statistics ?? false },
       hooks,
     );
     const { result } = answer;
@@ -58,4 +69,15 @@ export async function checkForTest(
     const shortest = hasRuns(chosen) ? await shrunkError(chosen, { error, elapsed }, options, signal, () => {}) : error;
     throw await errorWithTrace(shortest, { model, drawn: chosen.drawn }, test);
   }
+}
+
+/** Gives the one configuration of an assertion its saved failures. `synod check` reports those that are unreadable. */
+export function planAssertion(chosen: Chosen, whole: Checkable, options: JobOptions, test?: RunningTest) {
+  const folder = process.cwd();
+  const all = loadSavedFailures(folder, projectFilesOf(whole, test), () => {});
+  const request = { folder, options, answersFor: "assertion" } as const;
+  const { saved, replays } = planReplays({ chosen: [chosen], models: [] }, all, request);
+  // A bare system is not the model of any trace.
+  const [attached = chosen] = attachReplays([chosen], whole.definedAt === undefined ? [] : replays);
+  return { chosen: attached, saved };
 }

@@ -1,6 +1,8 @@
 /** Integration with the test that a matcher runs in: its timeout, its attachments and its unawaited promises. */
 
 import { definingSites, isOwnFile, type Sites } from "../base/site.ts";
+import type { Confining, Engine, Reduce } from "../check/options.ts";
+import type { Limits } from "../engine/limits.ts";
 import { SynodError } from "../errors.ts";
 
 /** The subset of Vitest's task type that Synod uses. The fields are optional because they vary between versions. */
@@ -16,6 +18,19 @@ export interface RunningTest {
     readonly signal?: AbortSignal;
     readonly annotate?: (message: string, type: string, attachment?: Attachment) => Promise<unknown>;
   };
+}
+
+/**
+ * The limits of a search. The assertion fails if the search hits one. The time limit defaults to the test's remaining
+ * time.
+ */
+export interface SearchLimits extends Partial<Limits>, Confining {
+  /** Enables state-space reduction, so that the search visits only representative states. */
+  readonly reduce?: Reduce;
+  /** Set to `"diagrams"` to store sets of states as decision diagrams. */
+  readonly engine?: Engine;
+  /** Makes an assertion that would pass with warnings throw SYN007 instead. */
+  readonly strict?: boolean;
 }
 
 export interface MatcherState {
@@ -42,6 +57,9 @@ const RESERVED_SHARE = 0.25;
 const RESERVED = 0.5;
 /** The minimum search time in seconds. */
 const SHORTEST = 0.05;
+
+/** The real clock, which Vitest's own timestamps use. It is captured here so that fake timers do not affect it. */
+export const { now } = Date;
 
 /** Returns how many seconds a search may take and still finish before the test times out. */
 export function secondsFor({ timeout = 0, result }: RunningTest, now: number): number {

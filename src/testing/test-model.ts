@@ -3,7 +3,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import * as vitest from "vitest";
 import { printable } from "../base/printable.ts";
-import { isOwnDefinition, sitesIn } from "../base/site.ts";
+import { sitesIn } from "../base/site.ts";
 import { requireNoWarnings } from "../define/accepted-warnings.ts";
 import { combinationText } from "../define/draws.ts";
 import { emitWarnings, listenToWarnings } from "../define/fields.ts";
@@ -15,10 +15,10 @@ import type { Chosen } from "../job/chosen.ts";
 import { hasRuns } from "../job/chosen.ts";
 import { configuredAmong, inOrder, type Job, jobOf, type Skipped } from "../job/job.ts";
 import { type JobOptions, PLAIN } from "../job/options.ts";
-import { replaysFor, savedOf } from "../job/saved-failures.ts";
+import { planReplays } from "../job/replay-plan.ts";
 import { accountOf } from "../report/account.ts";
 import { SIMULATE_ONLY } from "../report/page/survey.ts";
-import { baseOf, type SavedFailure, savedIn } from "../trace/saved.ts";
+import { loadSavedFailures } from "../saved/load.ts";
 import { requireKind } from "../values/value.ts";
 import type { Ledger } from "../verdict/records.ts";
 import { openWarningsOf, verdictOf } from "../verdict/verdict.ts";
@@ -26,7 +26,7 @@ import { requireSeed } from "../walk/random.ts";
 import { checkForTest, type TestRequest } from "./job-for-test.ts";
 import { requireNames } from "./matchers.ts";
 import { annotate, errorAt, projectFilesOf, type RunningTest, thrownAt } from "./running-test.ts";
-import { matcherResult, reportOf } from "./search-for-test.ts";
+import { matcherResult, reportOf } from "./test-result.ts";
 
 /** The options of `testModel`. Apart from `timeout`, they are those of `synod check`. */
 export interface TestModelOptions<P extends Parameters = Parameters> {
@@ -89,15 +89,15 @@ function defineTests(model: unknown, given: TestModelOptions, called: Error): vo
   const options = optionsFrom(given);
   const { timeout = TIMEOUT, strict = false } = given;
   const folder = process.cwd();
-  const { chosen, skipped } = wholeJobOf(model, options, folder);
+  const job = wholeJobOf(model, options, folder);
+  const { chosen, skipped } = job;
   const [{ file: filepath } = { file: undefined }] = sitesIn(called.stack);
   const files = projectFilesOf(chosen[0]?.outline ?? {}, filepath === undefined ? {} : { file: { filepath } });
-  const readable = savedIn(folder, files, (thrown) => {
+  const readable = loadSavedFailures(folder, files, (thrown) => {
     vitest.test(`${model.modelName}: the saved failures are readable`, () => Promise.reject(thrownAt(called, thrown)));
   });
-  const saved = ownAmong(readable, chosen, folder);
-  const replays = replaysFor([{ model }], chosen, { saved, folder, options });
-  const request = { options, saved, replayedApart: replays.flatMap((each) => each.replays?.path ?? []) };
+  const { saved, replays, ofOtherFiles } = planReplays(job, readable, { folder, options, answersFor: "model" });
+  const request = { options, saved };
   const variant = Object.keys(options.set).length === 0 ? "" : ` with ${combinationText(options.set)}`;
 
   // The checks would share one thread, and count against each other's timeouts.
@@ -114,18 +114,8 @@ function defineTests(model: unknown, given: TestModelOptions, called: Error): vo
       if (failure !== undefined) throw errorAt(called, "AssertionError", failure);
     });
   for (const { name, reason } of skipped) vitest.test.skip(`${name}${variant} (${REASONS[reason]})`, () => {});
-  for (const { path, trace } of readable.filter((each) => !saved.includes(each)))
-    if (baseOf(trace.model) === model.modelName)
-      vitest.test.skip(printable(`${model.modelName}/${path}${variant} (saved from ${trace.file})`), () => {});
-}
-
-/** Keeps the failures that the command would replay for one of the files that define the model, if they are known. */
-function ownAmong(saved: readonly SavedFailure[], [first]: readonly Chosen[], folder: string): readonly SavedFailure[] {
-  const { definedAt, addedAt } = first?.outline ?? {};
-  const defining = (definedAt?.() ?? []).filter((site) => isOwnDefinition(() => [site]));
-  if (defining.length === 0) return saved;
-  const sites = [...defining, ...(addedAt?.() ?? [])];
-  return saved.filter((each) => sites.some((site) => savedOf([each], folder, site).length > 0));
+  for (const { path, trace } of ofOtherFiles)
+    vitest.test.skip(printable(`${model.modelName}/${path}${variant} (saved from ${trace.file})`), () => {});
 }
 
 /** Tests run without type checking, and a misspelt option would silently weaken them. */
@@ -221,7 +211,7 @@ function modelOf({ build, replays }: Chosen, whole: Model): Checkable {
   try {
     return { ...build(), name: whole.modelName };
   } catch {
-    // The check will report that the model no longer accepts the parameters of the trace.
+    // The check will report that the trace has no model, or that this one no longer accepts its parameters.
     return whole();
   }
 }

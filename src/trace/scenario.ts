@@ -5,6 +5,7 @@
 
 import { printable } from "../base/printable.ts";
 import { shorterForms } from "../base/shortened.ts";
+import { baseOf } from "../define/configuration.ts";
 import { newTally, requireNoCutOff, tallying } from "../define/continuations.ts";
 import { type Event, sameEvent } from "../define/event.ts";
 import { requireForm } from "../define/form.ts";
@@ -22,7 +23,6 @@ import { choicesIn, type Enabled, startOf, stateOf, stepsWith, type Values } fro
 import { evidenceAtEnd, type ReplayedStep, replay, type TraceStep } from "./replay.ts";
 import { lanesOfLast } from "./requests.ts";
 import { textOfEvents } from "./retrace.ts";
-import { baseOf } from "./saved.ts";
 
 export interface Scenario<State> {
   readonly steps: readonly ReplayedStep[];

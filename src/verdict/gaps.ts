@@ -4,7 +4,6 @@ import { warning } from "../base/warning.ts";
 import type { JobPart } from "../define/job-part.ts";
 import { reasonText } from "../define/unchecked.ts";
 import { SynodError } from "../errors.ts";
-import { keptName } from "../trace/kept.ts";
 import { type CheckRecord, isExamined, type Ledger, type SkipRecord, UNEXERCISED } from "./records.ts";
 
 export interface Gap {
@@ -31,7 +30,7 @@ export function abandonedIn(ledger: Ledger): Gap[] {
 /** Takes the accounts of everything that was selected from one model. After a failure, the gaps do not matter. */
 export function gapsIn(ledgers: readonly Ledger[]): Gap[] {
   if (ledgers.some(({ outcome }) => outcome !== "passed")) return [];
-  return [...uncheckedIn(ledgers.filter(({ method }) => method !== "replay")), ...unreplayedIn(ledgers)];
+  return uncheckedIn(ledgers.filter(({ method }) => method !== "replay"));
 }
 
 /** A property that one configuration has not really checked. */
@@ -139,24 +138,4 @@ function remedyFor({ name, reason, origin }: SkipRecord): string {
   if (reason === "simulate-only") return "Add a configuration with `runs`, or remove `simulateOnly`.";
   const entry = `acceptWarnings: { ${JSON.stringify(`unchecked-property: ${name}: ${NOWHERE}`)}: "<why>" }`;
   return `Change its options, or add a configuration in which it applies. If it is only for a variant that you check with --set, return from build: ${entry}`;
-}
-
-/** A search makes up for a saved failure whose property was renamed, but not for one whose property it leaves out. */
-function unreplayedIn(ledgers: readonly Ledger[]): Gap[] {
-  const all = ledgers.flatMap(({ records }) => records);
-  const isWanted = (each: CheckRecord) =>
-    each.status !== "skipped" || !["turned-off", "not-selected"].includes(each.reason);
-  const saved = ledgers.flatMap((ledger) =>
-    ledger.records.filter(({ of }) => of === "saved failure").map((record) => ({ ledger, record })),
-  );
-  return groupedBy(saved, ({ record }) => record.name).flatMap((replays): Gap[] => {
-    const [first] = replays;
-    const lacked = replays.map(({ record }) => (record.status === "lost" ? record.lacks : undefined));
-    const [property] = lacked;
-    if (first === undefined || lacked.includes(undefined) || first.ledger.part?.hasSettings) return [];
-    if (!all.some((each) => each.name === property && isWanted(each))) return [];
-    const path = first.record.name;
-    const sentence = `${path} guards nothing: ${property} is not checked with its parameters. Let it apply there again`;
-    return [{ ledger: first.ledger, warning: warning("stale-trace", [keptName(path)], sentence) }];
-  });
 }

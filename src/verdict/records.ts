@@ -21,6 +21,20 @@ export interface RunCounts {
 
 export type SkipRecord = Subject & { readonly status: "skipped" } & Skip;
 
+/** A saved run that could not be replayed to its end. */
+export interface UnreplayedRecord extends Subject {
+  readonly status: "lost";
+  /** Its name in the label of a warning. */
+  readonly label: string;
+  /** Whether a search that would have found its bug was completed: that of the configuration, or one near the trace. */
+  readonly isCovered: boolean;
+  readonly hasNoModel: boolean;
+  /** Its property, if the configuration does not have that. */
+  readonly lacks?: string;
+  /** Says why it guards nothing unless it is covered, and what to do. */
+  readonly problem: string;
+}
+
 export type CheckRecord =
   /** A complete search shows that the property holds, the witness was reached, or the saved run did not fail. */
   | (Subject & { readonly status: "decided" | "reached" | "replayed" })
@@ -33,8 +47,7 @@ export type CheckRecord =
   | (Subject & { readonly status: "unexercised" })
   /** It needs more than this check was asked for, which was confined to some external events. */
   | (Subject & { readonly status: "out-of-scope" })
-  /** The saved run could not be replayed to its end. `lacks` is its property, if the configuration does not have it. */
-  | (Subject & { readonly status: "lost"; readonly lacks?: string })
+  | UnreplayedRecord
   | (Subject & { readonly status: "violated" | "undecided" });
 
 export const UNEXERCISED = "not exercised within these bounds";

@@ -14,6 +14,7 @@ import {
 import { SynodError } from "../errors.ts";
 import { abandonedIn, type Gap, gapsIn } from "./gaps.ts";
 import type { Ledger } from "./records.ts";
+import { findStaleTraces } from "./stale-traces.ts";
 
 export interface CheckedJob {
   /** For each model, the accounts of its configurations and saved failures. */
@@ -36,7 +37,11 @@ export interface JobVerdict {
 
 export function verdictOf({ models, extent, strict }: CheckedJob): JobVerdict {
   const ledgers = models.flat();
-  const gaps = [...ledgers.flatMap(abandonedIn), ...(extent === "whole" ? models.flatMap(gapsIn) : [])];
+  const gaps = [
+    ...ledgers.flatMap(abandonedIn),
+    ...(extent === "whole" ? models.flatMap(gapsIn) : []),
+    ...models.flatMap((own) => findStaleTraces(own, extent === "whole")),
+  ];
   const error = errorAmong(gaps, strict);
   const outcomes = ledgers.map(outcomeOf);
   const has = (wanted: Ledger["outcome"]) => outcomes.includes(wanted);

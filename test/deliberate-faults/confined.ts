@@ -113,7 +113,7 @@ export const confinementFaults: readonly CaughtByTest[] = [
   {
     what: "a matcher passed when the timeout cut off a level",
     file: "src/testing/search-for-test.ts",
-    right: "time !== limits.time",
+    right: "limits.time === undefined || secondsFor(test, now()) < limits.time",
     wrong: "false",
     test: "test/e2e/check/confirmed-fixes.test.ts",
     name: "a matcher does not pass",

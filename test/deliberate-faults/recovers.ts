@@ -184,7 +184,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   },
   {
     what: "a saved failure passed although its recovery was undecided",
-    file: "src/trace/saved.ts",
+    file: "src/saved/replay.ts",
     right: "...(undecided && { undecided })",
     wrong: "",
     test: METHODS,

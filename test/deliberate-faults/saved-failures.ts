@@ -1,20 +1,21 @@
-/** Faults that let a saved failure pass after a rename. */
+/** Faults that let a saved failure pass after a change. */
 import type { CaughtByTest } from "./fault.ts";
 
 const test = "test/e2e/commands/renames.test.ts";
+const UNREPLAYED = "test/e2e/commands/unreplayed.test.ts";
 
 export const savedFailureFaults: readonly CaughtByTest[] = [
   {
     what: "a saved failure passed after its property was renamed",
-    file: "src/trace/saved.ts",
-    right: "if (failure !== undefined) return failure;",
+    file: "src/saved/replay.ts",
+    right: "if (violation !== undefined) return violation;",
     wrong: "",
     test,
     name: "a saved failure still fails",
   },
   {
     what: "a saved failure counted as fixed after a parameter was renamed",
-    file: "src/trace/renamed.ts",
+    file: "src/saved/renamed.ts",
     right: "return Object.fromEntries(pairs);",
     wrong: "return {};",
     test,
@@ -22,7 +23,7 @@ export const savedFailureFaults: readonly CaughtByTest[] = [
   },
   {
     what: "a saved failure got no warning after its events were renamed",
-    file: "src/trace/saved.ts",
+    file: "src/saved/replay.ts",
     right: "isChecked ? missingFromSystem(system, trace) : undefined",
     wrong: "undefined",
     test,
@@ -30,7 +31,7 @@ export const savedFailureFaults: readonly CaughtByTest[] = [
   },
   {
     what: "a saved failure got no warning after its fault budget was removed",
-    file: "src/trace/renamed.ts",
+    file: "src/saved/renamed.ts",
     right: "if (fault !== undefined) return",
     wrong: "if (false) return",
     test,
@@ -38,10 +39,50 @@ export const savedFailureFaults: readonly CaughtByTest[] = [
   },
   {
     what: "--property left out a failure that was saved under the old name",
-    file: "src/job/saved-failures.ts",
+    file: "src/saved/selected.ts",
     right: 'each.outcome === "fails" || isAsked(each)',
-    wrong: "own.some((saved) => saved.path === each.path && isSelected(saved, options))",
+    wrong: "saved.some((own) => own.path === each.path && isSelected(own.trace, properties))",
     test,
     name: "includes a trace that has the old name",
+  },
+  {
+    what: "a saved failure that no longer replayed passed without a finished search",
+    file: "src/saved/records.ts",
+    right: "isCovered === true || isExhausted",
+    wrong: "replayed.missing === undefined",
+    test: UNREPLAYED,
+    name: "does not settle a lost trace",
+  },
+  {
+    what: "a check that named a renamed model dropped its saved failures",
+    file: "src/saved/origin.ts",
+    right: "return !isModelDefinedIn(realPathOf(folder, definedIn), name);",
+    wrong: "return false;",
+    test: UNREPLAYED,
+    name: "a renamed model is noticed",
+  },
+  {
+    what: "a trace that was saved through a re-export was skipped",
+    file: "src/saved/origin.ts",
+    right: "[trace.file, trace.definedIn, ...imported]",
+    wrong: "[trace.file]",
+    test: UNREPLAYED,
+    name: "through a re-export",
+  },
+  {
+    what: "another file's model called a trace fixed",
+    file: "src/saved/resolve.ts",
+    right: "failure.isOfOtherFile ? withdrawFixed(replayed, failure) : replayed",
+    wrong: "replayed",
+    test: UNREPLAYED,
+    name: "is not called fixed",
+  },
+  {
+    what: "a saved failure overruled `within`",
+    file: "src/testing/matchers.ts",
+    right: "trace.steps.length <= within",
+    wrong: "true",
+    test: "test/testing/saved-failures.test.ts",
+    name: "longer than",
   },
 ];

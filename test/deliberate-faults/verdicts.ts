@@ -7,7 +7,7 @@ export const verdictFaults: readonly CaughtByTest[] = [
   {
     what: "a property that the simulator had given up passed strictly",
     file: "src/verdict/verdict.ts",
-    right: "...ledgers.flatMap(abandonedIn), ",
+    right: "...ledgers.flatMap(abandonedIn),",
     wrong: "",
     test,
     name: "the simulator has given up",
@@ -30,15 +30,15 @@ export const verdictFaults: readonly CaughtByTest[] = [
   },
   {
     what: "`where` hid a saved failure",
-    file: "src/verdict/gaps.ts",
-    right: ", ...unreplayedIn(ledgers)]",
-    wrong: "]",
+    file: "src/verdict/stale-traces.ts",
+    right: "isCheckedOnlyElsewhere(record, ledgers) &&",
+    wrong: "false &&",
     test,
     name: "whose property is gone",
   },
   {
     what: "saved failures were skipped outside their folder",
-    file: "src/trace/kept.ts",
+    file: "src/saved/folders.ts",
     right: "starts.flatMap((start) => upToProject(start))",
     wrong: "[resolve(workingFolder)]",
     test,

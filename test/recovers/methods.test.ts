@@ -14,12 +14,12 @@ import {
   violation,
 } from "synod";
 import { describe, expect, test } from "vitest";
-import { resultOfSaved, withSaved } from "../../src/analysis/conclusion.ts";
 import { pictureOf } from "../../src/report/page/picture-of.ts";
-import { merged, withSavedRuns } from "../../src/simulate/results/conclusion.ts";
+import { replayFailure } from "../../src/saved/replay.ts";
+import { addToRuns, addToSearch, resultOfReplay } from "../../src/saved/results.ts";
+import { merged } from "../../src/simulate/results/conclusion.ts";
 import { choicesIn } from "../../src/trace/interpret.ts";
 import { replay } from "../../src/trace/replay.ts";
-import { retry } from "../../src/trace/saved.ts";
 import { modelOf } from "../model-of.ts";
 import { isDone, type ServiceState, service } from "./clusters.ts";
 
@@ -101,13 +101,15 @@ test("schedules fails for a stuck run, and throws for an undecided one", () => {
 test("a saved failure is not fixed by a bound", async () => {
   const trace = (await check(stuck())).properties[0]?.counterexample as never;
   const silenced = modelOf(service({ ...TWO, resends: "on a timer", attempts: 0 }), progress);
-  const outcomes = [stuck(), sound(), silenced].map((model) => retry(model, { path: "saved.json", trace }).outcome);
+  const outcomes = [stuck(), sound(), silenced].map(
+    (model) => replayFailure(model, { path: "saved.json", trace }).outcome,
+  );
   expect(outcomes).toEqual(["fails", "fixed", "lost"]);
-  const retried = retry(silenced, { path: "saved.json", trace });
+  const retried = replayFailure(silenced, { path: "saved.json", trace });
   for (const result of [
-    resultOfSaved(silenced, retried, 0),
-    withSaved(await check(sound(), { external: 1 }), [retried]),
-    withSavedRuns(await simulate(sound(), RUNS), [retried]),
+    resultOfReplay(silenced, retried, 0),
+    addToSearch(await check(sound(), { external: 1 }), [retried]),
+    addToRuns(await simulate(sound(), RUNS), [retried]),
   ])
     expect(result).toMatchObject({ asExpected: false, inconclusive: CUT_OFF.inconclusive });
 });

@@ -4,8 +4,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync } 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { keepFailure } from "../../src/shrink/keep.ts";
-import { retriedOn, savedIn } from "../../src/trace/saved.ts";
+import { loadSavedFailures } from "../../src/saved/load.ts";
+import { replayMatching } from "../../src/saved/replay.ts";
+import { saveFailure } from "../../src/saved/save.ts";
 import type { Trace } from "../../src/trace/trace-file.ts";
 import { lock } from "../fixtures/lock.ts";
 import type { TraceStep } from "../steps.ts";
@@ -52,12 +53,12 @@ const never = (failure: unknown) => {
 };
 
 test("saves runs that differ only in the order of independent steps once, without rewriting the file", () => {
-  const first = keepFailure(folder, buggy, mixed);
+  const first = saveFailure(folder, buggy, mixed);
   const path = join(folder, first.name);
   const text = readFileSync(path, "utf8");
   utimesSync(path, 1, 1);
   expect(first.isNew).toBe(true);
-  expect(keepFailure(folder, buggy, apart)).toEqual({ name: first.name, isNew: false });
+  expect(saveFailure(folder, buggy, apart)).toEqual({ name: first.name, isNew: false });
   expect(readFileSync(path, "utf8")).toBe(text);
   expect(statSync(path).mtimeMs).toBe(1000);
   expect(JSON.parse(text).steps).toMatchObject(apart.steps);
@@ -65,17 +66,17 @@ test("saves runs that differ only in the order of independent steps once, withou
 
 test("saves a different run as a separate failure", () => {
   const crowd = lock({ clients: 3, bug: "double-grant" });
-  expect(keepFailure(folder, crowd, apart).name).not.toBe(keepFailure(folder, crowd, other).name);
+  expect(saveFailure(folder, crowd, apart).name).not.toBe(saveFailure(folder, crowd, other).name);
   expect(readdirSync(folder)).toHaveLength(2);
 });
 
 test("retries a saved failure only on the same model with the same parameters", () => {
-  keepFailure(join(folder, "traces"), buggy, apart);
-  const saved = savedIn(folder, [], never);
-  expect(retriedOn(buggy, saved)).toMatchObject([{ outcome: "fails", property: "mutual-exclusion" }]);
-  expect(retriedOn(lock.configured("double-grant"), saved)).toMatchObject([{ outcome: "fails" }]);
-  expect(retriedOn(lock({ bug: "none" }), saved)).toEqual([]);
-  expect(retriedOn({ ...buggy, name: "door" }, saved)).toEqual([]);
+  saveFailure(join(folder, "traces"), buggy, apart);
+  const saved = loadSavedFailures(folder, [], never);
+  expect(replayMatching(buggy, saved)).toMatchObject([{ outcome: "fails", property: "mutual-exclusion" }]);
+  expect(replayMatching(lock.configured("double-grant"), saved)).toMatchObject([{ outcome: "fails" }]);
+  expect(replayMatching(lock({ bug: "none" }), saved)).toEqual([]);
+  expect(replayMatching({ ...buggy, name: "door" }, saved)).toEqual([]);
 });
 
 test("retries a failure that was saved with fewer or more parameters", () => {
@@ -86,7 +87,7 @@ test("retries a failure that was saved with fewer or more parameters", () => {
     trace: { ...apart, parameters: changed },
   }));
   expect(clients).toBe(2);
-  expect(retriedOn(buggy, saved).map(({ outcome }) => outcome)).toEqual(["fails", "fails"]);
+  expect(replayMatching(buggy, saved).map(({ outcome }) => outcome)).toEqual(["fails", "fails"]);
 });
 
 test("a failure is fixed if it passes, and lost if it cannot run or its property is gone", () => {
@@ -97,7 +98,7 @@ test("a failure is fixed if it passes, and lost if it cannot run or its property
     trace({ property: "fairness", steps: [ask(0)] }),
     trace({ steps: [ask(0)], initial: 7 }),
   ];
-  expect(retriedOn(buggy, saved)).toEqual([
+  expect(replayMatching(buggy, saved)).toEqual([
     { path: "x", property: "mutual-exclusion", outcome: "fixed" },
     {
       path: "x",
@@ -117,11 +118,11 @@ test("a failure is fixed if it passes, and lost if it cannot run or its property
 });
 
 test("a missing directory has no saved failures", () => {
-  expect(savedIn(folder, [], never)).toEqual([]);
+  expect(loadSavedFailures(folder, [], never)).toEqual([]);
 });
 
 test("saves the same run separately for same-named models in different files", () => {
-  const keep = (file?: string) => keepFailure(folder, buggy, { ...apart, ...(file !== undefined && { file }) });
+  const keep = (file?: string) => saveFailure(folder, buggy, { ...apart, ...(file !== undefined && { file }) });
   const left = keep("left.ts");
   const right = keep("right.ts");
   expect([left.isNew, right.isNew, right.name === left.name]).toEqual([true, true, false]);

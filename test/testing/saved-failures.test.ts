@@ -46,3 +46,10 @@ test("a fix passes if the trace or an exhaustive search guards it", async () => 
   await expect(counter({ limit: 2 })).toHold([], PARTIAL);
   await expect(counter({ limit: 2, action: "grow" })).toHold([], { strict: true });
 });
+
+test("a saved run that is longer than `within` does not count", async () => {
+  const isLarge = ({ count }: { count: number }) => count === 3;
+  await expect(counter({})).not.toViolate("small", { within: 2 });
+  await expect(counter({})).not.toReach(isLarge, { within: 2 });
+  await expect(counter({})).toViolate("small", { within: 3, maxStates: 1 });
+});

@@ -3,8 +3,8 @@
 
 import { always, type Property, possible, shrink, sometimes, step, transitionSystem, violation } from "synod";
 import { describe, expect, test } from "vitest";
+import { replayMatching } from "../../src/saved/replay.ts";
 import { type Events, retrace } from "../../src/trace/retrace.ts";
-import { retriedOn } from "../../src/trace/saved.ts";
 import type { TraceStep } from "../steps.ts";
 
 interface State {
@@ -44,7 +44,7 @@ async function verdictsOn(system: System, property: Property<State>, events: Eve
     evidence: violation(""),
   } as const;
   const shrunk = await shrink(model, { property: property.name, ...events });
-  const [kept] = retriedOn(model, [{ path: "", trace: { ...trace, ...events } }]);
+  const [kept] = replayMatching(model, [{ path: "", trace: { ...trace, ...events } }]);
   return {
     replayed: retrace(system, property, events).evidence?.message,
     shrunk: shrunk?.evidence.message,

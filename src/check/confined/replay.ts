@@ -1,7 +1,7 @@
 /** The first question of a check near a trace: whether the trace itself still fails. */
 import type { Counterexample } from "../../analysis/result.ts";
 import { revised } from "../../analysis/revised.ts";
-import { retry } from "../../trace/saved.ts";
+import { replayFailure } from "../../saved/replay.ts";
 import { throwing } from "../../trace/throwing.ts";
 import { meets } from "../context.ts";
 import { ExplicitRun } from "../explicit.ts";
@@ -41,7 +41,7 @@ export function findingsWithoutSearch<State>(
 }
 
 function failureOf<State>({ model }: ConfinedCheck<State>, trace: NearRun): Counterexample | undefined {
-  const retried = retry(model, { path: trace.path ?? "", trace });
+  const retried = replayFailure(model, { path: trace.path ?? "", trace });
   if (retried.outcome !== "fails") return undefined;
   const { outcome: _, path: __, ...run } = retried;
   return run;

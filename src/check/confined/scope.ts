@@ -4,6 +4,7 @@ import { resolve } from "node:path";
 import type { ExternalResult } from "../../analysis/result.ts";
 import { withText } from "../../base/shell.ts";
 import { warning } from "../../base/warning.ts";
+import { baseOf } from "../../define/configuration.ts";
 import type { Domain } from "../../define/draws.ts";
 import type { Event } from "../../define/event.ts";
 import { externalEventsIn } from "../../define/external.ts";
@@ -12,11 +13,11 @@ import type { Checkable } from "../../define/model.ts";
 import { needsNoContinuation, type Property } from "../../define/property.ts";
 import { SECOND } from "../../engine/costs.ts";
 import { SynodError } from "../../errors.ts";
+import { resolveProperty } from "../../saved/namesakes.ts";
+import { faultsWithoutBudget, missingNode } from "../../saved/renamed.ts";
+import { findOtherViolation } from "../../saved/replay.ts";
 import { eventText } from "../../trace/describe.ts";
-import { withPresentName } from "../../trace/namesakes.ts";
-import { faultsWithoutBudget, missingNode } from "../../trace/renamed.ts";
 import type { Events } from "../../trace/retrace.ts";
-import { baseOf, otherFailure } from "../../trace/saved.ts";
 import { faultOfEvent } from "../../trace/saved-events.ts";
 import { readTrace, type Trace } from "../../trace/trace-file.ts";
 import { isObject, whatIs } from "../../values/value.ts";
@@ -116,10 +117,10 @@ export function scopeOf(near: NearRun | undefined, level: number | undefined, al
  * been removed, and no search could then confirm a fix.
  */
 function withPresentProperty<State>(given: NearRun, whole: Checkable<State>): NearRun {
-  const run = withPresentName(whole, given);
+  const run = resolveProperty(whole, given);
   const { property, model, with: added, path = "" } = run;
   if (run.verdict === "step threw" || whole.properties.some(({ name }) => name === property)) return run;
-  const failure = added === undefined ? otherFailure(whole, { path, trace: run }, true) : undefined;
+  const failure = added === undefined ? findOtherViolation(whole, { path, trace: run }, true) : undefined;
   if (failure !== undefined) return { ...run, property: failure.property };
   const origin = model === undefined ? "" : `The trace was found in ${model}. `;
   const remedy = `${origin}If the property was renamed, set "property" in the trace to its new name.`;

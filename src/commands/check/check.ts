@@ -4,11 +4,9 @@ import { warning } from "../../base/warning.ts";
 import { requireNoWarnings } from "../../define/accepted-warnings.ts";
 import { SynodError } from "../../errors.ts";
 import { hasRuns } from "../../job/chosen.ts";
-import { replaysFor } from "../../job/saved-failures.ts";
-import { type SavedFailure, savedIn } from "../../trace/saved.ts";
 import type { Options } from "../shared/cli/options.ts";
 import { isContinued, type Terminal } from "../shared/cli/terminal.ts";
-import { projectFilesOf } from "../shared/loading/manifest.ts";
+import { loadReplays } from "../shared/loading/saved-failures.ts";
 import { selectionOf } from "../shared/loading/selection.ts";
 import { findUnlistedModels } from "../shared/loading/unlisted-models.ts";
 import { type OnChosen, watchingFiles } from "../shared/loading/watched.ts";
@@ -18,7 +16,6 @@ import { tuneForRandomRuns } from "../shared/session/runs.ts";
 import { type Displays, runSession } from "../shared/session/session.ts";
 import { shareOf, weightsIn } from "../shared/session/shards.ts";
 import { skipsOf } from "../shared/session/skips.ts";
-import { unreplayedAmong } from "../shared/session/unreplayed.ts";
 import { CheckSource } from "./source.ts";
 
 export function checkCommand(terminal: Terminal, options: Options): Promise<number> {
@@ -30,27 +27,22 @@ async function checkOnce(terminal: Terminal, options: Options, onChosen: OnChose
   const { shard, weightsFile } = options;
   const { chosen: configurations, models, skipped } = await selectionOf(folder, options, "check");
   if (!configurations.some(hasRuns)) warnAboutOptionsOfRuns(terminal, options);
-  // The session reports the files that cannot be read.
-  const readable = savedIn(folder, projectFilesOf(configurations, folder), () => {});
-  const wanted = unreplayedAmong(
-    readable,
-    configurations.filter((each) => !hasRuns(each)),
+  const { saved, replays, unreadable } = await loadReplays(
+    { chosen: configurations, models },
     folder,
     options,
+    "check",
   );
-  const replays = replaysFor(models, configurations, { saved: readable, folder, options }, wanted);
   const all = [...configurations, ...replays];
   const names = all.map(({ name }) => name);
   const chosen = shard ? shareOf(names, weightsIn(folder, weightsFile), shard).flatMap((at) => all[at] ?? []) : all;
   await onChosen(chosen);
   if (chosen.some(hasRuns)) tuneForRandomRuns();
-  function sourceFor(saved: readonly SavedFailure[], displays: Displays) {
-    const replayedApart = replays.flatMap((each) => each.replays?.path ?? []);
+  function sourceFor(displays: Displays) {
     const request = {
       folder,
       options,
       saved,
-      replayedApart,
       previewed: previewedAmong(chosen.filter((each) => !each.replays).length, options),
       statistics: needsStatistics(options),
     };
@@ -58,7 +50,17 @@ async function checkOnce(terminal: Terminal, options: Options, onChosen: OnChose
   }
   const skips = skipsOf(skipped, "check", terminal, options);
   const warnings = findUnlistedModels(folder, options);
-  return await runSession({ command: "check", terminal, options, all, chosen, ...skips, warnings, sourceFor });
+  return await runSession({
+    command: "check",
+    terminal,
+    options,
+    all,
+    chosen,
+    unreadable,
+    ...skips,
+    warnings,
+    sourceFor,
+  });
 }
 
 /** Throws SYN007 instead with `--strict`, and SYN003 for `--depth`, which is probably meant for the search. */

@@ -3,8 +3,10 @@
  * lookahead results.
  */
 
+import { baseOf } from "../../define/configuration.ts";
 import { sameEvent } from "../../define/event.ts";
 import type { Checkable } from "../../define/model.ts";
+import { listAddedNames } from "../../define/model.ts";
 import { shownEvent } from "../../define/shown.ts";
 import { SynodError } from "../../errors.ts";
 import { evaluationsOf } from "../../report/page/evaluations.ts";
@@ -17,10 +19,8 @@ import { changesBy } from "../../trace/change-text.ts";
 import { eventWords, showValue } from "../../trace/describe.ts";
 import { differences } from "../../trace/difference.ts";
 import { choicesIn, type Enabled, startOf, stepsWith, type Values } from "../../trace/interpret.ts";
-import { namesToMarkIn, withAddedMarked } from "../../trace/namesakes.ts";
 import { evidenceAtEnd, initialDifferences, type Replay, replay, type TraceStep } from "../../trace/replay.ts";
 import type { Way } from "../../trace/retrace.ts";
-import { baseOf } from "../../trace/saved.ts";
 import { scenarioSource } from "../../trace/scenario.ts";
 import { type Trace, traceIn } from "../../trace/trace-file.ts";
 import { sameValue } from "../../values/value.ts";
@@ -119,9 +119,9 @@ export class Explorer<State> {
     const broken = this.brokenAt(run);
     const property = broken?.property.name ?? this.model.properties[0]?.name ?? "";
     const evidence = broken?.evidence ?? { message: "holds at the end of this run", details: {} };
-    const trace = traceOf(this.model, { ...run, initial: this.walk(path).initial, property, evidence });
-    if (broken === undefined) return { ...trace, wasFine: true };
-    return withAddedMarked(trace, namesToMarkIn(this.model, trace.with));
+    const { initial } = this.walk(path);
+    if (broken === undefined) return { ...traceOf(this.model, { ...run, initial, property, evidence }), wasFine: true };
+    return traceOf(this.model, { ...run, initial, property, evidence }, { addedNames: listAddedNames(this.model) });
   }
 
   scenario(path: Path): string {

@@ -4,9 +4,9 @@ import { type CheckResult, type Counterexample, isFromDiagrams } from "../../ana
 import { count, plural, seconds } from "../../base/numbers.ts";
 import type { Evidence } from "../../define/evidence.ts";
 import type { SetTo } from "../../define/parameters.ts";
+import type { ReplayOutcome, Surroundings } from "../../saved/outcome.ts";
 import type { Chance, ExceptionRun } from "../../trace/exception.ts";
 import type { Replay } from "../../trace/replay.ts";
-import type { Retried, Surroundings } from "../../trace/saved.ts";
 import { NOTHING_THROWS } from "../../trace/throwing.ts";
 import type { Trace } from "../../trace/trace-file.ts";
 import { type Failure, guidedText, reducedText, shortestText, stagesText, statesText, zonesText } from "../account.ts";
@@ -102,7 +102,8 @@ export const shrinkingErrorText = (error: string | undefined): string =>
 function notesOn(result: Result, { counterexample, random, shrunk }: Failure, layout: Layout): string[] {
   const { saved } = counterexample;
   if (isOfRuns(result)) {
-    const how = random ? chanceText(random, layout) : `saved in ${saved}; no run with seed ${result.seed} found it`;
+    const origin = counterexample.isFoundBySearch ? "found by a search for the bug of" : "saved in";
+    const how = random ? chanceText(random, layout) : `${origin} ${saved}; no run with seed ${result.seed} found it`;
     const effort = layout.verbose && `${plural(result.steps, "step")} in ${seconds(result.seconds)}`;
     return present(how, present(effort, shrunk && certaintyOf(shrunk)).join(", "), shrinkingErrorText(shrunk?.error));
   }
@@ -211,13 +212,19 @@ export function wordsOf(verdict: Trace["verdict"], property = ""): { readonly su
  * Lists the saved failures that no longer fail or can no longer be replayed to the end. `nearCommandFor` returns the
  * command that searches the runs near one of them.
  */
-export function goneText(gone: readonly Retried[], layout: Layout, nearCommandFor: (path: string) => string): string {
+export function goneText(
+  gone: readonly ReplayOutcome[],
+  layout: Layout,
+  nearCommandFor: (path: string) => string,
+): string {
   const { style, width } = layout;
   const lines = gone.flatMap((each) => {
     const file = printable(each.path);
     const near = each.outcome === "fails" ? undefined : each.near;
     if (each.outcome === "lost" && each.undecided !== undefined)
       return wrapped(`? ${file} may still fail, since ${printable(each.reason)}`, width).map(style.yellow);
+    if (each.outcome === "lost" && each.isOfOtherFile)
+      return wrapped(`? ${file} is not settled here: ${printable(each.reason)}`, width).map(style.yellow);
     const heading =
       each.outcome === "lost"
         ? wrapped(`? ${file} can no longer be replayed to the end: ${printable(each.reason)}`, width).map(style.yellow)

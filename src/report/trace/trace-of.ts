@@ -8,12 +8,15 @@ import { type Files, fileName, savedSteps, type Trace, versionOf } from "../../t
 import { writable } from "../json.ts";
 import { type ErrorData, type Result, TOOL } from "../run.ts";
 
-type Origin = Files & Pick<Trace, "random" | "drawn">;
+export interface TraceOrigin extends Files, Pick<Trace, "definedIn" | "random" | "drawn"> {
+  /** The properties that were added to the model. */
+  readonly addedNames?: readonly string[] | undefined;
+}
 
 export function traceOf(
   { name, parameters }: Pick<Result, "name" | "parameters">,
   run: Omit<Counterexample, "saved">,
-  origin: Origin = {},
+  { addedNames = [], ...origin }: TraceOrigin = {},
 ): Trace {
   const { property, evidence, initial, start, steps, loop } = run;
   const { random } = origin;
@@ -25,6 +28,7 @@ export function traceOf(
     ...(random && { random: { seed: random.seed, run: random.run, strategy: random.strategy } }),
     parameters: run.parameters ?? parameters,
     property,
+    ...(addedNames.includes(property) && { isOfAddedProperty: true }),
     verdict: "violated",
     evidence: writable(evidence),
     initial,
@@ -34,7 +38,7 @@ export function traceOf(
   };
 }
 
-export function exceptionTraceOf(name: string, error: ErrorData, run: ExceptionRun, origin: Origin = {}): Trace {
+export function exceptionTraceOf(name: string, error: ErrorData, run: ExceptionRun, origin: TraceOrigin = {}): Trace {
   const { parameters, property = NOTHING_THROWS, random } = run;
   const evidence = { message: error.message, details: { code: error.code } };
   const verdict = run.property === undefined ? "step threw" : "property threw";

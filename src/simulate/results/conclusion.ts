@@ -4,7 +4,7 @@
  * thread had executed all runs in order.
  */
 
-import { NEVER_EVALUATED, savedAgainst, withUndecidedTraces } from "../../analysis/conclusion.ts";
+import { NEVER_EVALUATED } from "../../analysis/conclusion.ts";
 import { vacuity } from "../../analysis/idle.ts";
 import { LOST_EVIDENCE } from "../../analysis/lost-evidence.ts";
 import { sum } from "../../base/numbers.ts";
@@ -18,7 +18,6 @@ import { NEVER_TRIGGERED } from "../../define/liveness.ts";
 import type { StoppedTimer } from "../../define/system.ts";
 import { uncheckedAmong } from "../../define/unchecked.ts";
 import type { LimitKind } from "../../engine/limits.ts";
-import type { Retried } from "../../trace/saved.ts";
 import type { Basis } from "../../verdict/records.ts";
 import { isRefuted } from "../draws/refuted.ts";
 import { ROUND } from "../runner.ts";
@@ -195,7 +194,7 @@ function whyVacuous(name: string, { evaluations, losing, neverWaiting, untrigger
 }
 
 /** Returns the failures that stop a simulation: those of the expected property, or all if none is expected. */
-function decisiveFailures(expected: string | undefined, failures: readonly RunFailure[]): readonly RunFailure[] {
+export function decisiveFailures(expected: string | undefined, failures: readonly RunFailure[]): readonly RunFailure[] {
   return failures.filter(({ counterexample }) => counterexample.property === (expected ?? counterexample.property));
 }
 
@@ -216,26 +215,6 @@ function whyInconclusive(
   if (properties.every(({ isEmpty }) => isEmpty)) unmet.push(...properties.map(({ name }) => name));
   const never = rounds.actions.filter(({ isIdle, round }) => !isIdle && round === undefined).map(({ name }) => name);
   return unmet.length + never.length === 0 ? undefined : vacuity(unmet, never, stoppedTimers, durableRoles);
-}
-
-/** Adds to the result any saved failures that still reproduce and that no random run found. */
-export function withSavedRuns(result: SimulationResult, retried: readonly Retried[]): SimulationResult {
-  // A saved failure may violate a property that none of the draws had.
-  const names = new Set([
-    ...result.properties.map(({ name }) => name),
-    ...retried.filter((each) => "parameters" in each).map(({ property }) => property),
-  ]);
-  const added = [...names].flatMap((name): RunFailure[] => {
-    const violated = result.properties.some((each) => each.name === name && each.violated);
-    const counterexample = violated ? undefined : savedAgainst(name, retried);
-    return counterexample === undefined ? [] : [{ counterexample, run: 0, strategy: "saved" }];
-  });
-  if (added.length === 0) return withUndecidedTraces(result, retried);
-  const { inconclusive: _, ...rest } = result;
-  const failures = [...result.failures, ...added];
-  const { expected } = result;
-  if (decisiveFailures(expected, failures).length === 0) return { ...result, failures };
-  return { ...rest, verdict: "violated", asExpected: expected !== undefined, failures };
 }
 
 const vacuityIn = ({ inconclusive }: SimulationResult) => (inconclusive?.kind === "vacuous" ? inconclusive : undefined);

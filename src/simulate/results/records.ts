@@ -1,15 +1,13 @@
-/** The account of random runs, and of the saved failures that were replayed before them. */
-import { recordOfSaved, recordOfWitness } from "../../analysis/records.ts";
-import type { Retried } from "../../trace/saved.ts";
+/** The account of random runs. */
+import { recordOfWitness } from "../../analysis/records.ts";
 import { type CheckRecord, type Ledger, ledgerFrom } from "../../verdict/records.ts";
 import type { SimulatedProperty, SimulationResult } from "./result.ts";
 
-export function ledgerOfRuns(result: SimulationResult, retried: readonly Retried[] = []): Ledger {
+export function ledgerOfRuns(result: SimulationResult): Ledger {
   const violated = result.failures.map(({ counterexample }) => counterexample.property);
   const ledger = ledgerFrom(result, "runs", [
     ...result.properties.map((each) => recordOf({ ...each, violated: violated.includes(each.name) }, result)),
     ...result.witnesses.map(({ name, run }) => recordOfWitness(name, run !== undefined)),
-    ...retried.map(recordOfSaved),
   ]);
   return { ...ledger, isOfShard: result.shard.of > 1, ...(isLeftToMerge(result) && { outcome: "left to merge" }) };
 }

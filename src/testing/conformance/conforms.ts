@@ -10,12 +10,13 @@ import { emitWarnings } from "../../define/fields.ts";
 import type { Checkable, Model } from "../../define/model.ts";
 import { nodesByComponent, type System } from "../../define/system.ts";
 import { reasonOf, SynodError } from "../../errors.ts";
+import { loadDepartures } from "../../saved/load.ts";
+import { isAbout } from "../../saved/parameters.ts";
 import { type Candidate, candidatesOf } from "../../shrink/candidates.ts";
 import { heuristicsWithout } from "../../simulate/heuristics.ts";
 import { IndependentRuns } from "../../simulate/independent-runs.ts";
 import { withTrace } from "../../trace/exception.ts";
 import { replay } from "../../trace/replay.ts";
-import { departuresIn, isAbout } from "../../trace/saved.ts";
 import { readTrace, type Trace } from "../../trace/trace-file.ts";
 import { seedOfRun } from "../../walk/random.ts";
 import type { Schedule } from "../../walk/walk.ts";
@@ -136,7 +137,7 @@ class ConformanceTest {
   private async testKeptTraces(): Promise<void> {
     const { name, model } = this.role;
     const warn = (sentence: string) => emitWarnings([warning("unreplayable-departure", [], sentence)]);
-    const kept = departuresIn(process.cwd(), projectFilesOf(model), (thrown) => warn(reasonOf(thrown)));
+    const kept = loadDepartures(process.cwd(), projectFilesOf(model), (thrown) => warn(reasonOf(thrown)));
     for (const { path, trace } of kept) {
       // The trace of a renamed role belongs to no test, so it must not be left to another one.
       const isOfOtherRole = roleIn(trace) !== name && nodesByComponent(model.system).includes(`${roleIn(trace)} 0`);

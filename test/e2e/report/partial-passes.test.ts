@@ -6,7 +6,7 @@ import "synod/vitest";
 import { beforeAll, expect, test } from "vitest";
 import { leaderElection } from "../../../models/leader-election/index.ts";
 import { multiPaxos } from "../../../models/multi-paxos/index.ts";
-import { settledBy } from "../../../src/analysis/stale-traces.ts";
+import { settleBySearch } from "../../../src/saved/coverage.ts";
 import { fork } from "../../fixtures/fork.ts";
 import { temporaryFolder } from "../../folder.ts";
 import { type Ran, run } from "../../run-cli.ts";
@@ -59,7 +59,7 @@ test.each([
 ])("after a pass of %s, a saved trace that no longer replays is %s", async (configuration, outcome) => {
   const lost = { path: "traces/old.json", property: "safe", outcome: "lost", reason: "a step is gone" } as const;
   const model = fork.configured(configuration);
-  expect(settledBy(await check(model), model, [lost], [])).toMatchObject([{ outcome }]);
+  expect(settleBySearch(await check(model), model, [lost], [])).toMatchObject([{ outcome }]);
 });
 
 test("null means that there is no prepared state", async () => {

@@ -2,6 +2,8 @@
 
 import { resolve } from "node:path";
 import { withText } from "../../../base/shell.ts";
+import { warning } from "../../../base/warning.ts";
+import { baseOf } from "../../../define/configuration.ts";
 import { addedTo, type Model } from "../../../define/model.ts";
 import { suggestion } from "../../../define/names.ts";
 import { resolveParameters, type Settings } from "../../../define/parameters.ts";
@@ -17,15 +19,15 @@ import {
   placeOf,
   settingsText,
 } from "../../../job/chosen.ts";
-import { drawFor, drawingOf, drawingOfTrace, drawnOriginOf } from "../../../job/drawn-traces.ts";
 import { asksForSearch, hasSettings, jobOf, type Purpose } from "../../../job/job.ts";
 import { propertiesOf, skipHint, withOnly } from "../../../job/only-properties.ts";
-import { baseOf } from "../../../trace/saved.ts";
+import { drawFor, drawingOf, drawingOfTrace, drawnOriginOf } from "../../../saved/drawn-traces.ts";
 import { readTrace, type Trace } from "../../../trace/trace-file.ts";
 import { partsOf } from "../cli/model-argument.ts";
 import type { Options } from "../cli/options.ts";
 import { additionsIn, leftOutOf, nothingAdded, withAdditions } from "./additions.ts";
 import { loadModels, modelNamed } from "./models.ts";
+import { compareFiles, requireModelOf } from "./trace-model.ts";
 
 /** Resolves the command-line arguments, defaulting to all models. Throws SYN001 or SYN005. */
 export async function entriesFor(
@@ -133,12 +135,22 @@ async function chosenNear(folder: string, options: Options, path: string): Promi
   const isOwn = ({ model }: Entry) => model.modelName === baseOf(trace.model);
   // A file may export other models too.
   const isAsked = (entry: Entry) => isOwn(entry) || named.length === words.length || !named.some(isOwn);
-  const entries = named.filter(isAsked);
+  const entries = named
+    .filter(isAsked)
+    .map((entry) => (isOwn(entry) ? warnIfOfOtherFile(entry, trace, folder) : entry));
   const chosen = entries.map((entry) => {
     const hasNameOfTrace = entry.configuration === undefined && isOwn(entry) && entries.length === 1;
     return chosenForTrace(entry, hasNameOfTrace ? trace.model : nameAmong(entries, entry, folder), trace, options);
   });
   return properties.length === 0 ? chosen : withOnly(chosen, properties);
+}
+
+/** A trace without a file is the project's, and users try a fix for it in a copy of the model. */
+function warnIfOfOtherFile(entry: Entry, trace: Trace, folder: string): Entry {
+  const sentence = compareFiles(trace, entry, folder, "before --near");
+  if (sentence === undefined || trace.file === undefined) return entry;
+  const warnings = [...(entry.warnings ?? []), warning("trace-of-other-model", [entry.model.modelName], sentence)];
+  return { ...entry, warnings };
 }
 
 /** A configuration that is named takes only the values that it draws from the trace. */
@@ -155,14 +167,6 @@ function chosenForTrace(entry: Entry, name: string, trace: Trace, options: Optio
   if (draws === undefined) return chosen;
   const buildDraws = () => ({ ...draws, name });
   return { ...chosen, buildDraws, drawn: drawnOriginOf(model, buildDraws(), trace.drawn?.overrides ?? {}) };
-}
-
-/** Throws SYN001 if a trace's model is in a file of its own, which is never loaded merely because a trace names it. */
-export function requireModelOf({ model, file }: Trace, models: readonly Model[], where: string): void {
-  if (file === undefined || models.some(({ modelName }) => modelName === baseOf(model))) return;
-  throw new SynodError("unknownModel", `the project has no model ${model}, which was in ${file}`, {
-    hint: `Pass that file ${where}.`,
-  });
 }
 
 /** Returns the parameters of a trace that the model has, and that differ from its defaults. */

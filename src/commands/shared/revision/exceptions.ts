@@ -2,9 +2,9 @@
 import type { Checkable } from "../../../define/model.ts";
 import type { System } from "../../../define/system.ts";
 import { outcomesOf } from "../../../report/correction.ts";
+import { missingFromSystem } from "../../../saved/renamed.ts";
 import { subjectOf } from "../../../trace/exception.ts";
 import { startOf, stepsWith, type Values } from "../../../trace/interpret.ts";
-import { missingFromSystem } from "../../../trace/renamed.ts";
 import { replay } from "../../../trace/replay.ts";
 import { reproduces } from "../../../trace/reproduces.ts";
 import { mayHappen, throwing, thrownIn } from "../../../trace/throwing.ts";

@@ -1,5 +1,6 @@
 /** Asks for the verdict on the outcomes of a command. */
-import { warningsIn } from "../../../define/accepted-warnings.ts";
+import { parseWarning } from "../../../base/warning.ts";
+import { acceptedIn, warningsIn } from "../../../define/accepted-warnings.ts";
 import type { Chosen } from "../../../job/chosen.ts";
 import { type AnyOutcome, isFound, ledgerOf } from "../../../report/run.ts";
 import type { Ledger } from "../../../verdict/records.ts";
@@ -11,6 +12,8 @@ export interface Conclusion extends Omit<JobVerdict, "gaps"> {
   readonly outcomes: readonly AnyOutcome[];
   /** Those of these warnings that are not accepted, each after the name of its configuration. */
   readonly added: readonly string[];
+  /** The others, each with the reason why its model accepts it. */
+  readonly accepted: readonly string[];
 }
 
 export function concluded(
@@ -27,12 +30,19 @@ export function concluded(
   );
   const verdict = verdictOf({ ...job, models });
   const added: string[] = [];
+  const accepted = new Set<string>();
   const amended = outcomes.map((outcome, at) => {
     if (!isFound(outcome)) return outcome;
     const result = withGaps(outcome.result, ledgers[at] as Ledger, verdict);
     const known = warningsIn(outcome.result);
-    for (const each of warningsIn(result)) if (!known.includes(each)) added.push(`${outcome.name}: ${each}`);
+    for (const each of warningsIn(result))
+      if (!known.includes(each)) added.push(isAboutTrace(each) ? each : `${outcome.name}: ${each}`);
+    for (const each of acceptedIn(result)) if (!acceptedIn(outcome.result).includes(each)) accepted.add(each);
     return { ...outcome, result } as AnyOutcome;
   });
-  return { ...verdict, outcomes: amended, added };
+  return { ...verdict, outcomes: amended, added, accepted: [...accepted] };
 }
+
+/** Such a warning begins with the path of its trace, which says more than the name of a configuration. */
+const isAboutTrace = (warning: string): boolean =>
+  ["stale-trace", "trace-without-model"].includes(parseWarning(warning).name);

@@ -4,27 +4,25 @@
  * that is gone has no effect at all.
  */
 import { join, resolve } from "node:path";
-import { withSaved } from "../../../analysis/conclusion.ts";
 import type { Counterexample } from "../../../analysis/result.ts";
 import { printable } from "../../../base/printable.ts";
 import { lookingAt } from "../../../base/running.ts";
 import { setToIn } from "../../../define/instances.ts";
 import type { Chosen } from "../../../job/chosen.ts";
-import { retriedFor } from "../../../job/saved-failures.ts";
+import { replayForSearch } from "../../../job/replays.ts";
 import { accountOf } from "../../../report/account.ts";
 import { replayText } from "../../../report/parts/failure.ts";
 import { type Answer, errorData, type Result } from "../../../report/run.ts";
 import { exceptionTraceOf, traceFileName, traceOf } from "../../../report/trace/trace-of.ts";
-import { withSavedRuns } from "../../../simulate/results/conclusion.ts";
+import type { StillFailing } from "../../../saved/outcome.ts";
+import { addToRuns, addToSearch } from "../../../saved/results.ts";
 import { ModelError } from "../../../trace/exception.ts";
-import { withAddedMarked } from "../../../trace/namesakes.ts";
-import type { Retried } from "../../../trace/saved.ts";
 import { type Trace, writeTrace } from "../../../trace/trace-file.ts";
 import type { Options } from "../cli/options.ts";
 import { exceptionTrace, layoutOf, type Terminal } from "../cli/terminal.ts";
 import { originOf } from "./traces.ts";
 
-type Failure = Extract<Retried, { outcome: "fails" }> | ModelError;
+type Failure = StillFailing | ModelError;
 
 export class LastFailures {
   private readonly terminal: Terminal;
@@ -66,8 +64,8 @@ export class LastFailures {
     const { trace, failure } = known;
     if (failure instanceof ModelError) throw failure;
     writeTrace(resolve(this.terminal.folder, failure.path), trace);
-    if ("gone" in answer) return { ...answer, result: withSaved(answer.result, [failure]) };
-    return { ...answer, result: withSavedRuns(answer.result, [failure]) };
+    if ("gone" in answer) return { ...answer, result: addToSearch(answer.result, [failure]) };
+    return { ...answer, result: addToRuns(answer.result, [failure]) };
   }
 
   noteResult(chosen: Chosen, result: Result): void {
@@ -79,17 +77,16 @@ export class LastFailures {
 
   noteViolation(chosen: Chosen, counterexample: Counterexample): void {
     if (chosen.outline === undefined) return;
-    this.note(chosen, traceOf(chosen.outline, counterexample, originOf(this.terminal.folder, chosen)));
+    this.note(traceOf(chosen.outline, counterexample, originOf(this.terminal.folder, chosen)));
   }
 
   noteError(chosen: Chosen, thrown: unknown): void {
     if (chosen.outline === undefined || !(thrown instanceof ModelError)) return;
     const { folder } = this.terminal;
-    this.note(chosen, exceptionTraceOf(chosen.name, errorData(thrown, folder), thrown.run, originOf(folder, chosen)));
+    this.note(exceptionTraceOf(chosen.name, errorData(thrown, folder), thrown.run, originOf(folder, chosen)));
   }
 
-  private note({ addedNames }: Chosen, found: Trace): void {
-    const trace = withAddedMarked(found, addedNames);
+  private note(trace: Trace): void {
     const rival = this.traces.find(
       ({ model, property, verdict }) =>
         model === trace.model && property === trace.property && verdict === trace.verdict,
@@ -111,7 +108,7 @@ export class LastFailures {
     try {
       const model = chosen.build();
       if (model.expect !== undefined) return undefined;
-      return retriedFor(chosen, model, [{ path, trace }], options).find((each) => each.outcome === "fails");
+      return replayForSearch(chosen, model, [{ path, trace }], options).find((each) => each.outcome === "fails");
     } catch (thrown) {
       // Any other error means that the trace no longer fits, or is one that the round itself will report.
       return thrown instanceof ModelError ? thrown : undefined;

@@ -134,10 +134,12 @@ export class Printer {
   }
 
   /** Prints the warnings on what the job as a whole has not checked. */
-  gaps(warnings: readonly string[]): void {
+  gaps(warnings: readonly string[], accepted: readonly string[] = []): void {
     const { width, style } = this.layout;
     const texts = warnings.map((each) => `warning: ${printable(each, 1000)}`);
-    this.print(indented(texts, width, style.yellow, 0).join("\n"), "block");
+    const notes = this.options.quiet ? [] : accepted.map((each) => `accepted warning: ${printable(each, 1000)}`);
+    const lines = [...indented(texts, width, style.yellow, 0), ...indented(notes, width, style.dim, 0)];
+    this.print(lines.join("\n"), "block");
   }
 
   /** No result has these warnings, so other reports need them on stderr. */
@@ -203,6 +205,7 @@ export class Printer {
     const files = this.chosen.find((each) => each.name === name) ?? {};
     const nearCommandFor = (path: string) => nearLine(terminal.invocationOf("check"), path, files);
     this.print(goneText(goneIn(outcome), layout, nearCommandFor), isBrief ? "line" : "block");
+    // Only the shards of earlier versions have such warnings before the verdict on the job.
     if (isGone(outcome)) this.print(warningLines(result, layout).join("\n"), "line");
   }
 

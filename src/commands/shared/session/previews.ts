@@ -5,13 +5,13 @@
  */
 
 import type { Counterexample } from "../../../analysis/result.ts";
+import { baseOf } from "../../../define/configuration.ts";
 import { type Chosen, hasRuns } from "../../../job/chosen.ts";
 import type { Request } from "../../../job/configuration.ts";
 import { mainFailureOf, mainFailureText } from "../../../report/main-failure.ts";
 import { draftText } from "../../../report/parts/failure.ts";
 import { fitted, indented, type Layout, printable } from "../../../report/parts/layout.ts";
 import type { Found } from "../../../report/run.ts";
-import { baseOf } from "../../../trace/saved.ts";
 import type { Options } from "../cli/options.ts";
 import type { StatusLine } from "../cli/status-line.ts";
 

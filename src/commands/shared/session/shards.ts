@@ -9,6 +9,7 @@ import type { Chosen } from "../../../job/chosen.ts";
 import type { Skip } from "../../../report/ending.ts";
 import type { CommandRun } from "../../../report/run.ts";
 import { type MutantsShardFile, type ShardFile, shardFileName, shardText } from "../../../report/shard.ts";
+import { findDefiningFile } from "../../../saved/origin.ts";
 import type { Shard, SimulationResult } from "../../../simulate/results/result.ts";
 import { canonicalText, isObject } from "../../../values/value.ts";
 import type { Options } from "../cli/options.ts";
@@ -36,6 +37,7 @@ export function shardReporter(
     name: each.name,
     file: each.file,
     with: each.with,
+    definedIn: each.outline && findDefiningFile(each.outline, folder),
     addedNames: each.addedNames,
     drawn: each.drawn,
     runs: each.runs,

@@ -24,11 +24,10 @@ import {
   type ShrunkFailure,
 } from "../../../report/run.ts";
 import { exceptionTraceOf, replayLine, traceFileName, traceOf } from "../../../report/trace/trace-of.ts";
-import type { keepFailure } from "../../../shrink/keep.ts";
+import { findFolderForSaving, rebaseTrace, SAVED_FOLDER } from "../../../saved/folders.ts";
+import type { saveFailure } from "../../../saved/save.ts";
 import { digestOf } from "../../../trace/encoding.ts";
 import { type ExceptionRun, ModelError } from "../../../trace/exception.ts";
-import { KEPT, keeperForSaving, rebased } from "../../../trace/kept.ts";
-import { withAddedMarked } from "../../../trace/namesakes.ts";
 import type { ReplayedStep } from "../../../trace/replay.ts";
 import { type Events, textOfEvents } from "../../../trace/retrace.ts";
 import { type Trace, writeTrace } from "../../../trace/trace-file.ts";
@@ -56,7 +55,7 @@ interface SaverContext {
   /** The number of this shard, if other shards run the same configurations. It becomes a part of the file names. */
   readonly shard: number | undefined;
   /** Keeps a failure as a regression test. Undefined without `--save`. */
-  readonly keepFailure: typeof keepFailure | undefined;
+  readonly saveFailure: typeof saveFailure | undefined;
   /** Whether files can still be written. After one write error, no more are attempted. */
   readonly canWrite: () => boolean;
   readonly onWriteError: (thrown: unknown) => void;
@@ -263,12 +262,12 @@ export class TraceSaver {
 
   /** Returns the path of the regression test, or undefined without `--save`. */
   private keep(chosen: Chosen, trace: Trace): string | undefined {
-    const { terminal, keepFailure } = this.context;
-    if (keepFailure === undefined) return undefined;
-    const keeper = keeperForSaving(terminal.folder, projectFilesOf([chosen], terminal.folder)[0]);
-    const kept = rebased(withAddedMarked(trace, chosen.addedNames), terminal.folder, keeper);
-    const { name } = keepFailure(join(keeper, KEPT), modelOfTrace(chosen, trace), kept, this.shardSuffix);
-    return relative(terminal.folder, join(keeper, KEPT, name));
+    const { terminal, saveFailure } = this.context;
+    if (saveFailure === undefined) return undefined;
+    const home = findFolderForSaving(terminal.folder, projectFilesOf([chosen], terminal.folder)[0]);
+    const kept = rebaseTrace(trace, terminal.folder, home);
+    const { name } = saveFailure(join(home, SAVED_FOLDER), modelOfTrace(chosen, trace), kept, this.shardSuffix);
+    return relative(terminal.folder, join(home, SAVED_FOLDER, name));
   }
 
   private async addComparison(explained: Explained, { file, outline }: Chosen, trace: Trace, namesCode: boolean) {
@@ -298,7 +297,7 @@ export class TraceSaver {
       const { replays } = chosen;
       const name = replays ? basename(replays.path) : traceFileName(trace.model, trace.property, ...suffixes);
       const path = join(options.out, "traces", name);
-      writeTrace(resolve(folder, path), withAddedMarked(trace, chosen.addedNames));
+      writeTrace(resolve(folder, path), trace);
       files.trace = path;
       files.replay = replayLine(terminal.invocationOf("replay"), path, chosen);
       if (isKept) files.kept = this.keep(chosen, trace);

@@ -12,17 +12,21 @@ import { explanationOf, explanationOfException } from "../../../report/explanati
 import { pageOf } from "../../../report/page/page.ts";
 import type { Picture } from "../../../report/page/picture.ts";
 import { type Drawing, pictureOf } from "../../../report/page/picture-of.ts";
+import type { TraceOrigin } from "../../../report/trace/trace-of.ts";
+import { findDefiningFile } from "../../../saved/origin.ts";
 import { subjectOf } from "../../../trace/exception.ts";
 import { type ReplayedStep, replay } from "../../../trace/replay.ts";
 import { withoutExceptions } from "../../../trace/throwing.ts";
-import { type Files, type Trace, writeWhole } from "../../../trace/trace-file.ts";
+import { type Trace, writeWhole } from "../../../trace/trace-file.ts";
 import { sameValue } from "../../../values/value.ts";
 
 /** Returns the files of the model and of its added properties, and its draws, as traces record them. */
-export const originOf = (folder: string, chosen: Chosen): Files & Pick<Trace, "drawn"> => ({
+export const originOf = (folder: string, chosen: Chosen): TraceOrigin => ({
   file: chosen.file && placeOf(folder, chosen.file),
   with: chosen.with?.map((file) => placeOf(folder, file)),
+  definedIn: chosen.outline ? findDefiningFile(chosen.outline, folder) : chosen.definedIn,
   drawn: chosen.drawn,
+  addedNames: chosen.addedNames,
 });
 
 /** Returns the model in which a trace of a configuration takes place, with all of its properties. */

@@ -6,20 +6,20 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Checkable } from "../define/model.ts";
 import { isEvaluable } from "../define/property.ts";
+import { inCausalOrder } from "../shrink/causal-order.ts";
+import { Runs } from "../shrink/runs.ts";
 import { digestOf } from "../trace/encoding.ts";
 import { subjectOf } from "../trace/exception.ts";
 import { replay } from "../trace/replay.ts";
 import { fileName, readTrace, savedSteps, type Trace, writeTrace } from "../trace/trace-file.ts";
 import { canonicalText } from "../values/value.ts";
-import { inCausalOrder } from "./causal-order.ts";
-import { Runs } from "./runs.ts";
 
 /**
  * Writes the trace of a failing run to the directory unless it is already there, and returns the file name. Throws
  * SYN030 if the file cannot be written. Machines whose directories are combined later need different suffixes, because
  * a file also records how its run was found.
  */
-export function keepFailure(folder: string, model: Checkable, trace: Trace, suffix?: string) {
+export function saveFailure(folder: string, model: Checkable, trace: Trace, suffix?: string) {
   const steps = canonicalSteps(model, trace);
   const { initial, parameters, property } = trace;
   const run = [parameters, initial, steps.map(({ event, choice }) => [event, choice])];

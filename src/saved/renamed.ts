@@ -6,12 +6,12 @@ import type { AnyNode } from "../actors/actors.ts";
 import { causeOf, type Event } from "../define/event.ts";
 import { externalEventsIn } from "../define/external.ts";
 import { nodesByComponent, type System } from "../define/system.ts";
-import { eventText } from "./describe.ts";
-import { enabledIn, startOf, stepsWith } from "./interpret.ts";
-import type { Events } from "./retrace.ts";
-import { hasDropped } from "./sent.ts";
-import { throwing, thrownIn } from "./throwing.ts";
-import type { Trace } from "./trace-file.ts";
+import { eventText } from "../trace/describe.ts";
+import { enabledIn, startOf, stepsWith } from "../trace/interpret.ts";
+import type { Events } from "../trace/retrace.ts";
+import { hasDropped } from "../trace/sent.ts";
+import { throwing, thrownIn } from "../trace/throwing.ts";
+import type { Trace } from "../trace/trace-file.ts";
 
 type Parameters = Trace["parameters"];
 
@@ -44,6 +44,11 @@ export function missingFromSystem(system: System<unknown>, run: Events): string 
   if (fault !== undefined) return `a budget for "${eventText(fault)}"`;
   // A step that is not part of the run may throw, which is for a search to report.
   return renamedField(throwing(system.fresh()), run);
+}
+
+/** Returns whether a system has the nodes that exchange the messages of a run, and handlers for those. */
+export function usesKnownNodes(system: System<unknown>, { steps }: Events): boolean {
+  return steps.every(({ event }) => missingForMessage(system, causeOf(event)) === undefined);
 }
 
 /** Returns the faults and timeouts of a run that the system's budgets do not allow, or not that often. */

@@ -4,13 +4,13 @@
  */
 
 import type { Configuration } from "../define/configuration.ts";
+import { baseOf } from "../define/configuration.ts";
 import { type Draw, drawing, listedValues } from "../define/draws.ts";
 import type { Checkable, Model } from "../define/model.ts";
 import { resolveParameters, type Settings } from "../define/parameters.ts";
 import { SynodError } from "../errors.ts";
-import { renamedParameters } from "../trace/renamed.ts";
-import { baseOf } from "../trace/saved.ts";
 import type { DrawnOrigin, Trace } from "../trace/trace-file.ts";
+import { renamedParameters } from "./renamed.ts";
 
 /** Returns what the traces of a selected configuration record about its draws. `draw` is from the command line. */
 export function drawnOriginOf(model: Model, built: Checkable, draw: Draw): DrawnOrigin | undefined {

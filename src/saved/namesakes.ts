@@ -1,33 +1,16 @@
 /** Keeps a trace to its own property, where an added property and one of the model's have the same name. */
 import { isOwnDefinition } from "../base/site.ts";
 import { unlessThrown } from "../base/unless-thrown.ts";
-import { addedTo, type Checkable } from "../define/model.ts";
+import type { Checkable } from "../define/model.ts";
 import { bundledName } from "../define/name-clashes.ts";
-import { type FailingRun, reevaluate, subjectOf, withCurrentVerdict } from "./exception.ts";
-import type { Files, Trace } from "./trace-file.ts";
-
-/**
- * Returns the added properties whose traces must be marked: those that share a name with one of the model's own. With
- * `--with`, it returns all. That option is easily forgotten, and a later release may give the model any of their names.
- */
-export function namesToMarkIn(model: Checkable, files: Files["with"]): string[] {
-  const all = [...model.properties, ...(model.skipped ?? []).map(({ property }) => property)];
-  const hasNamesake = (name: string) => all.some((each) => each.name === bundledName(name));
-  return addedTo(model)
-    .map(({ name }) => name)
-    .filter((name) => files !== undefined || hasNamesake(name));
-}
-
-export function withAddedMarked(trace: Trace, namesToMark: readonly string[] = []): Trace {
-  return namesToMark.includes(trace.property) ? { ...trace, isOfAddedProperty: true } : trace;
-}
+import { type FailingRun, reevaluate, subjectOf, withCurrentVerdict } from "../trace/exception.ts";
 
 /**
  * Gives a trace the name that its property has in a model. If the property was added and is missing, that is a name
  * which the model lacks, so the trace is treated like any other whose property is gone. An unmarked trace belongs
  * to the namesake that it violates. If it violates both, a `selected` one comes first, and then the user's.
  */
-export function withPresentName<State, Run extends FailingRun>(
+export function resolveProperty<State, Run extends FailingRun>(
   whole: Checkable<State>,
   trace: Run,
   selected: readonly string[] = [],

@@ -6,13 +6,16 @@ import { existsSync } from "node:fs";
 import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import { filesAbove } from "../base/files-above.ts";
 import { jsonIn } from "../base/text-in.ts";
-import type { Trace } from "./trace-file.ts";
+import type { Trace } from "../trace/trace-file.ts";
 
 /** The name of the folder for failures that are kept as regression tests. */
-export const KEPT = "traces";
+export const SAVED_FOLDER = "traces";
 
 /** Returns the name of a saved failure in the label of a warning, which must not depend on the working folder. */
-export const keptName = (path: string): string => `${KEPT}/${basename(path)}`;
+export function labelOfTrace(path: string): string {
+  const parts = path.split(/[\\/]/);
+  return parts.slice(parts.lastIndexOf(SAVED_FOLDER)).join("/");
+}
 
 /**
  * Returns the folder of the nearest package.json, or `start` if there is none. A package that only sets an option for
@@ -42,21 +45,21 @@ function upToProject(start: string, project = projectOf(start)): string[] {
 }
 
 /** A folder that may contain `traces/`. */
-export interface Keeper {
+export interface Home {
   readonly folder: string;
   /** Whether Synod expects traces here. Elsewhere, a folder of that name may well hold something else. */
   readonly isUsual: boolean;
 }
 
 /** `files` define the models, or test them. Those of an installed package say nothing about the project. */
-export function keepersFor(workingFolder: string, files: readonly string[]): Keeper[] {
+export function findHomes(workingFolder: string, files: readonly string[]): Home[] {
   const own = files.map((file) => resolve(workingFolder, file)).filter((file) => !isInstalled(file));
   const starts = [resolve(workingFolder), ...own.map(dirname).filter((folder) => hasManifest(projectOf(folder)))];
   const isUsual = (folder: string) => folder === starts[0] || modelsListedBy(join(folder, "package.json")).length > 0;
   const folders = new Set(starts.flatMap((start) => upToProject(start)));
   // The traces in the output folder are those of every recent failure, which nobody has chosen to keep.
-  const keepers = [...folders].filter((folder) => isUsual(folder) || basename(folder) !== "reports");
-  return keepers.map((folder) => ({ folder, isUsual: isUsual(folder) }));
+  const homes = [...folders].filter((folder) => isUsual(folder) || basename(folder) !== "reports");
+  return homes.map((folder) => ({ folder, isUsual: isUsual(folder) }));
 }
 
 const isInstalled = (file: string): boolean => /[\\/]node_modules[\\/]/.test(file);
@@ -65,7 +68,7 @@ const isInstalled = (file: string): boolean => /[\\/]node_modules[\\/]/.test(fil
  * Returns the folder in whose `traces/` to save a failure, so that later checks of its model find it from elsewhere
  * too. A model from an unrelated project is left alone.
  */
-export function keeperForSaving(workingFolder: string, modelFile: string | undefined): string {
+export function findFolderForSaving(workingFolder: string, modelFile: string | undefined): string {
   const here = resolve(workingFolder);
   const file = modelFile && resolve(here, modelFile);
   if (file === undefined || isInstalled(file)) return projectOf(here);
@@ -78,8 +81,14 @@ const isWithin = (path: string, folder: string): boolean => join(path, sep).star
 const hasManifest = (folder: string): boolean => existsSync(join(folder, "package.json"));
 
 /** A trace names its files relative to the folder that contains `traces/`. This makes them relative to another. */
-export function rebased(trace: Trace, from: string, to: string): Trace {
+export function rebaseTrace(trace: Trace, from: string, to: string): Trace {
   if (resolve(from) === resolve(to)) return trace;
   const moved = (file: string) => relative(to, resolve(from, file)).replaceAll("\\", "/");
-  return { ...trace, file: trace.file && moved(trace.file), with: trace.with?.map(moved) };
+  const { file, definedIn } = trace;
+  return {
+    ...trace,
+    file: file && moved(file),
+    definedIn: definedIn && moved(definedIn),
+    with: trace.with?.map(moved),
+  };
 }

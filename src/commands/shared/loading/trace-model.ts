@@ -1,0 +1,31 @@
+/** Makes sure that a command which takes a trace has its model, without loading a file that the trace names. */
+
+import { baseOf } from "../../../define/configuration.ts";
+import type { Model } from "../../../define/model.ts";
+import { SynodError } from "../../../errors.ts";
+import { type Entry, placeOf } from "../../../job/chosen.ts";
+import { isOfOtherFile, listModelFiles } from "../../../saved/origin.ts";
+import type { Trace } from "../../../trace/trace-file.ts";
+import { filesOfModels } from "./models.ts";
+
+/** Throws SYN001 if a trace's model is in a file of its own. `where` is the place of that file on the command line. */
+export function requireModelOf({ model, file }: Trace, models: readonly Model[], where: string): void {
+  if (file === undefined || models.some(({ modelName }) => modelName === baseOf(model))) return;
+  throw new SynodError("unknownModel", `the project has no model ${model}, which was in ${file}`, {
+    hint: `Pass that file ${where}.`,
+  });
+}
+
+/**
+ * Returns a sentence that names both files if a model has only the name of the trace's own. Throws it as SYN001 unless
+ * the user has named that model's file.
+ */
+export function compareFiles(trace: Trace, { model, file }: Entry, folder: string, where: string): string | undefined {
+  if (file === undefined && trace.file === undefined) return undefined;
+  const files = listModelFiles(model.modelName, model, filesOfModels(folder, { file }), folder);
+  if (!isOfOtherFile(trace, files, folder)) return undefined;
+  const [origin, present] = [trace.file ?? trace.definedIn, placeOf(folder, file ?? files[0] ?? "")];
+  const sentence = `the trace was found in ${origin}, but this ${model.modelName} is the model in ${present}`;
+  if (file !== undefined) return sentence;
+  throw new SynodError("unknownModel", sentence, { hint: `Pass ${origin} ${where}.` });
+}

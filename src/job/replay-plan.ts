@@ -1,0 +1,175 @@
+/**
+ * Decides which part of a job replays each saved failure. One that no selected configuration covers, because it was
+ * found with `--set` or in a configuration that is skipped, becomes a part of its own, with its trace's parameters.
+ */
+
+import { unlessThrown } from "../base/unless-thrown.ts";
+import { baseOf } from "../define/configuration.ts";
+import { isRoutine } from "../define/exercises.ts";
+import { type Checkable, listAddedNames, type Model } from "../define/model.ts";
+import { drawingOfTrace } from "../saved/drawn-traces.ts";
+import type { SavedFailure } from "../saved/load.ts";
+import { listModelFiles } from "../saved/origin.ts";
+import { agreesWith, buildForTrace, completeParameters, findConfigurations, isAbout } from "../saved/parameters.ts";
+import {
+  type ModelSelection,
+  type OwnerlessFailure,
+  type ResolvedFailure,
+  resolveOwners,
+  type SelectedModel,
+} from "../saved/resolve.ts";
+import { failsUnderNewName, isSelected, nameForSelection } from "../saved/selected.ts";
+import type { Trace } from "../trace/trace-file.ts";
+import { type Chosen, type Entry, hasRuns } from "./chosen.ts";
+import { hasSettings, type Job } from "./job.ts";
+import { narrowed } from "./only-properties.ts";
+import type { JobOptions } from "./options.ts";
+
+export interface ReplayRequest extends Omit<ModelSelection, "models"> {
+  readonly options: JobOptions;
+  /** Whether every configuration gets random runs, and none a search. */
+  readonly isSimulation?: boolean;
+  /** The files that export the models which are selected by name alone. */
+  readonly listedFiles?: readonly string[];
+}
+
+export interface ReplayPlan {
+  /** Each configuration replays those of its model that have its parameters. */
+  readonly saved: readonly ResolvedFailure[];
+  /** The parts of the job that consist of one saved failure. */
+  readonly replays: readonly Chosen[];
+  /** Those that only a model of the same name in another file replays. */
+  readonly ofOtherFiles: readonly SavedFailure[];
+}
+
+export function planReplays(
+  { chosen, models }: Pick<Job, "chosen" | "models">,
+  all: readonly SavedFailure[],
+  request: ReplayRequest,
+): ReplayPlan {
+  const { options } = request;
+  const selected = listSelectedModels(chosen, models, request);
+  const { owned, ownerless, ofOtherFiles } = resolveOwners(all, { ...request, models: selected });
+  // A check near a trace is about that one.
+  if (options.near !== undefined)
+    return { saved: owned.map((each) => ({ ...each, isOptional: true })), replays: [], ofOtherFiles };
+
+  const replays: Chosen[] = [];
+  const saved = owned.map((failure): ResolvedFailure => {
+    const isOwner = ({ model, file }: Entry) =>
+      model.modelName === baseOf(failure.trace.model) && file === failure.modelFile;
+    const owner = models.find(isOwner);
+    const configurations = chosen.filter(({ file }) => file === failure.modelFile);
+    const [{ model } = {}] = configurations.flatMap(({ entry }) => (entry && isOwner(entry) ? entry : []));
+    const isLeft = model !== undefined && isLeftToSearch(model, failure.trace, configurations, request);
+    const marked = { ...failure, ...(isLeft && { isLeftToSearch: true as const }) };
+    const isTaken = replays.some((each) => each.replays?.path === failure.path);
+    const replay = owner && !isTaken ? planOwnReplay(owner, marked, configurations, request) : undefined;
+    if (replay === undefined) return marked;
+    replays.push(replay);
+    return { ...marked, isReplayedApart: true };
+  });
+  const wanted = ownerless.filter(({ trace }) => isSelected(trace, options.properties));
+  return { saved, replays: [...replays, ...wanted.map(planWithoutModel)], ofOtherFiles };
+}
+
+function listSelectedModels(chosen: readonly Chosen[], models: readonly Entry[], request: ReplayRequest) {
+  const select = (name: string, file: string | undefined, build: SelectedModel["build"]): SelectedModel => {
+    let files: readonly string[] | undefined;
+    const exporting = file === undefined ? (request.listedFiles ?? []) : [file];
+    const findFiles = () => listModelFiles(name, () => build({}), exporting, request.folder);
+    return { name, file, build, listFiles: () => (files ??= findFiles()) };
+  };
+  const ofModel = ({ model, file }: Entry) =>
+    select(model.modelName, file, (values) => {
+      const known = Object.entries(values).filter(([name]) => Object.hasOwn(model.parameters, name));
+      return model(Object.fromEntries(known));
+    });
+  const ofConfiguration = ({ name, file, entry, build, whole = build }: Chosen) =>
+    entry === undefined ? select(baseOf(name), file, whole) : ofModel(entry);
+  const all = [...models.map(ofModel), ...chosen.map(ofConfiguration)];
+  return all.filter((each, at) => all.findIndex(({ name, file }) => name === each.name && file === each.file) === at);
+}
+
+/** Returns whether a plain `synod check` searches the parameters of a trace, and this job makes only random runs. */
+function isLeftToSearch(model: Model, trace: Trace, configurations: readonly Chosen[], request: ReplayRequest) {
+  if (hasSettings(request.options) || (!request.isSimulation && !configurations.every(hasRuns))) return false;
+  const own = findConfigurations(model, completeParameters(model, trace).trace);
+  return own.some((each) => isRoutine(each) && each.runs === undefined);
+}
+
+/** Returns undefined if the configurations replay the failure, or the options leave it out. */
+function planOwnReplay(
+  { model, file }: Entry,
+  failure: ResolvedFailure,
+  configurations: readonly Chosen[],
+  { options, isSimulation = false }: ReplayRequest,
+): Chosen | undefined {
+  const { set, properties } = options;
+  const { trace, isInDoubt } = completeParameters(model, failure.trace);
+  // A replay has the parameters of its trace, so it would say nothing about another variant.
+  if (!agreesWith(set, model, trace)) return undefined;
+  // In a check, a failure of random runs gets its own result, so that it is shown before the runs begin.
+  const replaying = configurations.filter((each) => isSimulation || !hasRuns(each));
+  const isDrawnBy = ({ builderOfOwn }: Chosen) => isSimulation && builderOfOwn?.(failure.trace) !== undefined;
+  if (replaying.some((each) => (!isInDoubt && hasParametersOf(each, trace)) || isDrawnBy(each))) return undefined;
+
+  const name = nameOfReplay(failure);
+  const build = () => ({ ...buildForTrace(model, trace, set), name });
+  const replays = { ...failure, trace: isInDoubt ? failure.trace : trace };
+  const entry = {
+    name,
+    file,
+    ...(options.with.length > 0 && { with: options.with }),
+    // If the model cannot be built, the replay reports that.
+    addedNames: unlessThrown(() => listAddedNames(build())) ?? [],
+    about: [model.about, "a saved failure"] as const,
+    replays,
+    build,
+    drawn: trace.drawn,
+  };
+  const present = nameForSelection(build, replays.trace, properties);
+  if (isSelected(failure.trace, properties, present.property))
+    return {
+      ...entry,
+      replays: { ...replays, trace: present },
+      buildWith: (values) => ({ ...model(values), name }),
+      // The search around a drawn failure may go beyond the bounds of its trace.
+      buildDraws() {
+        const draws = drawingOfTrace(model, failure.trace, set);
+        return draws && { ...draws, name };
+      },
+    };
+  const buildSelected = () => narrowed(build(), properties);
+  // After an error, nothing shows that this trace was asked for. A check without `--property` reports it.
+  const isFailing = unlessThrown(() => failsUnderNewName(build(), buildSelected(), replays));
+  return isFailing ? { ...entry, build: buildSelected } : undefined;
+}
+
+/** A configuration without an outline cannot be built, which is an error in any case. */
+const hasParametersOf = ({ name, outline }: Chosen, trace: Trace): boolean =>
+  outline === undefined ? baseOf(name) === baseOf(trace.model) : isAbout(trace, outline);
+
+/** A failure whose model is missing must not be mistaken for fixed. */
+function planWithoutModel(failure: OwnerlessFailure): Chosen {
+  const build = (): Checkable => {
+    throw new Error(`${failure.path} has no model`);
+  };
+  return { name: nameOfReplay(failure), file: undefined, about: ["", "a saved failure"], replays: failure, build };
+}
+
+const nameOfReplay = ({ path, trace }: SavedFailure): string => `${baseOf(trace.model)}/${path.replaceAll("\\", "/")}`;
+
+/**
+ * Lets the configurations answer for the replays, where a report has no place for results of their own. A model that
+ * has no sound configuration among them is not checked, and neither are its saved failures.
+ */
+export function attachReplays(chosen: readonly Chosen[], replays: readonly Chosen[]): Chosen[] {
+  const sound = chosen.filter(({ outline }) => outline?.expect === undefined);
+  function findHost({ name, file, replays: failure }: Chosen): Chosen | undefined {
+    if (failure !== undefined && "outcome" in failure) return sound[0];
+    const own = sound.filter((each) => baseOf(each.name) === baseOf(name) && each.file === file);
+    return own.find((each) => each.name === failure?.trace.model) ?? own[0];
+  }
+  return chosen.map((each) => ({ ...each, alsoReplays: replays.filter((replay) => findHost(replay) === each) }));
+}

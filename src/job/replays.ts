@@ -1,0 +1,150 @@
+/** Replays the saved failures of one part of a job, and looks for their bugs where nothing else does. */
+
+import { performance } from "node:perf_hooks";
+import type { CheckResult } from "../analysis/result.ts";
+import type { CheckOptions } from "../check/options.ts";
+import { baseOf } from "../define/configuration.ts";
+import { instanceOf, setToIn } from "../define/instances.ts";
+import type { Checkable } from "../define/model.ts";
+import type { SetTo } from "../define/parameters.ts";
+import { reasonOf, SynodError } from "../errors.ts";
+import { accountOf } from "../report/account.ts";
+import type { Checked } from "../report/run.ts";
+import type { SavedFailure } from "../saved/load.ts";
+import type { ReplayOutcome, Unreplayed } from "../saved/outcome.ts";
+import { isAbout } from "../saved/parameters.ts";
+import { namesOnlyIn } from "../saved/renamed.ts";
+import { replayMatching, replayWithParameters } from "../saved/replay.ts";
+import { type OwnerlessFailure, qualifyOutcomes, type ResolvedFailure } from "../saved/resolve.ts";
+import { resultOfReplay } from "../saved/results.ts";
+import { keepSelected, replayWithin } from "../saved/selected.ts";
+import type { Trace } from "../trace/trace-file.ts";
+import type { Chosen } from "./chosen.ts";
+import { searchForSavedBugs } from "./near.ts";
+import { narrowed } from "./only-properties.ts";
+import type { JobOptions } from "./options.ts";
+
+export type SearchAnswer = Pick<Checked, "result" | "gone">;
+
+export const savedFailuresOf = ({ name, file }: Chosen, saved: readonly ResolvedFailure[]): ResolvedFailure[] =>
+  saved.filter(({ trace, modelFile }) => baseOf(trace.model) === baseOf(name) && modelFile === file);
+
+/** Replays the saved failures that have the parameters of a configuration. */
+export function replayForSearch(chosen: Chosen, model: Checkable, own: readonly SavedFailure[], options: JobOptions) {
+  const outcomes = replayWithin(options.limits, () => replayMatching(model, own, chosen.whole?.()));
+  return keepSelected(outcomes, own, options.properties);
+}
+
+/** Like `replayForSearch`, but includes the failures of the configuration's earlier draws, which may not recur. */
+export function replayForRuns(chosen: Chosen, model: Checkable, own: readonly SavedFailure[], options: JobOptions) {
+  const whole = chosen.whole?.();
+  function replay(saved: SavedFailure): ReplayOutcome[] {
+    const build = findEarlierDraw(chosen, model, saved.trace);
+    if (build === undefined) return replayMatching(model, [saved], whole);
+    let drawn: Checkable;
+    try {
+      drawn = build();
+    } catch (thrown) {
+      return [describeRefusal(saved, thrown)];
+    }
+    const trace = { ...saved.trace, parameters: drawn.parameters };
+    return replayWithParameters(selectProperties(drawn, options), { ...saved, trace }, drawn);
+  }
+  const outcomes = replayWithin(options.limits, () => own.flatMap(replay));
+  return keepSelected(outcomes, own, options.properties);
+}
+
+const findEarlierDraw = ({ builderOfOwn }: Chosen, model: Checkable, trace: Trace) =>
+  isAbout(trace, model) ? undefined : builderOfOwn?.(trace);
+
+const selectProperties = (model: Checkable, { properties }: JobOptions): Checkable =>
+  properties.length === 0 ? model : narrowed(model, properties);
+
+function describeRefusal({ path, trace }: SavedFailure, thrown: unknown): Unreplayed {
+  const missing = "a model that accepts its parameters";
+  return { path, property: trace.property, outcome: "lost", reason: reasonOf(thrown), missing };
+}
+
+/** Random runs cover no saved failure, so this searches for the bug of each. One that it finds counts as a failure. */
+export async function settleBesideRuns(
+  chosen: Chosen,
+  outcomes: readonly ReplayOutcome[],
+  own: readonly ResolvedFailure[],
+  options: JobOptions,
+  limits: CheckOptions,
+): Promise<readonly ReplayOutcome[]> {
+  if (outcomes.length === 0) return outcomes;
+  const model = chosen.build();
+  function buildFor(trace: Trace): Checkable {
+    const drawn = findEarlierDraw(chosen, model, trace)?.();
+    return drawn === undefined ? instanceOf(model, trace.parameters) : selectProperties(drawn, options);
+  }
+  const subject = { name: chosen.name, buildFor, buildDraws: () => model };
+  const { gone, found } = await searchForSavedBugs(subject, outcomes, outcomes, own, limits);
+  return found === undefined ? gone : [...gone, toFailure(found.result, found.of)];
+}
+
+/** Replays the saved failure that is a part of a job. Throws a ModelError for an exception. */
+export async function checkSavedFailure(
+  { name, build, buildDraws }: Chosen,
+  failure: ResolvedFailure | OwnerlessFailure,
+  limits: CheckOptions,
+): Promise<SearchAnswer> {
+  const startedAt = performance.now();
+  function conclude(model: SetTo & Partial<Checkable>, replayed: ReplayOutcome): SearchAnswer {
+    const result = resultOfReplay({ ...model, name }, replayed, (performance.now() - startedAt) / 1000);
+    return { result, gone: replayed.outcome === "fails" ? [] : [replayed] };
+  }
+  const { parameters } = failure.trace;
+  if ("outcome" in failure) return conclude({ parameters }, failure.outcome);
+  let model: Checkable;
+  try {
+    model = build();
+  } catch (thrown) {
+    if (!(thrown instanceof SynodError) || thrown.kind !== "badParameter") throw thrown;
+    return conclude({ parameters }, { ...describeRefusal(failure, thrown), hasNoModel: true });
+  }
+  const [replayed = describeSkipped(failure, model)] = replayWithin(limits, () => replayMatching(model, [failure]));
+  if (replayed.outcome === "fails") return conclude(model, replayed);
+  // A search with parameters that are in doubt would settle nothing.
+  const open = replayed.outcome === "lost" && replayed.reason === CHANGED ? [] : [replayed];
+  const subject = { name, buildFor: build, buildDraws };
+  const { gone, found } = await searchForSavedBugs(subject, [replayed], open, [failure], limits);
+  if (found !== undefined) return { result: found.result, gone: [] };
+  const [qualified = replayed] = qualifyOutcomes(gone, [failure]);
+  return conclude(model, qualified);
+}
+
+const CHANGED = "the parameters of the model have changed";
+
+/** `replayMatching` leaves out a trace that never failed, and one whose parameters are in doubt. */
+function describeSkipped({ path, trace }: SavedFailure, { parameters }: Checkable): ReplayOutcome {
+  const known = { path, property: trace.property };
+  if (trace.wasFine) return { ...known, outcome: "fixed" };
+  const names = namesOnlyIn(trace.parameters, parameters).join(" and ");
+  return { ...known, outcome: "lost", reason: CHANGED, missing: `the parameter ${names}` };
+}
+
+/** Checks the saved failures that a configuration answers for, although they do not have its parameters. */
+export async function checkAttached({ alsoReplays = [] }: Chosen, limits: CheckOptions): Promise<ReplayOutcome[]> {
+  const outcomes: ReplayOutcome[] = [];
+  for (const each of alsoReplays) {
+    if (each.replays === undefined) continue;
+    const { result, gone } = await checkSavedFailure(each, each.replays, limits);
+    const of = { path: each.replays.path, property: each.replays.trace.property };
+    outcomes.push(...(result.asExpected || gone.length > 0 ? gone : [toFailure(result, of)]));
+  }
+  return outcomes;
+}
+
+/** Returns the violation of a result as the outcome of the saved failure that has led to it. */
+function toFailure(result: CheckResult, { path, property }: Pick<ReplayOutcome, "path" | "property">): ReplayOutcome {
+  const [failure] = accountOf(result).failures;
+  if (failure === undefined) {
+    const reason = "a search for its bug has found a violation, but was stopped before it had a trace";
+    return { path, property, outcome: "lost", reason, undecided: reason };
+  }
+  const { saved, start, loop, ...run } = failure.counterexample;
+  const origin = saved === undefined && { isFoundBySearch: true as const };
+  return { ...setToIn(result), ...run, start, loop, path, outcome: "fails", ...origin };
+}
