@@ -114,7 +114,7 @@ function planOwnReplay(
   const isDrawnBy = ({ builderOfOwn }: Chosen) => isSimulation && builderOfOwn?.(failure.trace) !== undefined;
   if (replaying.some((each) => (!isInDoubt && hasParametersOf(each, trace)) || isDrawnBy(each))) return undefined;
 
-  const name = nameOfReplay(failure);
+  const name = nameOfReplay(model.modelName, failure);
   const build = () => ({ ...buildForTrace(model, trace, set), name });
   const replays = { ...failure, trace: isInDoubt ? failure.trace : trace };
   const entry = {
@@ -155,10 +155,11 @@ function planWithoutModel(failure: OwnerlessFailure): Chosen {
   const build = (): Checkable => {
     throw new Error(`${failure.path} has no model`);
   };
-  return { name: nameOfReplay(failure), file: undefined, about: ["", "a saved failure"], replays: failure, build };
+  const { name = baseOf(failure.trace.model), file } = failure.suspect ?? {};
+  return { name: nameOfReplay(name, failure), file, about: ["", "a saved failure"], replays: failure, build };
 }
 
-const nameOfReplay = ({ path, trace }: SavedFailure): string => `${baseOf(trace.model)}/${path.replaceAll("\\", "/")}`;
+const nameOfReplay = (model: string, { path }: SavedFailure): string => `${model}/${path.replaceAll("\\", "/")}`;
 
 /**
  * Lets the configurations answer for the replays, where a report has no place for results of their own. A model that
@@ -167,9 +168,9 @@ const nameOfReplay = ({ path, trace }: SavedFailure): string => `${baseOf(trace.
 export function attachReplays(chosen: readonly Chosen[], replays: readonly Chosen[]): Chosen[] {
   const sound = chosen.filter(({ outline }) => outline?.expect === undefined);
   function findHost({ name, file, replays: failure }: Chosen): Chosen | undefined {
-    if (failure !== undefined && "outcome" in failure) return sound[0];
     const own = sound.filter((each) => baseOf(each.name) === baseOf(name) && each.file === file);
-    return own.find((each) => each.name === failure?.trace.model) ?? own[0];
+    const isOwnerless = failure !== undefined && "outcome" in failure;
+    return own.find((each) => each.name === failure?.trace.model) ?? own[0] ?? (isOwnerless ? sound[0] : undefined);
   }
   return chosen.map((each) => ({ ...each, alsoReplays: replays.filter((replay) => findHost(replay) === each) }));
 }

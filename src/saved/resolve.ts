@@ -35,6 +35,8 @@ export interface ResolvedFailure extends SavedFailure {
 /** A saved failure that may belong to the selection, but that none of its models can replay. */
 export interface OwnerlessFailure extends SavedFailure {
   readonly outcome: Unreplayed;
+  /** The selected model to which it may belong, if there is one. */
+  readonly suspect?: Pick<SelectedModel, "name" | "file">;
 }
 
 export interface ModelSelection {
@@ -61,12 +63,11 @@ export function resolveOwners(all: readonly SavedFailure[], selection: ModelSele
   for (const saved of all) {
     const namesakes = selection.models.filter(({ name }) => name === baseOf(saved.trace.model));
     const resolved = namesakes.flatMap((model) => resolveFor(model, saved, selection) ?? []);
-    owned.push(...resolved);
-    if (resolved.length > 0) continue;
-    if (namesakes.length > 0 && !answersForNames(selection)) ofOtherFiles.push(saved);
-    else if (namesakes.length > 0)
-      ownerless.push({ ...saved, outcome: { ...describeOtherFile(saved), hasNoModel: true } });
-    else if (mayBelongTo(selection, saved)) ownerless.push({ ...saved, outcome: describeMissingModel(saved) });
+    const [namesake] = namesakes;
+    if (resolved.length > 0) owned.push(...resolved);
+    else if (namesake === undefined) ownerless.push(...resolveUnknownName(saved, selection));
+    else if (!answersForNames(selection)) ofOtherFiles.push(saved);
+    else ownerless.push(addSuspect({ ...saved, outcome: { ...describeOtherFile(saved), hasNoModel: true } }, namesake));
   }
   return { owned, ownerless, ofOtherFiles };
 }
@@ -87,9 +88,19 @@ function resolveFor(model: SelectedModel, saved: SavedFailure, selection: ModelS
   return { ...resolved, isOfOtherFile: true, ...(isOptional && { isOptional }) };
 }
 
-function mayBelongTo({ models, folder, answersFor }: ModelSelection, { trace }: SavedFailure): boolean {
-  if (answersFor === "project") return true;
-  return models.some((model) => mayBeRenamed(trace, model.listFiles(), folder, () => model.build(trace.parameters)));
+/** Returns an empty array if the trace is that of a model which is not selected. */
+function resolveUnknownName(saved: SavedFailure, { models, folder, answersFor }: ModelSelection): OwnerlessFailure[] {
+  const { trace } = saved;
+  const ownerless = { ...saved, outcome: describeMissingModel(saved) };
+  if (answersFor === "project") return [ownerless];
+  const renamed = models.find((each) =>
+    mayBeRenamed(trace, each.listFiles(), folder, () => each.build(trace.parameters)),
+  );
+  return renamed === undefined ? [] : [addSuspect(ownerless, renamed)];
+}
+
+function addSuspect(failure: OwnerlessFailure, { name, file }: SelectedModel): OwnerlessFailure {
+  return { ...failure, suspect: { name, file } };
 }
 
 function describeMissingModel({ path, trace }: SavedFailure): Unreplayed {
