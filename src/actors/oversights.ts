@@ -4,6 +4,7 @@
  */
 
 import { warning } from "../base/warning.ts";
+import { type Doubt, FACTS, type Suspect } from "../define/doubt.ts";
 import { insteadOf, nearest } from "../define/names.ts";
 import type { Inbox } from "../define/network.ts";
 import type { ValuesOf } from "../define/system.ts";
@@ -20,7 +21,7 @@ type Received = PlacedObserver["received"][number];
  * Returns a warning for each likely mistake. Only an exhaustive search can show that something never happens, so after
  * a partial search an unknown durable field is reported only if it resembles a field that is not durable.
  */
-export function overlookedIn(nodes: Nodes, observers: Placed, valuesOf: ValuesOf, hasSeenAll: boolean): string[] {
+export function overlookedIn(nodes: Nodes, observers: Placed, valuesOf: ValuesOf, hasSeenAll: boolean): Suspect[] {
   const roles = [...new Set(nodes.map(({ role }) => role))];
   const members = (role: string) => nodes.filter((node) => node.role === role);
   return [
@@ -76,7 +77,7 @@ function unreadBy(role: string, nodes: Nodes, valuesOf: ValuesOf, hasSeenAll: bo
 }
 
 /**
- * Returns a warning for each message type that a property reads but no node sends or handles. After a partial search, a
+ * Returns a doubt for each message type that a property reads but no node sends or handles. After a partial search, a
  * type is reported only if it resembles a known one.
  */
 export function unknownTypes(read: ReadonlySet<string>, nodes: Nodes, valuesOf: ValuesOf, hasSeenAll: boolean) {
@@ -89,13 +90,11 @@ export function unknownTypes(read: ReadonlySet<string>, nodes: Nodes, valuesOf: 
     .map(String)
     .filter((type) => !known.includes(type) && (hasSeenAll || nearest(type, known) !== undefined))
     .sort()
-    .map((type) =>
-      warning(
-        "unknown-message",
-        [type],
-        `a property reads messages of type ${type}, which no node handles or ${sends}${insteadOf(type, known)}`,
-      ),
-    );
+    .map((type): Doubt => {
+      const sentence = `a property reads messages of type ${type}, which no node handles or ${sends}${insteadOf(type, known)}`;
+      const lacks = [{ facts: [FACTS.message(type)], missing: type }];
+      return { of: "message", name: type, warning: warning("unknown-message", [type], sentence), lacks };
+    });
 }
 
 function typesSentTo(nodes: Nodes, valuesOf: ValuesOf, hasSeenAll: boolean): Set<string> {
@@ -111,32 +110,28 @@ function typesSentTo(nodes: Nodes, valuesOf: ValuesOf, hasSeenAll: boolean): Set
   return types;
 }
 
-/** Returns a warning for each durable field that never appears in a state of the role. */
-function missingIn(role: string, nodes: Nodes, valuesOf: ValuesOf, hasSeenAll: boolean): string[] {
+/** Returns a doubt for each durable field that never appears in a state of the role. */
+function missingIn(role: string, nodes: Nodes, valuesOf: ValuesOf, hasSeenAll: boolean): Doubt[] {
   const durable = new Set<string>(nodes.flatMap(({ definition }) => definition.durable ?? []));
   if (durable.size === 0) return [];
   const states = nodes.flatMap(({ local }) => valuesOf(local)) as object[];
   const missing = [...durable].filter((field) => !states.some((state) => Object.hasOwn(state, field)));
   if (missing.length === 0) return [];
   const known = fieldsAmong(states);
+  const doubt = (field: string, sentence: string): Doubt => ({
+    of: "field",
+    name: `${role}.${field}`,
+    warning: warning("unknown-durable-field", [role, field], sentence),
+    lacks: [{ facts: [FACTS.field(role, field)], missing: field }],
+  });
   if (hasSeenAll)
     return missing.map((field) =>
-      warning(
-        "unknown-durable-field",
-        [role, field],
-        `no ${role} ever has the durable field ${field}${insteadOf(field, known)}`,
-      ),
+      doubt(field, `no ${role} ever has the durable field ${field}${insteadOf(field, known)}`),
     );
   const lost = known.filter((field) => !durable.has(field));
   return missing
     .filter((field) => nearest(field, lost) !== undefined)
-    .map((field) =>
-      warning(
-        "unknown-durable-field",
-        [role, field],
-        `no ${role} seen so far has the durable field ${field}${insteadOf(field, lost)}`,
-      ),
-    );
+    .map((field) => doubt(field, `no ${role} seen so far has the durable field ${field}${insteadOf(field, lost)}`));
 }
 
 /** Returns whether an event changes the initial observation. Reads of missing fields are collected in `missed`. */
@@ -154,15 +149,15 @@ function takes({ definition }: PlacedObserver, { event, node }: Received, missed
   }
 }
 
-/** Returns a warning, with an explanation, for each observer whose value never changed. */
-function blindAmong(observers: Placed, valuesOf: ValuesOf): string[] {
-  return observers.flatMap((observer) => {
+/** Returns a doubt, with an explanation, for each observer whose value never changed. */
+function blindAmong(observers: Placed, valuesOf: ValuesOf): Doubt[] {
+  return observers.flatMap((observer): Doubt[] => {
     const { name, definition, component } = observer;
     const isBlind = valuesOf(component).every((value) => sameValue(value, definition.initial));
     const reason = isBlind ? whyBlind(observer, observers) : undefined;
-    return reason === undefined
-      ? []
-      : [warning("constant-observer", [name], `observer ${name} never changes: ${reason}`)];
+    if (reason === undefined) return [];
+    const text = warning("constant-observer", [name], `observer ${name} never changes: ${reason}`);
+    return [{ of: "observer", name, warning: text, lacks: [{ facts: [FACTS.changed(name)] }] }];
   });
 }
 

@@ -1,14 +1,25 @@
 /** Warns about properties that may hold only by accident. These warnings are the same for searches and random runs. */
 
 import { warning } from "../base/warning.ts";
+import { dropRepeats, FACTS, type SeenFacts, type Suspect } from "../define/doubt.ts";
 import type { Span } from "../define/evaluate.ts";
-import { isEnding, isLiveness, type Property, type Viewed, viewedBy } from "../define/property.ts";
+import {
+  isEnding,
+  isEvaluable,
+  isLiveness,
+  isRecovery,
+  type Property,
+  type Viewed,
+  viewedBy,
+} from "../define/property.ts";
 import type { System } from "../define/system.ts";
 import type { TrackedProperty } from "../engine/evaluation/evaluator.ts";
 import type { Space } from "../engine/space.ts";
 import { stateOf, type Values } from "../trace/interpret.ts";
 import type { Value } from "../values/value.ts";
 import { type Checked, emptyFieldsIn, misreadFieldsIn } from "./empty-fields.ts";
+import { isBeyondFields, type Path, pathText } from "./field-paths.ts";
+import { ForbiddenChanges } from "./forbidden-changes.ts";
 import { idleGoalWarnings } from "./lost-evidence.ts";
 import { ModelSource } from "./misspelt-fields.ts";
 import { type Evaluation, RecordedReads } from "./recorded-reads.ts";
@@ -24,6 +35,8 @@ interface Example {
 export interface Sampled<State> {
   readonly property: Property<State>;
   readonly sample: readonly Example[];
+  /** The node fields that it reads, if none of them ever changes. */
+  readonly constantFields?: readonly string[];
 }
 
 /** Returns the evaluations that an evaluator has kept. There are none if the property has no evaluator. */
@@ -34,18 +47,26 @@ export function sampleIn<State>(space: Space<State>, tracked: TrackedProperty<St
   }));
 }
 
-export function doubtsAbout<State>(sampled: readonly Sampled<State>[], checked: Checked<State>): string[] {
+export function doubtsAbout<State>(sampled: readonly Sampled<State>[], checked: Checked<State>) {
   const properties = sampled.map(({ property }) => property);
   const evaluationsOf = evaluatingIn(checked.system);
-  const ofReads = sampled
-    .flatMap(partsOf)
-    .flatMap(({ property, sample }) => doubtsAboutReads(property, () => evaluationsOf(sample), checked));
-  return [
-    ...new Set(ofReads),
+  const seen: SeenFacts[] = [];
+  const ofReads = sampled.flatMap((whole) => {
+    const { name } = whole.property;
+    const facts = new Set<string>();
+    const suspects = partsOf(whole).flatMap(({ property, sample }) =>
+      doubtsAboutReads({ ...whole, property }, () => evaluationsOf(sample), checked, facts),
+    );
+    seen.push({ properties: [name], facts: [...facts] });
+    return suspects.map((each) => (typeof each === "string" ? each : { ...each, name }));
+  });
+  const suspects: Suspect[] = [
+    ...dropRepeats(ofReads),
     ...new Set(properties.flatMap(({ noticed = [] }) => [...noticed])),
     ...properties.filter((property) => "goal" in property).flatMap(idleGoalWarnings),
     ...properties.filter(isEnding).flatMap(({ name }) => hiddenDeadlocks(name, checked.system)),
   ];
+  return { suspects, seen };
 }
 
 /** Splits a conjunction of invariants, whose members are those of its parts in turn (property-list.ts). */
@@ -72,15 +93,16 @@ function evaluatingIn<State>(system: System<State>) {
 }
 
 function doubtsAboutReads<State>(
-  property: Property<State>,
+  { property, constantFields = [] }: Sampled<State>,
   sample: () => Iterable<Evaluation>,
   checked: Checked<State>,
-): string[] {
+  facts: Set<string>,
+): Suspect[] {
   const source = new ModelSource([checked.definedAt, property.definedAt]);
   // These functions often ask for what exists only with other parameters, so only a certain mistake counts.
   const ofCondition = (check: Viewed["property"]["check"]) => {
     const reads = new RecordedReads(property.name, { view: (state) => state, property: { check } }, sample());
-    return misreadFieldsIn(property, reads, source);
+    return misreadFieldsIn(property, { reads, source });
   };
   if (property.kind === "sometimes") return ofCondition(property.check);
   const own = viewedBy(property);
@@ -89,9 +111,21 @@ function doubtsAboutReads<State>(
   const reads = new RecordedReads(property.name, viewed, sample());
   const conditions =
     "goal" in property ? [property.unless, ...(isLiveness(property) && property.from ? [property.from] : [])] : [];
+  const noteIfForbidden = (path: Path) => {
+    // A goal forbids nothing.
+    const mayForbid = checked.valuesHad !== undefined && isEvaluable(property) && !isRecovery(property);
+    if (!mayForbid || !new ForbiddenChanges(viewed, property.kind === "step", sample, source).has(path)) return false;
+    for (const each of [pathText(path), ...path]) facts.add(FACTS.forbidden(each));
+    return true;
+  };
+  for (const path of reads.found.values())
+    if (!isBeyondFields(path) && path.some((key) => constantFields.includes(key))) noteIfForbidden(path);
+  // The census cannot follow a view that needs several components at once.
+  if (own !== undefined) for (const field of reads.defined) facts.add(FACTS.exists(field));
+  const inspection = { reads, source, facts, noteIfForbidden };
   return [
-    ...(own === undefined ? [] : mistakesInView(property.name, viewed, reads, checked, source)),
-    ...emptyFieldsIn(property, viewed, reads, checked, source),
+    ...(own === undefined ? [] : mistakesInView(property.name, viewed, checked, inspection)),
+    ...emptyFieldsIn(property, viewed, checked, inspection),
     ...conditions.flatMap(ofCondition),
   ];
 }

@@ -1,13 +1,14 @@
 /**
- * Warns about a property that iterates over a field which is empty in every state, such as a role without nodes, or
+ * Doubts a property that iterates over a field which is empty in every state, such as a role without nodes, or
  * reads one that never exists. A sample shows which fields are suspect. A suspect is then read with every value that
- * its component has taken, so the warning is never wrong. It is missing if the field depends on several components,
+ * its component has taken, so the doubt is never wrong. It is missing if the field depends on several components,
  * whose values could be combined into a state that the view cannot handle. A field is also known not to exist if
  * the code of the model cannot create it (misspelt-fields.ts), which needs no complete search.
  */
 
 import { filesIn, isOwnFile, type Sites } from "../base/site.ts";
 import { warning } from "../base/warning.ts";
+import { createJointDoubt, FACTS, type Suspect } from "../define/doubt.ts";
 import type { Property, Viewed } from "../define/property.ts";
 import type { Read, System, ValuesOf } from "../define/system.ts";
 import { elsewhere } from "../values/purity/ambient.ts";
@@ -15,7 +16,7 @@ import { callUserCode } from "../values/purity/call.ts";
 import type { Value } from "../values/value.ts";
 import { EACH, isBeyondFields, type Path, pathText } from "./field-paths.ts";
 import type { ModelSource } from "./misspelt-fields.ts";
-import { type RecordedReads, sizeOf } from "./recorded-reads.ts";
+import { type Missing, type RecordedReads, sizeOf } from "./recorded-reads.ts";
 
 /** How often one field may be read. */
 const MOST_READS = 10_000;
@@ -29,46 +30,75 @@ export interface Checked<State> {
   readonly definedAt?: Sites | undefined;
 }
 
-/** Returns the warnings for a property that iterates over such a field. */
+/** One property, or one of its conditions, and what is known about its fields. */
+export interface Inspection {
+  readonly reads: RecordedReads;
+  readonly source: ModelSource;
+  /** Receives what turns out to happen, or to be forbidden. */
+  readonly facts: Set<string>;
+  /** Returns whether the property forbids a change of this field, and if so notes that. */
+  noteIfForbidden(path: Path): boolean;
+}
+
+/** Returns the doubts about a property that iterates over such a field. */
 export function emptyFieldsIn<State>(
   property: Property<State>,
   viewed: Viewed,
-  reads: RecordedReads,
   checked: Checked<State>,
-  source: ModelSource,
-): string[] {
+  inspection: Inspection,
+): Suspect[] {
   const { name, mayBeEmpty = [] } = property;
   const { each } = viewed.property;
-  const isAlways = (isSo: (field: unknown) => boolean, path: Path, known = checked) =>
-    elsewhere(() => holdsOfField(isSo, known, viewed, path));
-
+  const { reads, facts, noteIfForbidden } = inspection;
   const empty = reads.collections.filter(([field, { path, isIterated, hasMembers }]) => {
     // A property that only asks for the size of a field that can change may be checking that it stays empty.
     const known = isIterated || each !== undefined ? checked : { ...checked, valuesHad: undefined };
-    return !hasMembers && !mayBeEmpty.includes(field) && isAlways(isEmpty, path, known);
-  });
-  const isAbsent = (path: Path) => isAlwaysUndefined(checked, viewed, path);
-  return [
+    const isAlwaysEmpty = hasMembers ? false : holdsOfField(isEmpty, known, viewed, path);
+    if (isAlwaysEmpty === false) facts.add(FACTS.filled(field));
     // A goal often waits for a collection to be empty.
-    ...sentences(name, "goal" in property ? [] : empty.map(([field]) => field), "empty"),
-    ...misreadFieldsIn(property, reads, source, isAbsent),
+    if (!isAlwaysEmpty || mayBeEmpty.includes(field) || "goal" in property) return false;
+    if (noteIfForbidden(path) && each !== undefined) facts.add(FACTS.members(name));
+    return true;
+  });
+  const isAbsent = (missing: Missing) => {
+    const isAlwaysAbsent = isAlwaysUndefined(checked, viewed, missing.path);
+    if (isAlwaysAbsent === false) facts.add(FACTS.exists(pathText(missing.path)));
+    if (isAlwaysAbsent && !inspection.source.isUnlikely(missing)) noteIfForbidden(missing.path);
+    return isAlwaysAbsent === true;
+  };
+  const fields = empty.map(([field]) => field);
+  const lackOf = (field: string) => ({ facts: [FACTS.filled(field), FACTS.forbidden(field)] });
+  return [
+    ...createJointDoubt(name, fields, (some) => warningOn(name, some, "empty"), lackOf),
+    ...misreadFieldsIn(property, inspection, isAbsent),
   ];
 }
 
-/** Returns the warnings for a property that reads a field which cannot exist, or which `isAbsent` in every state. */
+/** Returns the suspects of a property that reads a field which cannot exist, or which `isAbsent` in every state. */
 export function misreadFieldsIn<State>(
   { name, mayBeEmpty = [], isAdded, definedAt }: Property<State>,
-  { missing, neverFound, readAsObjects }: RecordedReads,
-  source: ModelSource,
-  isAbsent: (path: Path) => boolean = () => false,
-): string[] {
+  { reads: { missing, neverFound, readAsObjects }, source }: Pick<Inspection, "reads" | "source">,
+  isAbsent: (missing: Missing) => boolean = () => false,
+): Suspect[] {
   if (missing.size === 0 && readAsObjects.length === 0) return [];
   // The properties of a library read optional fields on purpose.
   if (!isAdded && !filesIn(definedAt).slice(0, 1).some(isOwnFile)) return [];
-  const absent = [...missing.values()]
-    .filter(({ path }) => !mayBeEmpty.includes(pathText(path)))
-    .filter((each) => isAbsent(each.path) || (neverFound.includes(each) && source.neverHas(each)))
-    .map(({ path }) => pathText(path));
+  const absent = [...missing].flatMap(([field, each]) => {
+    if (mayBeEmpty.includes(field)) return [];
+    const isUnseen = isAbsent(each);
+    const isMisspelt = neverFound.includes(each) && source.neverHas(each, isUnseen);
+    if (!isUnseen && !isMisspelt) return [];
+    const isUnlikely = source.isUnlikely(each);
+    const facts = [FACTS.exists(field), FACTS.forbidden(field)];
+    return [{ field, lack: { facts, ...(isMisspelt && { isMisspelt }), ...(isUnlikely && { isUnlikely }) } }];
+  });
+  const warn = (some: Readonly<typeof absent>) =>
+    warningOn(
+      name,
+      some.map(({ field }) => field),
+      "undefined",
+    );
+  const doubts = createJointDoubt(name, absent, warn, ({ lack }) => lack);
   const misread = readAsObjects
     .filter(([field]) => !mayBeEmpty.includes(field))
     .map(([field, kind]) => {
@@ -76,42 +106,52 @@ export function misreadFieldsIn<State>(
       const advice = kind === "Map" ? "use get, has or [...map]" : "use has or [...set]";
       return warning("undefined-field", [name, field], `${problem}; ${advice}`);
     });
-  return [...sentences(name, absent, "undefined"), ...misread];
+  return [...doubts, ...misread];
 }
 
-export function isAlwaysUndefined<State>(checked: Checked<State>, viewed: Viewed, path: Path): boolean {
-  return !isBeyondFields(path) && elsewhere(() => holdsOfField((value) => value === undefined, checked, viewed, path));
+/** Returns undefined if that is not known. */
+export function isAlwaysUndefined<State>(checked: Checked<State>, viewed: Viewed, path: Path): boolean | undefined {
+  return isBeyondFields(path) ? undefined : holdsOfField((value) => value === undefined, checked, viewed, path);
 }
 
-const isEmpty = (field: unknown): boolean => field === undefined || sizeOf(field) === 0;
+/** Another kind of value is neither empty nor a sign of members. */
+function isEmpty(field: unknown): boolean | undefined {
+  const size = field === undefined ? 0 : sizeOf(field);
+  return size === undefined ? undefined : size === 0;
+}
 
-function sentences(property: string, fields: readonly string[], what: "empty" | "undefined"): string[] {
+function warningOn(property: string, fields: readonly string[], what: "empty" | "undefined"): string {
   const names = fields.join(" and ");
-  if (fields.length === 0) return [];
   const start = `property ${property} ${what === "empty" ? "iterates over" : "reads"}`;
   const sentence = `${start} ${names}, which ${fields.length > 1 ? "are" : "is"} ${what} in every state`;
-  return [warning(`${what}-field`, [property, names], sentence)];
+  return warning(`${what}-field`, [property, names], sentence);
 }
 
-/** Returns whether a field satisfies a condition for every value of the component that it depends on, if any. */
+/**
+ * Returns whether a field satisfies a condition for every value of the component that it depends on, if any. Returns
+ * undefined if that is not known.
+ */
 function holdsOfField<State>(
-  isSo: (field: unknown) => boolean,
+  isSo: (field: unknown) => boolean | undefined,
   checked: Checked<State>,
   { view }: Viewed,
   path: Path,
-): boolean {
+): boolean | undefined {
   const combinations = new Combinations();
-  try {
+  const readAll = () => {
     for (let reads = 0; reads < MOST_READS; reads++) {
       const state = checked.system.state(readerOfOne(checked, combinations));
-      const field = callUserCode("a view", () => valueAt(view(state), path, combinations));
-      if (!isSo(field)) return false;
-      if (!combinations.advance()) return true;
+      const answer = isSo(callUserCode("a view", () => valueAt(view(state), path, combinations)));
+      if (!answer || !combinations.advance()) return answer;
     }
+    return undefined;
+  };
+  try {
+    return elsewhere(readAll);
   } catch {
     // The field depends on values that are not known.
+    return undefined;
   }
-  return false;
 }
 
 /** Returns a reader that chooses a value for the first component that is read, and throws for any other. */

@@ -1,12 +1,12 @@
 /** Collects the findings of a search, from which the result of a check is built. */
 
 import type { Sites } from "../base/site.ts";
-import { isOwnDefinition, located } from "../base/site.ts";
+import { located } from "../base/site.ts";
 import { warning } from "../base/warning.ts";
 import { type Warned, warningsIn } from "../define/accepted-warnings.ts";
-import { roleOf } from "../define/event.ts";
+import { NEVER_WAITED } from "../define/continuations.ts";
+import { dropRepeats, type SeenFacts, type Suspect, warningOf } from "../define/doubt.ts";
 import type { Ending } from "../define/liveness.ts";
-import { nearest } from "../define/names.ts";
 import { isEnding, isRecovery, type Property, recoveryFieldsOf } from "../define/property.ts";
 import { isRefinement } from "../define/property-list.ts";
 import type { StoppedTimer } from "../define/system.ts";
@@ -17,9 +17,8 @@ import type { ReductionResult } from "../engine/reduce/reduction.ts";
 import type { Search } from "../engine/search.ts";
 import type { Space } from "../engine/space.ts";
 import { SynodError } from "../errors.ts";
-import { fieldsAmong } from "../values/value.ts";
 import { counterexampleOf, endlessCounterexampleOf, type Found, stepsTo } from "./counterexample.ts";
-import { doubtsAbout, sampleIn } from "./doubts.ts";
+import { sampleIn } from "./doubts.ts";
 import { boundsOf, withoutFalsePasses } from "./gaps.ts";
 import { growthIn } from "./growth.ts";
 import type { ProgressCheck } from "./liveness/liveness.ts";
@@ -27,20 +26,14 @@ import { withheldWarnings } from "./lost-evidence.ts";
 import { identityWarnings } from "./object-identity.ts";
 import type { CheckResult, Growth, PropertyResult, WitnessResult } from "./result.ts";
 import { slownessOf } from "./slowness.ts";
+import { absentFields, examineSearch, idleProperties } from "./unexercised.ts";
 
-type Reported =
-  | "properties"
-  | "witnesses"
-  | "stages"
-  | "bounds"
-  | "warnings"
-  | "engine"
-  | "delays"
-  | "guided"
-  | "external";
+type Reported = "properties" | "witnesses" | "stages" | "bounds" | "engine" | "delays" | "guided" | "external";
 
 export interface Findings extends Pick<CheckResult, Reported> {
   readonly coverage: Coverage;
+  readonly warnings: readonly Suspect[];
+  readonly seen: readonly SeenFacts[];
   readonly stoppedBy: LimitKind | undefined;
   /** The actions that are enabled in at least one state. */
   readonly exercised: ReadonlySet<string>;
@@ -63,7 +56,7 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
   const results = blamingImpurity(space, () => propertyResults(search, progress));
   const properties = withoutFalsePasses(results, [...search.liveness, ...search.endings], space.system, evaluator);
   const open = properties.filter(({ status }) => status === "unknown").map(({ name }) => name);
-  const isFine = search.isComplete && !search.isPart && properties.every(({ status }) => status === "held");
+  const isFine = search.isComplete && !search.isPart && properties.every(isUnrefuted);
   const isUnviolated = ({ name }: Property<State>) =>
     results.some((each) => each.name === name && !each.counterexample);
   const progressing = [...search.goals, ...search.liveness, ...search.endings].filter(isUnviolated);
@@ -92,11 +85,10 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
     waited: evaluator.properties.flatMap(({ property, continuations }) =>
       continuations.hasWaited ? property.name : [],
     ),
-    warnings: [
+    ...examineSearch({ space, evaluator, sampled, hasSeenAll: isFine, definedAt }, [
       ...warningsOn(space, evaluator, isFine),
       ...(search.isComplete ? uselessBounds(space, [...search.liveness, ...search.endings], open) : []),
-      ...doubtsAbout(sampled, { system: space.system, valuesHad: isFine ? space.valuesHad : undefined, definedAt }),
-    ],
+    ]),
     engine: {
       built: search.built,
       ...space.learned,
@@ -107,6 +99,10 @@ export function findingsOf<State>(search: Search<State>, progress: ProgressCheck
     delays: { relayouts: search.relayouts.seconds, ...slownessOf(space, evaluator, search.guard.seconds) },
   };
 }
+
+/** A `recovers` property that has never had to wait is undecided, but need not fail the job. */
+export const isUnrefuted = ({ status, saysNothing }: PropertyResult): boolean =>
+  status === "held" || saysNothing === NEVER_WAITED;
 
 /** This runs handlers, so it waits until the answer is needed, and uses a copy that no result depends on. */
 export function stoppedTimersIn<State>({ system, valuesHad }: Space<State>): () => readonly StoppedTimer[] {
@@ -126,8 +122,8 @@ export function withEarlier(findings: Findings, earlier: Findings): Findings {
     return isFinal ? each : (violated.find(({ name }) => name === each.name) ?? each);
   });
   const obsolete = violated.map(({ name }) => withoutTrace(name));
-  const warnings = [...new Set([...findings.warnings, ...earlier.warnings])];
-  return { ...findings, properties, warnings: warnings.filter((each) => !obsolete.includes(each)) };
+  const warnings = dropRepeats([...findings.warnings, ...earlier.warnings]);
+  return { ...findings, properties, warnings: warnings.filter((each) => !obsolete.includes(warningOf(each))) };
 }
 
 /** Adds the distances of the witnesses that an unfinished explicit search has reached, since diagrams lack them. */
@@ -153,8 +149,11 @@ export function withoutTrace(property: string): string {
   );
 }
 
-export function knowsViolationWithoutTrace(found: Pick<Findings, "properties"> & Warned): boolean {
-  return found.properties.some(({ name }) => warningsIn(found).includes(withoutTrace(name)));
+export function knowsViolationWithoutTrace(
+  found: Pick<Findings, "properties" | "warnings"> & Omit<Warned, "warnings">,
+): boolean {
+  const warnings = warningsIn({ namedWarnings: found.namedWarnings, warnings: found.warnings.map(warningOf) });
+  return found.properties.some(({ name }) => warnings.includes(withoutTrace(name)));
 }
 
 export const hasFailure = (findings: Findings) =>
@@ -261,7 +260,7 @@ export function warningsOn<State>(
   space: Space<State>,
   evaluator: Evaluator<State>,
   hasSeenAll: boolean,
-): readonly string[] {
+): readonly Suspect[] {
   const undecided = evaluator.properties.filter(({ decidedAt }) => decidedAt < 0);
   return [
     ...(space.system.oversights ?? []),
@@ -270,9 +269,7 @@ export function warningsOn<State>(
     ...new Set(evaluator.properties.flatMap(({ continuations }) => [...continuations.warnings])),
     ...withheldWarnings(undecided),
     ...identityWarnings(space, undecided),
-    ...(hasSeenAll
-      ? [...unchangedFields(space, evaluator), ...unchangedVariables(evaluator), ...withoutMembers(evaluator)]
-      : []),
+    ...(hasSeenAll ? idleProperties(space, evaluator) : []),
   ];
 }
 
@@ -299,80 +296,4 @@ export function uselessBounds<State>(
         ),
     ),
   );
-}
-
-/**
- * Warns about fields that a property reads but no node of the role has, if the node has a similarly named field. Such a
- * property compares against `undefined` and usually holds by accident.
- */
-function absentFields<State>({ projections, domains, system }: Space<State>, hasSeenAll: boolean): string[] {
-  const roles = system.components.map(({ name }) => roleOf(name));
-  const sentences = projections.places.flatMap(({ component, projection }) => {
-    const field = projection?.field;
-    if (field === undefined) return [];
-    const role = roles[component]!;
-    const states = domains.flatMap((domain, at) => (roles[at] === role ? domain.examples : [])).map(Object);
-    if (states.some((state) => Object.hasOwn(state, field))) return [];
-    const meant = nearest(field, fieldsAmong(states));
-    return meant === undefined
-      ? []
-      : [
-          warning(
-            "undefined-field",
-            [role, field],
-            `a property reads ${field}, which no ${role} ${hasSeenAll ? "ever" : "seen so far"} has (did you mean ${meant}?)`,
-          ),
-        ];
-  });
-  return [...new Set(sentences)];
-}
-
-/** Warns about a property that had nothing to check. If all properties are like that, the result is vacuous anyway. */
-function withoutMembers<State>({ properties }: Evaluator<State>): string[] {
-  return properties
-    .filter(({ property, isEmpty }) => isEmpty && !property.mayBeEmpty?.includes("members"))
-    .filter(({ property }) => isOwnDefinition(property.definedAt))
-    .map(({ property }) =>
-      warning(
-        "no-members",
-        [property.name],
-        `property ${property.name} never has a member to check; if that is intended, pass { mayBeEmpty: ["members"] }`,
-      ),
-    );
-}
-
-/** Warns about the variables that a mapping keeps constant, since the refinement says nothing about them. */
-function unchangedVariables<State>({ properties }: Evaluator<State>): string[] {
-  return properties.flatMap(({ property: { name }, unchanged }) =>
-    unchanged.size === 0
-      ? []
-      : [
-          warning(
-            "constant-mapping",
-            [name, [...unchanged].join(", ")],
-            `the mapping of ${name} never changes ${[...unchanged].join(", ")}; if that is intended, list it in \`constant\``,
-          ),
-        ],
-  );
-}
-
-/** Warns about properties that read only node fields that never change. A handler may be writing the wrong field. */
-function unchangedFields<State>({ projections }: Space<State>, evaluator: Evaluator<State>): string[] {
-  return evaluator.properties.flatMap(({ property, evaluations, spans, reads }) => {
-    if (property.kind === "sometimes" || evaluations > spans.length) return [];
-    const fields = [...reads].flatMap((number) => {
-      const { projection, domain } = projections.places[number]!;
-      return projection?.field === undefined || projection.isDerived || domain.at(0) === undefined
-        ? []
-        : [projection.field];
-    });
-    if (fields.length === 0) return [];
-    return [
-      warning(
-        "constant-field",
-        [property.name],
-        `no handler changes ${[...new Set(fields)].join(", ")}, which property ${property.name} reads`,
-      ),
-    ];
-  });
 }

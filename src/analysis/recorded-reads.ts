@@ -84,8 +84,10 @@ export class RecordedReads {
   private readonly uses = new Map<string, Use>();
   /** By the text of their path. */
   readonly missing = new Map<string, Missing>();
-  /** The texts of the paths at which a field existed. */
-  private readonly found = new Set<string>();
+  /** The paths at which a field existed, by their text. */
+  readonly found = new Map<string, Path>();
+  /** The texts of those at which it was not undefined. */
+  readonly defined = new Set<string>();
   /** The Maps and Sets that were read as objects, by the text of their path. */
   private readonly misread = new Map<string, "Map" | "Set">();
   /** The field of a collection that was looked up last, if it was missing. */
@@ -160,6 +162,7 @@ export class RecordedReads {
 
   /** Returns a recording copy of a collection or plain object. Other values are returned unchanged. */
   private recording(value: unknown, path: Path): unknown {
+    if (value !== undefined) this.defined.add(pathText(path));
     if (typeof value !== "object" || value === null) return value;
     const copies = memoised(this.copies, value, () => new Map());
     return memoised(copies, pathText(path), () => {
@@ -182,7 +185,7 @@ export class RecordedReads {
       if (typeof field === "symbol") return Reflect.get(object, field);
       if (field in object) {
         this.present.add(field);
-        this.found.add(pathText([...path, field]));
+        this.found.set(pathText([...path, field]), [...path, field]);
       } else this.noteMissing(object, [...path, field], get);
       return this.recording(Reflect.get(object, field), [...path, field]);
     };
@@ -271,7 +274,7 @@ export class RecordedReads {
     // Reading beyond the end of an array is normal, but a name is that of another type, or of a member's field.
     const isName = typeof key === "string" && Number.isNaN(Number(key)) && key !== "undefined";
     if (isName && found === undefined) this.noteMissing(collection, [...path, key], trap);
-    else if (isName) this.found.add(pathText([...path, key]));
+    else if (isName) this.found.set(pathText([...path, key]), [...path, key]);
     if (isName) this.forgiveFallback(path, key, found);
     const isMethod = typeof found === "function";
     if (isMethod ? !LOOKUPS.includes(key) : key === "length" || key === "size") {

@@ -5,29 +5,38 @@
  */
 
 import { warning } from "../base/warning.ts";
+import { type Doubt, FACTS } from "../define/doubt.ts";
 import type { Viewed } from "../define/property.ts";
-import { type Checked, isAlwaysUndefined } from "./empty-fields.ts";
-import type { ModelSource } from "./misspelt-fields.ts";
-import type { RecordedReads } from "./recorded-reads.ts";
+import { type Checked, type Inspection, isAlwaysUndefined } from "./empty-fields.ts";
 
-/** Returns a warning for each mistake. Unless all states were checked, a field may be yet to appear. */
+/** Returns a doubt for each mistake. Unless all states were checked, a field may be yet to appear. */
 export function mistakesInView<State>(
-  property: string,
+  name: string,
   viewed: Viewed,
-  { views, misspelled }: RecordedReads,
   checked: Checked<State>,
-  source: ModelSource,
-): string[] {
+  { reads: { views, misspelled, missing }, source }: Inspection,
+): Doubt[] {
   const hasSeenAll = checked.valuesHad !== undefined;
   const seemsUndefined = views.length > 0 && views.every((view) => view === undefined);
-  if (seemsUndefined && (hasSeenAll || isAlwaysUndefined(checked, viewed, [])))
-    return [warning("undefined-view", [property], `the view of property ${property} returns undefined`)];
-  const certain = misspelled.filter(([field, meant]) => hasSeenAll || source.hasInstead(field, meant));
-  return certain.map(([field, meant]) =>
-    warning(
-      "undefined-field",
-      [property, field],
-      `property ${property} reads ${field}, but its view has ${meant} instead`,
-    ),
-  );
+  // A view that is undefined without looking at the state has probably forgotten to return.
+  const isUnlikely = seemsUndefined && isAlwaysUndefined({ ...checked, valuesHad: undefined }, viewed, []);
+  if (isUnlikely || (seemsUndefined && hasSeenAll)) {
+    const text = warning("undefined-view", [name], `the view of property ${name} returns undefined`);
+    return [
+      {
+        of: "property",
+        name,
+        warning: text,
+        lacks: [{ facts: [FACTS.exists("")], ...(isUnlikely && { isUnlikely }) }],
+      },
+    ];
+  }
+  return misspelled.flatMap(([field, meant]): Doubt[] => {
+    const isMisspelt = source.hasInstead(field, meant);
+    if (!hasSeenAll && !isMisspelt) return [];
+    const sentence = `property ${name} reads ${field}, but its view has ${meant} instead`;
+    const paths = [...missing].flatMap(([text, { path }]) => (path.at(-1) === field ? text : []));
+    const lack = { facts: [...paths.map(FACTS.exists), FACTS.forbidden(field)], ...(isMisspelt && { isMisspelt }) };
+    return [{ of: "property", name, warning: warning("undefined-field", [name, field], sentence), lacks: [lack] }];
+  });
 }

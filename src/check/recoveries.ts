@@ -5,9 +5,11 @@
  *
  * Until a limit is reached, every choice here depends only on counted work, on counts of states, and on the options.
  */
+
 import { type Findings, hasFailure, violatedIn } from "../analysis/findings.ts";
 import type { PropertyResult } from "../analysis/result.ts";
 import { revised } from "../analysis/revised.ts";
+import { dropRepeats } from "../define/doubt.ts";
 import { isRecovery, needsNoContinuation, type Property } from "../define/property.ts";
 import { SECOND } from "../engine/costs.ts";
 import { isOutOfMemory } from "../engine/limits.ts";
@@ -124,7 +126,12 @@ function combined({ all, others, isGivenUp }: Attempt): Findings {
     if (each.isRecovery) return hasFailure(others) ? each : asSampled(each);
     return others.properties.find(({ name }) => name === each.name) ?? each;
   });
-  const findings = { ...others, properties, warnings: [...new Set([...others.warnings, ...all.warnings])] };
+  const findings = {
+    ...others,
+    properties,
+    warnings: dropRepeats([...others.warnings, ...all.warnings]),
+    seen: [...others.seen, ...all.seen],
+  };
   if (violatedIn(others).length > 0) return findings;
   return { ...findings, stoppedBy: isGivenUp ? undefined : all.stoppedBy, ...(all.guided && { guided: all.guided }) };
 }

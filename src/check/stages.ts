@@ -9,6 +9,7 @@ import type { Findings } from "../analysis/findings.ts";
 import type { Counterexample, PropertyResult } from "../analysis/result.ts";
 import { revised } from "../analysis/revised.ts";
 import { NEVER_WAITED } from "../define/continuations.ts";
+import { dropRepeats } from "../define/doubt.ts";
 import { isReached } from "../define/evaluate.ts";
 import { takeStatesFrom } from "../define/host.ts";
 import { type BuiltStage, type Checkable, propertyNamed } from "../define/model.ts";
@@ -207,7 +208,8 @@ function mergeFindings({ found: before, steps: { length } }: Passed, found: Find
   return {
     ...found,
     properties: found.properties.map(withEarlierGap),
-    warnings: [...new Set([...before.warnings, ...found.warnings])],
+    warnings: dropRepeats([...before.warnings, ...found.warnings]),
+    seen: [...before.seen, ...found.seen],
     coverage: {
       ...found.coverage,
       ...counts,

@@ -86,7 +86,30 @@ export function howToAccept({ namedWarnings = [] }: Warned): string | undefined 
   const first = namedWarnings.find(({ name }) => isAcceptable(name));
   if (first === undefined) return undefined;
   const entry = `acceptWarnings: { ${JSON.stringify(labelOf(first))}: "<why>" }`;
-  return `Fix the cause. Only if it is harmless, return from build: ${entry}`;
+  // A field that stays empty is constant too, and has the better remedy.
+  const empty = first.name === "constant-field" ? namedWarnings.find(({ name }) => name === "empty-field") : undefined;
+  return `${remedyFor(empty ?? first)} Only if it is harmless, return from build: ${entry}`;
+}
+
+const WHERE = "Add a configuration that exercises the property; the option `where` can limit it to those.";
+
+/** `mayBeEmpty` is offered only for a collection that exists, since it would also hide a misspelt name. */
+function remedyFor({ name, subject = "" }: NamedWarning): string {
+  switch (name) {
+    case "empty-field": {
+      const fields = (subject.split(": ").at(-1) ?? "").split(" and ").map((field) => JSON.stringify(field));
+      return `${WHERE} If it is meant to stay empty, give the property { mayBeEmpty: [${fields.join(", ")}] }.`;
+    }
+    case "undefined-field":
+    case "undefined-view":
+      return `Correct the name or its use. If that is right, a${WHERE.slice(1)}`;
+    case "constant-field":
+    case "constant-mapping":
+    case "no-members":
+      return WHERE;
+    default:
+      return "Fix the cause.";
+  }
 }
 
 /** Adds warnings to a result, each as an open or an accepted one. */

@@ -151,8 +151,14 @@ const shared: typeof globalThis & { [UNCHANGED]?: Set<string> | undefined } = gl
 
 export const unchangedVariables = (): Set<string> | undefined => shared[UNCHANGED];
 
-export function setUnchangedVariables(variables: Set<string> | undefined): void {
-  shared[UNCHANGED] = variables;
+export function watchingVariables<Result>(unchanged: Set<string> | undefined, evaluate: () => Result): Result {
+  if (!unchanged?.size) return evaluate();
+  shared[UNCHANGED] = unchanged;
+  try {
+    return evaluate();
+  } finally {
+    shared[UNCHANGED] = undefined;
+  }
 }
 
 function evidenceOf(name: string, evaluate: () => unknown): Finding {

@@ -14,6 +14,10 @@ export interface JobPart {
   readonly job: Readonly<Record<JobPart["method"], readonly string[]>>;
   /** The numbers of all configurations, including seeded bugs and those that a plain check skips. */
   readonly configurations: Readonly<Record<JobPart["method"], number>>;
+  /** Set if the model has several configurations without a seeded bug. */
+  readonly hasAlternatives?: true;
+  /** The configurations that were left out only because they have none of the selected properties. */
+  readonly irrelevant?: readonly string[];
 }
 
 /** `own` is undefined for a call of the model. */
@@ -30,6 +34,7 @@ export function jobPartOf(all: readonly Configuration[], own: Configuration | un
       runs: namesOf(routine.filter(({ runs }) => runs !== undefined)),
     },
     configurations: { search: all.length - random.length, runs: random.length },
+    ...(all.filter(({ expect }) => expect === undefined).length > 1 && { hasAlternatives: true }),
   };
 }
 

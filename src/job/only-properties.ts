@@ -1,6 +1,7 @@
 /** Narrows configurations to the properties that were asked for by name. */
 
 import { searching, withoutSimulateOnly } from "../define/applicability.ts";
+import { baseOf } from "../define/configuration.ts";
 import type { Named } from "../define/evidence.ts";
 import type { Checkable } from "../define/model.ts";
 import { suggestion } from "../define/names.ts";
@@ -12,8 +13,9 @@ import { type Chosen, hasRuns, settingsText } from "./chosen.ts";
 
 /** Keeps the named properties and all witnesses, which guard against vacuity. Throws SYN002 for an unknown name. */
 export function withOnly(chosen: readonly Chosen[], names: readonly string[]): Chosen[] {
-  const properties = chosen.map((each) =>
-    propertiesOf(each.build()).map(({ name, kind, simulateOnly }) => ({
+  const models = chosen.map((each) => each.build());
+  const properties = chosen.map((each, at) =>
+    propertiesOf(models[at] as Checkable).map(({ name, kind, simulateOnly }) => ({
       name,
       isChecked: hasRuns(each) ? kind !== "possible" : !simulateOnly,
     })),
@@ -31,9 +33,18 @@ export function withOnly(chosen: readonly Chosen[], names: readonly string[]): C
       hint:
         settingHint(chosen, unknown) ?? skipHint(chosen, ({ name }) => name === unknown) ?? suggestion(unknown, known),
     });
-  return chosen
-    .filter((_, at) => all[at]?.some((name) => names.includes(name)))
-    .map((each) => ({ ...each, build: () => narrowed(each.build(), names), whole: each.build }));
+  const kept = chosen.filter((_, at) => all[at]?.some((name) => names.includes(name)));
+  return kept.map((each) => {
+    const isDropped = (other: Chosen) => !kept.includes(other) && baseOf(other.name) === baseOf(each.name);
+    const irrelevant = chosen
+      .filter(isDropped)
+      .flatMap((other) => models[chosen.indexOf(other)]?.partOfJob?.configuration ?? []);
+    const build = () => {
+      const model = narrowed(each.build(), names);
+      return model.partOfJob === undefined ? model : { ...model, partOfJob: { ...model.partOfJob, irrelevant } };
+    };
+    return { ...each, build, whole: each.build };
+  });
 }
 
 /** With drawn parameters, returns the properties of several instances, since they may differ. */

@@ -7,6 +7,7 @@ import type { Checkable } from "../define/model.ts";
 import { isEvaluable, isRecovery } from "../define/property.ts";
 import { SECOND } from "../engine/costs.ts";
 import { nowAndThen } from "../engine/limits.ts";
+import type { SimulationResult } from "../simulate/results/result.ts";
 import { simulate } from "../simulate/simulate.ts";
 import { Budget, type CommandLimits, isOver } from "./budget.ts";
 import type { Mutant } from "./mutant.ts";
@@ -36,7 +37,7 @@ export class DeclaredRuns {
   /** Runs with recorded steps, which show what code belongs to handlers, and how the steps of a survivor differ. */
   readonly samples: Probed<unknown>[] = [];
   private readonly measured: Measured[] = [];
-  private all: Counted<unknown> | undefined;
+  private all: Counted<SimulationResult> | undefined;
   private readonly original: Original;
   private readonly limits: CommandLimits;
 
@@ -105,7 +106,8 @@ export class DeclaredRuns {
     const budget = budgetFor(this.all.seconds);
     const { result, failure } = await mutant.run(this.target, budget, (model) => this.simulate(model, budget));
     if (result === undefined || result.inconclusive?.kind === "limit") return this.verdictFor(failure);
-    return result.asExpected ? undefined : this.verdictFor(failureIn(result, mutant));
+    const found = failureIn(result, this.all.result, mutant);
+    return found && this.verdictFor(found);
   }
 
   /** Returns the stretches that fit into the work, or the best one if none does. */

@@ -73,7 +73,7 @@ export async function routineCheck(mutant: Mutant, baselines: readonly Baseline[
       difference ??= {
         text: `${result.name} has ${count(result.distinct)} states instead of ${count(baseline.result.distinct)}`,
       };
-    return result.asExpected ? "passed" : failureIn(result, mutant);
+    return failureIn(result, baseline.result, mutant) ?? "passed";
   }
 
   for (const baseline of baselines) {
@@ -154,9 +154,19 @@ function stillViolates({ result }: Baseline, mutant: Checkable): boolean {
   }
 }
 
-/** Describes a result that is not as expected, and that no limit has cut short. */
-export function failureIn(result: CheckResult | SimulationResult, mutant: Mutant): Failure {
+type AnyResult = CheckResult | SimulationResult;
+
+/** The properties that make a job vacuous unless another configuration exercises them. */
+const untriggeredIn = ({ basis }: AnyResult): string[] =>
+  (basis?.doubts ?? []).flatMap(({ name, isFatal }) => (isFatal ? name : []));
+
+/** Describes how a result that no limit has cut short is worse than that of the unchanged model, if it is. */
+export function failureIn(result: AnyResult, unchanged: AnyResult, mutant: Mutant): Failure | undefined {
   const { name: configuration, expected, inconclusive } = result;
+  if (result.asExpected) {
+    const by = untriggeredIn(result).find((name) => !untriggeredIn(unchanged).includes(name));
+    return by === undefined ? undefined : { kind: "vacuous", by, configuration };
+  }
   if (expected !== undefined) return { kind: "unmet", by: expected, configuration };
   const violation = mutant.violationIn(result);
   if (violation !== undefined) return violation;

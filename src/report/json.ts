@@ -2,6 +2,7 @@
 
 import type { CheckResult, Counterexample, PropertyResult } from "../analysis/result.ts";
 import { placeless } from "../base/site.ts";
+import { parseWarning } from "../base/warning.ts";
 import type { Evidence } from "../define/evidence.ts";
 import type { Skip } from "../define/unchecked.ts";
 import { reasonOf } from "../errors.ts";
@@ -10,6 +11,7 @@ import type { Shrunk } from "../shrink/shrink.ts";
 import { type SimulatedProperty, typicalOf } from "../simulate/results/result.ts";
 import { decoded, replacer, withTypes } from "../trace/encoding.ts";
 import type { CheckRecord, RunCounts } from "../verdict/records.ts";
+import { doubtsIn } from "../verdict/vacuity.ts";
 import { coveredText } from "./external.ts";
 import type { Replayed } from "./parts/failure.ts";
 import type { AnyOutcome, CommandRun, Report, Setting, ShownResult, ShrunkFailure } from "./run.ts";
@@ -121,7 +123,8 @@ function outcomeData(replayed: ReplayOutcome): object {
 
 function recordData(record: CheckRecord): object {
   const { name, of, status, runs, sampledRuns, reason, detail } = record as CheckRecord & Partial<RunCounts & Skip>;
-  return { name, of, status, runs, sampledRuns, reason, detail };
+  const doubts = doubtsIn(record).map(({ warning }) => parseWarning(warning).message);
+  return { name, of, status, runs, sampledRuns, reason, detail: doubts.length > 0 ? doubts.join("; ") : detail };
 }
 
 function runData({ parameters, start, steps, loop, evidence }: Counterexample, trace: string | undefined): object {

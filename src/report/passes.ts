@@ -4,6 +4,7 @@ import { groupedBy } from "../base/grouped.ts";
 import { memoised } from "../base/memo.ts";
 import { count } from "../base/numbers.ts";
 import { type CheckRecord, isExamined } from "../verdict/records.ts";
+import { isExercisedBy } from "../verdict/vacuity.ts";
 import { accountOf, assumptionsText, downTexts, reducedText } from "./account.ts";
 import { drawnText, unsearchedValues, untriedTexts } from "./draws.ts";
 import { furthestText } from "./furthest.ts";
@@ -11,7 +12,7 @@ import { effectiveIn } from "./parts/effective.ts";
 import { flowed, type Layout, present, printable, wrapped } from "./parts/layout.ts";
 import type { Mark } from "./parts/trace-text.ts";
 import { isOfRuns, ledgerOf, type Result, replayIn } from "./run.ts";
-import { assumedViewsText, uncheckedTexts } from "./unchecked.ts";
+import { assumedViewsText, uncheckedTexts, unexercisedIn, unexercisedText } from "./unchecked.ts";
 
 /** The width of the labels. */
 const LABEL = "Guarantees".length;
@@ -76,13 +77,16 @@ function propertiesIn(results: readonly Result[]) {
       .records.filter(({ of, status }) => of === "property" && status !== "skipped")
       .map((record) => ({ ...record, result, role: result.properties.find(({ name }) => name === record.name)?.role }));
   const records = results.filter(({ asExpected }) => asExpected).flatMap(recordsOf);
+  const ofSearches = searches.filter(({ asExpected }) => asExpected).map((result) => ledgerOf({ result }));
   return groupedBy(records, ({ name }) => name).map((own) => {
     const { name = "", role } = own[0] ?? {};
     const deciding = own.filter(({ status }) => status === "decided").map(({ result }) => result);
     const isInAll = searches.every((search) => deciding.includes(search));
     const held = deciding.length;
     const remark = held > 0 && !isInAll ? ` (${count(held)} ${held === 1 ? "search" : "searches"})` : "";
-    return { mark: markFor(own), role, text: printable(name, 60) + remark };
+    // Each search may exercise another of its fields.
+    const isShared = own.some((record) => isExercisedBy(ofSearches, record));
+    return { mark: isShared ? "✓" : markFor(own), role, text: printable(name, 60) + remark };
   });
 }
 
@@ -136,6 +140,7 @@ function omittedByAll(results: readonly Result[]): string[] {
 function conditionTexts(passes: readonly Result[], verbose: boolean): string[] {
   const hasSearch = !passes.every(isOfRuns);
   const checked = passes.flatMap(({ properties, witnesses }) => [...properties, ...witnesses].map(({ name }) => name));
+  const ledgers = passes.map((result) => ledgerOf({ result }));
   const byText = new Map<string, string[]>();
   for (const result of passes) {
     const ofMethod = isOfRuns(result)
@@ -150,6 +155,7 @@ function conditionTexts(passes: readonly Result[], verbose: boolean): string[] {
       ...present(assumedViewsText(result)),
       ...downTexts(result),
       ...uncheckedTexts(unchecked),
+      ...present(unexercisedText(unexercisedIn(result).filter((each) => verbose || !isExercisedBy(ledgers, each)))),
     ])
       memoised(byText, text, () => []).push(result.name.replace(/^.*?\//, ""));
   }

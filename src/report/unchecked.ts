@@ -1,15 +1,28 @@
 /** Says what a pass has not checked. */
+
 import { reasonText, type UncheckedProperty } from "../define/unchecked.ts";
+import type { CheckRecord } from "../verdict/records.ts";
+import { doubtsIn } from "../verdict/vacuity.ts";
 import { untriedTexts } from "./draws.ts";
 import { effectiveIn } from "./parts/effective.ts";
 import { present, printable } from "./parts/layout.ts";
-import { isOfRuns, type Result } from "./run.ts";
+import { isOfRuns, ledgerOf, type Result } from "./run.ts";
 
 export function uncheckedTexts(unchecked: readonly UncheckedProperty[]): string[] {
   return [...new Set(unchecked.map(reasonText))].map((why) => {
     const names = unchecked.filter((each) => reasonText(each) === why).map(({ name }) => name);
     return `not checked: ${printable(names.join(", "), 600)} (${printable(why, 400)})`;
   });
+}
+
+/** Returns the records of what a pass leaves to the other configurations. */
+export const unexercisedIn = (result: Result): CheckRecord[] =>
+  result.basis?.doubts?.length ? ledgerOf({ result }).records.filter((each) => doubtsIn(each).length > 0) : [];
+
+/** Returns an empty string if there are no records. */
+export function unexercisedText(records: readonly CheckRecord[]): string {
+  const names = records.map(({ of, name }) => (of === "property" ? name : `the ${of} ${name}`));
+  return names.length === 0 ? "" : `not exercised: ${printable(names.join(", "), 600)}`;
 }
 
 const isPass = ({ verdict }: Result): boolean => verdict === "held" || verdict === "no-failure";
@@ -20,6 +33,7 @@ export function omissionTexts(result: Result): string[] {
   const { unchecked = [], leavesOut } = result;
   return present(
     ...uncheckedTexts(unchecked),
+    unexercisedText(unexercisedIn(result)),
     leavesOut && `leaves out: ${printable(leavesOut.join(", "), 400)}`,
     assumedViewsText(result),
   );

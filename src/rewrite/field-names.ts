@@ -39,6 +39,24 @@ export class FieldNames {
     return this.someUse(field, isCreation, true);
   }
 
+  /** Like `creates`, but disregards the literals that cannot become an object with one of these other fields. */
+  createsBeside(field: string, siblings: ReadonlySet<string>): boolean {
+    const mayBeBeside = ([node, parent, grandparent]: Lineage) => {
+      if (parent?.type !== "ObjectExpression") return node.type !== "StringLiteral";
+      if (typeOf(parent) !== undefined && !siblings.has("type")) return false;
+      const isMerged = isCall(grandparent) && chainOf(grandparent.callee).join() === "Object,assign";
+      return isMerged || isOpen(parent) || parent.properties.some((each) => siblings.has(keyOf(each) ?? ""));
+    };
+    return this.someUse(field, (use) => isCreation(use) && mayBeBeside(use), true);
+  }
+
+  /** Returns whether the code may give a field a value that is not blank, or add a member to it. */
+  changes(field: string): boolean {
+    const adding = new RegExp(`\\b${field}[?!]?\\.(push|unshift|add|set)\\(`);
+    const isAddedTo = /^\w+$/.test(field) && [...this.texts.values()].some((text) => adding.test(text));
+    return isAddedTo || this.someUse(field, isChange, false);
+  }
+
   /** Like `creates`, but disregards other objects, provided that the code spells out the messages of this type. */
   createsInMessage(field: string, type: string): boolean {
     const isOfType = ([, , literal]: Lineage) => literal?.type === "ObjectExpression" && typeOf(literal) === type;
@@ -79,13 +97,28 @@ function allowsForAbsence([node, parent]: Lineage): boolean {
 }
 
 function isCreation([node, parent, grandparent]: Lineage): boolean {
-  // A string may become a computed key.
+  // A string may become a computed key, but listing a field as durable does not create it.
+  if (parent?.type === "ArrayExpression" && grandparent !== undefined && keyOf(grandparent) === "durable") return false;
   if (node.type === "StringLiteral") return !isMember(parent) && !(isCall(parent) && isDefinition(parent.callee));
   if (node.type === "TSPropertySignature") return node.optional === true;
   if (isMember(node))
     return (parent?.type === "AssignmentExpression" && parent.left === node) || parent?.type === "UpdateExpression";
   const isEvidence = isCall(grandparent) && chainOf(grandparent.callee).join() === "violation";
   return parent?.type !== "ObjectPattern" && !isEvidence;
+}
+
+/** An assignment, or a field of a literal that is neither a message nor part of an initial state. */
+function isChange(use: Lineage): boolean {
+  const [node, parent] = use;
+  if (isMember(node)) return isCreation(use);
+  if (node.type !== "ObjectProperty" || parent?.type !== "ObjectExpression" || !isCreation(use)) return false;
+  return typeOf(parent) === undefined && !isBlank(unwrapped(node.value));
+}
+
+function isBlank(value: Node): boolean {
+  if (value.type === "ArrayExpression") return value.elements.length === 0;
+  if (value.type === "NewExpression") return value.arguments.length === 0;
+  return value.type === "NullLiteral" || chainOf(value).join() === "undefined" || ("value" in value && !value.value);
 }
 
 /** The strings that these functions take are names and sentences. */

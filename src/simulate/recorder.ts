@@ -1,15 +1,20 @@
 /** Records what a simulation reports about one thread's runs, apart from their failures. */
 
 import { threadId } from "node:worker_threads";
+import { Census } from "../analysis/census.ts";
 import { reproduced } from "../analysis/counterexample.ts";
 import { losesEvidence } from "../analysis/lost-evidence.ts";
 import { memoised } from "../base/memo.ts";
 import { sum } from "../base/numbers.ts";
+import type { SeenFacts, Suspect } from "../define/doubt.ts";
 import type { DrawsResult } from "../define/draws.ts";
 import type { SetTo } from "../define/parameters.ts";
 import { isEvaluable, isLiveness, type Property } from "../define/property.ts";
+import type { Read } from "../define/system.ts";
 import { ignoringCutOffs } from "../define/undecided.ts";
 import { resolved } from "../walk/resolved.ts";
+import type { Cell } from "../walk/step.ts";
+import type { Walk } from "../walk/walk.ts";
 import type { RunEnd, Subject } from "./checking/checked-walk.ts";
 import { WaitTally } from "./checking/waits.ts";
 import type { RoundCoverage } from "./results/coverage.ts";
@@ -23,7 +28,8 @@ import type { StretchPlace } from "./stretches.ts";
 export interface Statistics {
   readonly coverage: RoundCoverage;
   /** Only a recorder's first round has warnings, so the number of threads cannot affect them. */
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Suspect[];
+  readonly seen: readonly SeenFacts[];
   /** The thread id, and that thread's findings over all its rounds so far. */
   readonly thread: number;
   readonly part: ThreadPart;
@@ -42,6 +48,9 @@ export class Recorder<State> implements Recording<State> {
   /** The runner whose runs are recorded. */
   readonly runner: Runner<State>;
   private readonly coverage: CoverageRecorder<unknown>;
+  private readonly census: Census<State>;
+  /** The values that the census has seen. */
+  private readonly counted: readonly WeakSet<Cell>[];
   private readonly waits: ReadonlyMap<string, WaitTally>;
   /** The properties that the runs are meant to check, and the number of runs in which the walk has had each. */
   private readonly wanted: readonly Property<State>[];
@@ -56,9 +65,25 @@ export class Recorder<State> implements Recording<State> {
   constructor(subject: Subject<State>, options: RunnerOptions, drawn?: SetTo) {
     this.drawn = drawn;
     this.wanted = subject.properties.filter((each) => each.kind !== "sometimes" && !needsSearch(each));
-    this.runner = new Runner(subject, { ...options, watch: (walk) => this.coverage.note(walk) });
+    this.census = new Census(subject.system, subject.properties);
+    this.counted = subject.system.components.map(() => new WeakSet());
+    const onSample = (read: Read) => this.census.noteState(read);
+    this.runner = new Runner(subject, { ...options, watch: (walk) => this.note(walk), onSample });
     this.coverage = new CoverageRecorder<unknown>(subject.system);
     this.waits = new Map(subject.properties.filter(isLiveness).map(({ name }) => [name, new WaitTally()]));
+  }
+
+  private note(walk: Walk<unknown>): void {
+    this.coverage.note(walk);
+    const { cells, changed, depth } = walk;
+    let fresh: number[] | undefined;
+    for (const at of depth === 0 ? cells.keys() : changed) {
+      if (!this.census.watches(at) || this.counted[at]!.has(cells[at]!)) continue;
+      this.counted[at]!.add(cells[at]!);
+      fresh = [...(fresh ?? []), at];
+    }
+    if (fresh === undefined) return;
+    this.census.noteState((at, projection) => (projection ? projection.of(cells[at]!.value) : cells[at]!.value), fresh);
   }
 
   runnerFor(): Runner<State> {
@@ -96,7 +121,11 @@ export class Recorder<State> implements Recording<State> {
     const { checked } = this.runner;
     for (const action of checked.walk.exercised) memoised(this.enabled, action, () => round);
     const { part } = this;
-    return { coverage: this.coverage.take(), warnings: nth === 0 ? checked.warnings() : [], thread: threadId, part };
+    const { census } = this;
+    for (const status of checked.evaluator.properties) census.noteEvaluations(status);
+    if (checked.audit?.hasSampled) census.noteMessages(checked.audit.valuesHad);
+    const warnings = nth === 0 ? checked.warnings() : [];
+    return { coverage: this.coverage.take(), warnings, seen: census.seen, thread: threadId, part };
   }
 
   private examinationOf(property: Property<State>): Examined {

@@ -4,15 +4,8 @@ import { warning } from "../base/warning.ts";
 import type { JobPart } from "../define/job-part.ts";
 import { reasonText } from "../define/unchecked.ts";
 import { SynodError } from "../errors.ts";
-import { type CheckRecord, isExamined, type Ledger, type SkipRecord, UNEXERCISED } from "./records.ts";
-
-export interface Gap {
-  /** The account that shows it. */
-  readonly ledger: Ledger;
-  readonly warning: string;
-  /** Set if it is beyond doubt, so that it fails the job even without strict mode. */
-  readonly error?: SynodError;
-}
+import { type CheckRecord, type Gap, isExamined, type Ledger, type SkipRecord, UNEXERCISED } from "./records.ts";
+import { doubtsIn, findVacuities } from "./vacuity.ts";
 
 /** Another configuration cannot make up for these, since its bounds differ. */
 export function abandonedIn(ledger: Ledger): Gap[] {
@@ -30,7 +23,8 @@ export function abandonedIn(ledger: Ledger): Gap[] {
 /** Takes the accounts of everything that was selected from one model. After a failure, the gaps do not matter. */
 export function gapsIn(ledgers: readonly Ledger[]): Gap[] {
   if (ledgers.some(({ outcome }) => outcome !== "passed")) return [];
-  return uncheckedIn(ledgers.filter(({ method }) => method !== "replay"));
+  const checks = ledgers.filter(({ method }) => method !== "replay");
+  return [...findVacuities(checks), ...uncheckedIn(checks)];
 }
 
 /** A property that one configuration has not really checked. */
@@ -39,15 +33,20 @@ interface Omission {
   readonly record: SkipRecord | Extract<CheckRecord, { readonly status: "unexercised" }>;
 }
 
-/** Properties may share a name, and each has its own `where`. */
-const keyOf = (record: CheckRecord): string => `${("nth" in record && record.nth) || 0} ${record.name}`;
+/** Properties may share a name, and each has its own `where`. One that is turned off has no position among them. */
+function keyOf(record: CheckRecord): string {
+  if (record.status !== "skipped") return `0 ${record.name}`;
+  return `${record.reason === "turned-off" ? "off" : (record.nth ?? 0)} ${record.name}`;
+}
 
 function uncheckedIn(ledgers: readonly Ledger[]): Gap[] {
   // A seeded bug says nothing about the protocol.
   const sound = ledgers.filter(({ hasSeededBug }) => !hasSeededBug);
   const omissions = sound.flatMap((ledger) =>
     ledger.records.flatMap((record): Omission[] =>
-      record.status === "skipped" || record.status === "unexercised" ? [{ ledger, record }] : [],
+      record.status === "skipped" || (record.status === "unexercised" && doubtsIn(record).length === 0)
+        ? [{ ledger, record }]
+        : [],
     ),
   );
   return groupedBy(omissions, ({ record }) => keyOf(record)).flatMap((alike) => {
@@ -69,8 +68,11 @@ const rankOf = (omission: Omission): number => RANKS[reasonOf(omission) ?? "does
 function hasChecked({ records }: Ledger, wanted: CheckRecord): boolean {
   const isSkipped = records.some((each) => each.status === "skipped" && keyOf(each) === keyOf(wanted));
   // A confined search has the property, and its report says that it does not decide it.
-  const counts = (each: CheckRecord) => isExamined(each) || each.status === "out-of-scope";
-  return !isSkipped && records.some((each) => each.name === wanted.name && counts(each));
+  const counts = (each: CheckRecord) => isExamined(each) || each.status === "out-of-scope" || doubtsIn(each).length > 0;
+  return (
+    !isSkipped &&
+    records.some((each) => ["property", "witness"].includes(each.of) && each.name === wanted.name && counts(each))
+  );
 }
 
 /** Returns whether it is the user's own choice that leaves a property out of the job. */

@@ -2,15 +2,19 @@
  * What was really checked. The engine that has done the work on a configuration gives an account of it: one record for
  * each property, witness and saved failure. A verdict rests on nothing else (verdict.ts).
  */
+
+import { groupedBy } from "../base/grouped.ts";
 import type { Acceptances } from "../define/accepted-warnings.ts";
+import type { Doubt, SeenFacts } from "../define/doubt.ts";
 import type { JobPart } from "../define/job-part.ts";
 import type { Checkable } from "../define/model.ts";
 import { type Skip, skipsIn } from "../define/unchecked.ts";
+import type { SynodError } from "../errors.ts";
 
 interface Subject {
-  /** The name of a property or witness, or the path of a saved failure. */
+  /** A name, or the path of a saved failure. */
   readonly name: string;
-  readonly of: "property" | "witness" | "saved failure";
+  readonly of: Doubt["of"] | "saved failure";
 }
 
 /** The runs that have checked a property in every step, and those of the simulator, which has sampled it. */
@@ -43,8 +47,8 @@ export type CheckRecord =
   /** The simulator has stopped looking for its violations. */
   | (Subject & { readonly status: "abandoned" } & Partial<RunCounts>)
   | SkipRecord
-  /** It has held, but could not have failed within these bounds. */
-  | (Subject & { readonly status: "unexercised" })
+  /** It has held, but could not have failed within these bounds. `doubts` say what never happened, if that is known. */
+  | (Subject & { readonly status: "unexercised"; readonly doubts?: readonly Doubt[] } & Partial<RunCounts>)
   /** It needs more than this check was asked for, which was confined to some external events. */
   | (Subject & { readonly status: "out-of-scope" })
   | UnreplayedRecord
@@ -53,7 +57,7 @@ export type CheckRecord =
 export const UNEXERCISED = "not exercised within these bounds";
 
 /** The account of one configuration, or of one saved failure that was replayed on its own. */
-export interface Ledger extends Omit<Basis, "skips"> {
+export interface Ledger extends Omit<Basis, "skips" | "doubts" | "companions"> {
   readonly name: string;
   /** A seeded bug passes if it is caught. A shard may leave its runs to the merge. */
   readonly outcome: "passed" | "violated" | "inconclusive" | "error" | "left to merge";
@@ -70,10 +74,29 @@ export interface Basis {
   /** It is undefined for a system that does not come from `defineModel`. */
   readonly part?: JobPart | undefined;
   readonly acceptWarnings?: Acceptances | undefined;
+  /** The witnesses that Synod has added to refinements. It is enough that one configuration reaches them. */
+  readonly companions?: readonly string[] | undefined;
+  /** What has never happened here, but may in another configuration, and what has happened (vacuity.ts). */
+  readonly doubts?: readonly Doubt[] | undefined;
+  readonly seen?: readonly SeenFacts[] | undefined;
+}
+
+/** Something that a job was asked to check, and has not. */
+export interface Gap {
+  /** The account that shows it. */
+  readonly ledger: Ledger;
+  readonly warning: string;
+  /** Set if it is beyond doubt, so that it fails the job even without strict mode. */
+  readonly error?: SynodError;
+  /** Set if it is a doubt that no configuration has settled. */
+  readonly isDoubt?: true;
+  /** The property that makes the result of this account vacuous, if there is one. The result then needs no warning. */
+  readonly vacuous?: string;
 }
 
 export function basisOf<State>(model: Checkable<State>): Basis {
-  return { skips: skipsIn(model), part: model.partOfJob, acceptWarnings: model.acceptWarnings };
+  const companions = model.properties.flatMap(({ name, companionOf }) => (companionOf === undefined ? [] : name));
+  return { skips: skipsIn(model), part: model.partOfJob, acceptWarnings: model.acceptWarnings, companions };
 }
 
 /** The fields that the results of searches and of random runs have in common. */
@@ -90,16 +113,35 @@ interface Concluded {
 /** Completes the records of what an engine has examined with those of what was skipped. */
 export function ledgerFrom(result: Concluded, method: Ledger["method"], examined: readonly CheckRecord[]): Ledger {
   const { name, verdict, asExpected, expected, unchecked = [], basis } = result;
-  const { skips = unchecked, ...rest } = basis ?? {};
+  const { skips = unchecked, doubts = [], companions: _, ...rest } = basis ?? {};
   const failure = verdict === "inconclusive" ? "inconclusive" : "violated";
   return {
     name,
     outcome: asExpected ? "passed" : failure,
     ...(method && { method }),
     hasSeededBug: expected !== undefined,
-    records: [...examined, ...skips.map(skipRecord)],
+    records: [...withDoubts(examined, asExpected ? doubts : []), ...skips.map(skipRecord)],
     ...rest,
   };
+}
+
+/** Marks the properties that a pass has not exercised, and adds a record for each other subject of a doubt. */
+function withDoubts(examined: readonly CheckRecord[], all: readonly Doubt[]): CheckRecord[] {
+  const marked = examined.map((record): CheckRecord => {
+    const isAbout = ({ of, name, readers = [] }: Doubt) =>
+      (of === record.of && name === record.name) || (record.of === "property" && readers.includes(record.name));
+    const doubts = all.filter(isAbout);
+    // A property is undecided in a pass if it never had to wait, or if a seeded bug has ended the check.
+    const isOpen = ["decided", "checked", "sampled", "undecided"].includes(record.status);
+    return isOpen && doubts.length > 0 ? { ...record, status: "unexercised", doubts } : record;
+  });
+  const others = groupedBy(
+    all.filter(({ of }) => of !== "property" && of !== "witness"),
+    ({ of, name }) => `${of} ${name}`,
+  ).flatMap((doubts) =>
+    doubts.slice(0, 1).map(({ of, name }): CheckRecord => ({ of, name, status: "unexercised", doubts })),
+  );
+  return [...marked, ...others];
 }
 
 const skipRecord = (skip: Skip): SkipRecord => ({ of: "property", status: "skipped", ...skip });

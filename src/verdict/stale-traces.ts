@@ -4,8 +4,7 @@
  */
 import { groupedBy } from "../base/grouped.ts";
 import { warning } from "../base/warning.ts";
-import type { Gap } from "./gaps.ts";
-import type { CheckRecord, Ledger, UnreplayedRecord } from "./records.ts";
+import type { CheckRecord, Gap, Ledger, UnreplayedRecord } from "./records.ts";
 
 interface SavedRecord {
   readonly ledger: Ledger;

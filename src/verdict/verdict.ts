@@ -12,9 +12,10 @@ import {
   withMoreWarnings,
 } from "../define/accepted-warnings.ts";
 import { SynodError } from "../errors.ts";
-import { abandonedIn, type Gap, gapsIn } from "./gaps.ts";
-import type { Ledger } from "./records.ts";
+import { abandonedIn, gapsIn } from "./gaps.ts";
+import type { Gap, Ledger } from "./records.ts";
 import { findStaleTraces } from "./stale-traces.ts";
+import { markVacuous } from "./vacuity.ts";
 
 export interface CheckedJob {
   /** For each model, the accounts of its configurations and saved failures. */
@@ -70,17 +71,20 @@ function errorAmong(gaps: readonly Gap[], strict: boolean): SynodError | undefin
   return strictError(triaged(warnings, undefined));
 }
 
-/** Adds the warnings that belong to a result, unless it already has one with the same label. */
+/** Adds the warnings that belong to a result, unless it already has one with the same label, or makes it vacuous. */
 export function withGaps<Result extends Warned>(result: Result, ledger: Ledger, { gaps }: JobVerdict): Result {
   const known = [...(result.namedWarnings ?? []), ...(result.acceptedWarnings ?? [])].map(labelOf);
-  const own = gaps.filter((gap) => gap.ledger === ledger).map(({ warning }) => warning);
-  const added = own.filter((each) => !known.includes(labelOf(parseWarning(each))));
-  return withMoreWarnings(result, added, ledger.acceptWarnings);
+  const own = gaps.filter((gap) => gap.ledger === ledger);
+  const warnings = own.flatMap(({ warning, vacuous }) => (vacuous === undefined ? warning : []));
+  const added = warnings.filter((each) => !known.includes(labelOf(parseWarning(each))));
+  const vacuous = own.flatMap((gap) => gap.vacuous ?? []);
+  return markVacuous(withMoreWarnings(result, added, ledger.acceptWarnings), vacuous);
 }
 
 /** Concludes a job that consists of one result. Throws if a gap fails it, or with `strict` any warning of a pass. */
 export function concludedAlone<Result extends Warned>(result: Result, ledger: Ledger, strict = false): Result {
   const verdict = verdictOf({ models: [[ledger]], extent: ledger.isOfShard ? "part" : "whole", strict });
+  if (verdict.gaps.some(({ vacuous }) => vacuous !== undefined)) return withGaps(result, ledger, verdict);
   if (verdict.error !== undefined) throw verdict.error;
   if (ledger.outcome === "passed" && verdict.outcome !== "passed")
     throw new SynodError("undecided", `${ledger.name} has passed without a decision on one of its properties`, {

@@ -2,7 +2,9 @@
  * Audits a sample of what a walk computes. A walk runs each function once, and believes the result. The sample is
  * computed again by the machinery of the exhaustive search, which detects impure code and collects the warnings.
  */
+
 import { warningsOn } from "../analysis/findings.ts";
+import { dropRepeats, type Suspect } from "../define/doubt.ts";
 import type { Evaluable } from "../define/property.ts";
 import type { StepAudit } from "../define/step-audit.ts";
 import type { Asked, Effect, System } from "../define/system.ts";
@@ -40,7 +42,7 @@ export class WalkAudit<State> implements Audit {
   private readonly sampler: Sampler<string>;
   /** The number of computations that are still audited whatever their type. */
   private unconditional: number;
-  private earlierWarnings: readonly string[] = [];
+  private earlierWarnings: readonly Suspect[] = [];
 
   constructor(system: System<State>, properties: readonly Evaluable<State>[], rate: AuditRate = "sampled") {
     this.sampler = new Sampler(RATES[rate].ofEachType);
@@ -107,9 +109,9 @@ export class WalkAudit<State> implements Audit {
   }
 
   /** Returns warnings about likely mistakes in the model that the sample has revealed. */
-  warnings(): readonly string[] {
+  warnings(): readonly Suspect[] {
     const { space, evaluator } = this.search;
-    return [...new Set([...this.earlierWarnings, ...warningsOn(space, evaluator, false)])];
+    return dropRepeats([...this.earlierWarnings, ...warningsOn(space, evaluator, false)]);
   }
 
   /** Returns every value of a component that the sample has. */

@@ -8,7 +8,7 @@
 
 import { memoised } from "../base/memo.ts";
 import { newTally, type Tally, tallying } from "../define/continuations.ts";
-import { decides, isEmptyIn, type Span, spansOf, type Views, WHOLE } from "../define/evaluate.ts";
+import { decides, isEmptyIn, type Span, spansOf, type Views, WHOLE, watchingVariables } from "../define/evaluate.ts";
 import { evidenceMade, type Origins } from "../define/evidence.ts";
 import { type Evaluable, isRecovery } from "../define/property.ts";
 import type { Projection, Read } from "../define/system.ts";
@@ -32,6 +32,8 @@ export interface Status<State> {
   /** Where it has created evidence in the evaluations that returned none. */
   readonly withheld: Origins;
   readonly continuations: Tally;
+  /** For a refinement, the mapped variables that no step has changed. */
+  readonly unchanged: Set<string>;
   /** Whether this is a per-member property whose array has been empty in every state so far. */
   isEmpty: boolean;
   /** Whether a run has violated the property or satisfied the witness. */
@@ -101,6 +103,7 @@ export class WalkEvaluator<State> implements Reader<End<State>> {
       examples: [],
       withheld: new Map(),
       continuations: newTally("verdicts"),
+      unchanged: new Set(property.kind === "step" ? property.variables : []),
       isDecided: false,
     }));
     this.recoveries = this.properties.filter(({ property }) => isRecovery(property));
@@ -236,7 +239,8 @@ export class WalkEvaluator<State> implements Reader<End<State>> {
     this.reads = [];
     this.evaluation++;
     this.count(status, span);
-    const result = tallying(status.continuations, () => decides(property, span, this.views, status.withheld));
+    const decide = () => decides(property, span, this.views, status.withheld);
+    const result = watchingVariables(status.unchanged, () => tallying(status.continuations, decide));
     const isRemarkable = result ? property.kind !== "sometimes" : evidenceMade() !== made;
     status.isEmpty &&= isEmptyIn(property, this.views);
     const { reads } = this;

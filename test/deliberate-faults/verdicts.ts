@@ -2,8 +2,57 @@
 import type { CaughtByTest } from "./fault.ts";
 
 const test = "test/e2e/verdicts/records.test.ts";
+const vacuity = "test/e2e/verdicts/vacuity.test.ts";
 
 export const verdictFaults: readonly CaughtByTest[] = [
+  {
+    what: "a property that another configuration exercises failed the job",
+    file: "src/verdict/vacuity.ts",
+    right: "const seen = seenIn(counted);",
+    wrong: "const seen = seenIn([]);",
+    test: vacuity,
+    name: "is exercised by a search",
+  },
+  {
+    what: "a configuration that skips a property exercises it",
+    file: "src/verdict/vacuity.ts",
+    right: 'of !== "property" || properties.includes(name)',
+    wrong: "properties.length > 0",
+    test: vacuity,
+    name: "skips the property",
+  },
+  {
+    what: "a property that forbids a field counted as vacuous",
+    file: "src/analysis/forbidden-changes.ts",
+    right: "return isViolated;",
+    wrong: "return false;",
+    test: vacuity,
+    name: "a field is never set",
+  },
+  {
+    what: "a property that checks members counts as forbidding them",
+    file: "src/analysis/forbidden-changes.ts",
+    right: 'if (result === "held") return false;',
+    wrong: "",
+    test: vacuity,
+    name: "looks them up",
+  },
+  {
+    what: "a mutant that makes a property vacuous in one configuration survives",
+    file: "src/mutants/routine.ts",
+    right: "by === undefined ? undefined :",
+    wrong: "true ? undefined :",
+    test: vacuity,
+    name: "no longer triggers",
+  },
+  {
+    what: "a guarantee that is turned off excused an added property of its name",
+    file: "src/verdict/gaps.ts",
+    right: 'record.reason === "turned-off" ? "off" :',
+    wrong: 'false ? "off" :',
+    test,
+    name: "a namesake is turned off",
+  },
   {
     what: "a property that the simulator had given up passed strictly",
     file: "src/verdict/verdict.ts",

@@ -6,7 +6,7 @@
 
 import { performance } from "node:perf_hooks";
 import { newTally, type Tally, tallying } from "../../define/continuations.ts";
-import { decides, isEmptyIn, type Span, setUnchangedVariables, spansOf, type Views } from "../../define/evaluate.ts";
+import { decides, isEmptyIn, type Span, spansOf, type Views, watchingVariables } from "../../define/evaluate.ts";
 import type { Origins } from "../../define/evidence.ts";
 import type { Evaluable } from "../../define/property.ts";
 import type { Projection, Read } from "../../define/system.ts";
@@ -333,11 +333,8 @@ export class Evaluator<State> {
     this.isStep = rows !== nextRows || base !== nextBase;
     const startedAt = performance.now();
     this.isEvaluating = true;
-    setUnchangedVariables(tracked.unchanged);
-    const hasDecided = tallying(tracked.continuations, () =>
-      decides(tracked.property, span, this.views, tracked.withheld),
-    );
-    setUnchangedVariables(undefined);
+    const decide = () => decides(tracked.property, span, this.views, tracked.withheld);
+    const hasDecided = watchingVariables(tracked.unchanged, () => tallying(tracked.continuations, decide));
     const isEmpty = tracked.isEmpty && isEmptyIn(tracked.property, this.views);
     // The property may have caught the exception.
     this.requireVisible();

@@ -6,7 +6,7 @@
 import { isPartial } from "../../analysis/conclusion.ts";
 import type { CheckResult, PropertyResult } from "../../analysis/result.ts";
 import { quoted } from "../../base/shell.ts";
-import { warningsIn } from "../../define/accepted-warnings.ts";
+import { warningsIn, withMoreWarnings } from "../../define/accepted-warnings.ts";
 import { addedTo, type Checkable } from "../../define/model.ts";
 import { reproduces } from "../../trace/reproduces.ts";
 
@@ -43,7 +43,10 @@ export function trialOf(model: Checkable, words: string, result: CheckResult): T
     }),
   );
   const findings = [...result.properties.filter(isAdded).map((each) => findingOf(model, each)), ...witnesses];
-  return { words, isPartial: isPartial(result), findings, warnings: warningsIn(result) };
+  // There is no job here that could settle the doubts.
+  const doubts = (result.basis?.doubts ?? []).flatMap(({ warning, isFatal }) => (isFatal ? [] : warning));
+  const warnings = warningsIn(withMoreWarnings(result, doubts, model.acceptWarnings));
+  return { words, isPartial: isPartial(result), findings, warnings };
 }
 
 function findingOf(model: Checkable, result: PropertyResult): TrialFinding {

@@ -4,9 +4,11 @@ import { performance } from "node:perf_hooks";
 import { doubtsAbout, type Sampled } from "../../analysis/doubts.ts";
 import { unacceptedStops } from "../../analysis/gaps.ts";
 import { withheldWarnings } from "../../analysis/lost-evidence.ts";
+import { markMisspelt } from "../../analysis/misspelt-fields.ts";
 import { Abandoned, pollingWith } from "../../base/long-work.ts";
 import { memoised } from "../../base/memo.ts";
 import { warning } from "../../base/warning.ts";
+import { dropRepeats, type Suspect } from "../../define/doubt.ts";
 import { WHOLE } from "../../define/evaluate.ts";
 import type { Checkable } from "../../define/model.ts";
 import { type Evaluable, hasSeveralSets, isEvaluable } from "../../define/property.ts";
@@ -267,23 +269,24 @@ export class CheckedWalk<State> {
   }
 
   /** Returns warnings about likely mistakes in the model that the runs have revealed. */
-  warnings(): readonly string[] {
+  warnings(): readonly Suspect[] {
     const { audit, walk, evaluator } = this;
     if (audit === undefined) return [];
     const { system } = walk;
     const ofAudit = audit.hasSampled ? [...audit.warnings(), ...(system.warnings?.(audit.valuesHad, false) ?? [])] : [];
-    if (!walk.hasStarted) return [...new Set(ofAudit)];
+    const sites = [this.definedAt, ...evaluator.properties.map(({ property }) => property.definedAt)];
+    if (!walk.hasStarted) return markMisspelt(ofAudit, sites);
     const undecided = evaluator.properties.filter(({ isDecided }) => !isDecided);
     const properties = [...undecided, ...this.progress.monitors].map(({ property }) => property);
     const stops = properties.flatMap((property) => unacceptedStops(system, property));
     const all = [
-      ...ofAudit,
-      ...doubtsAbout(this.sampled(), { system, definedAt: this.definedAt }),
+      ...markMisspelt(ofAudit, sites),
+      ...doubtsAbout(this.sampled(), { system, definedAt: this.definedAt }).suspects,
       ...withheldWarnings(undecided),
       ...undecided.flatMap(({ continuations }) => [...continuations.warnings]),
       ...stops.map((bound) => warning("bound-stops-time", [bound], `the bound ${bound} can stop time for all nodes`)),
     ];
-    return [...new Set(all)];
+    return dropRepeats(all);
   }
 
   /** Returns the witnesses and the unviolated properties, each with the last state and some earlier evaluations. */

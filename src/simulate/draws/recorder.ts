@@ -63,9 +63,9 @@ export class DrawRecorder<State> implements Recording<State> {
 
   endStretch(place: StretchPlace): Statistics {
     const { combination, instance, recorder, runs } = this.current;
-    if (runs === 0) return { coverage: NO_COVERAGE, warnings: [], thread: threadId, part: this.part };
+    if (runs === 0) return { coverage: NO_COVERAGE, warnings: [], seen: [], thread: threadId, part: this.part };
     // Each draw is another model, and has a recorder for which this is the first round.
-    const { coverage, warnings, part } = recorder.endStretch({ ...place, nth: 0 });
+    const { coverage, warnings, seen, part } = recorder.endStretch({ ...place, nth: 0 });
     this.part = joinedParts([this.part, part]);
     return {
       coverage,
@@ -74,6 +74,7 @@ export class DrawRecorder<State> implements Recording<State> {
         ...warnings,
         ...unknownIdle(instance.idle ?? [], instance.system.actions),
       ],
+      seen,
       thread: threadId,
       part: this.part,
       drawn: {

@@ -7,11 +7,13 @@
 import { NEVER_EVALUATED } from "../../analysis/conclusion.ts";
 import { vacuity } from "../../analysis/idle.ts";
 import { LOST_EVIDENCE } from "../../analysis/lost-evidence.ts";
+import { allEmptyAmong, examineCompanions, untriggeredAmong } from "../../analysis/unexercised.ts";
 import { sum } from "../../base/numbers.ts";
 import { located } from "../../base/site.ts";
-import { labelOf, type NamedWarning } from "../../base/warning.ts";
-import type { Warned } from "../../define/accepted-warnings.ts";
+import { labelOf, type NamedWarning, parseWarning } from "../../base/warning.ts";
+import { type Warned, withMoreWarnings } from "../../define/accepted-warnings.ts";
 import { NEVER_WAITED } from "../../define/continuations.ts";
+import { FACTS, joinFacts } from "../../define/doubt.ts";
 import type { DrawsResult } from "../../define/draws.ts";
 import { setToIn } from "../../define/instances.ts";
 import { NEVER_TRIGGERED } from "../../define/liveness.ts";
@@ -19,6 +21,7 @@ import type { StoppedTimer } from "../../define/system.ts";
 import { uncheckedAmong } from "../../define/unchecked.ts";
 import type { LimitKind } from "../../engine/limits.ts";
 import type { Basis } from "../../verdict/records.ts";
+import { divideSuspects, excuseAmong, hasAlternatives } from "../../verdict/vacuity.ts";
 import { isRefuted } from "../draws/refuted.ts";
 import { ROUND } from "../runner.ts";
 import { type Defined, type Inventory, unionOf } from "./inventory.ts";
@@ -64,7 +67,23 @@ export function resultOf(outline: Outline, totals: readonly RoundTotals[], parts
   const { warnings, namedWarnings, acceptedWarnings } = outline.warned;
   const sums = aggregate(outline, totals, joinedParts(parts));
   const { runs, steps, cut, failures, properties, witnesses, rounds, furthest } = sums;
-  const inconclusive = whyInconclusive(outline, sums);
+  const { part, doubts = [], seen: ofStates = [] } = outline.basis ?? {};
+  // Only a property that was not cut short by a failure has times.
+  const triggered = properties.filter(({ goalTimes, saysNothing }) => goalTimes && saysNothing === undefined);
+  const reached = witnesses.map(({ name, run }) => ({ name, reached: run !== undefined }));
+  const companions = examineCompanions(reached, outline.basis?.companions);
+  const seen = joinFacts([
+    ...ofStates,
+    ...companions.seen,
+    ...triggered.map(({ name }) => ({ properties: [name], facts: [FACTS.triggered(name)] })),
+  ]);
+  const mayWait = hasAlternatives(part) && expected === undefined;
+  const fatal = excuseAmong(
+    [...untriggeredAmong(properties), ...allEmptyAmong(properties), ...companions.doubts],
+    seen,
+    mayWait,
+  );
+  const inconclusive = whyInconclusive(outline, sums, fatal.excused);
   const isViolated = failures.length > 0;
   const unchecked = uncheckedAmong(skips, [...properties, ...witnesses]);
   const notIdle = rounds.actions.filter(({ isIdle, round }) => isIdle && round !== undefined);
@@ -94,7 +113,7 @@ export function resultOf(outline: Outline, totals: readonly RoundTotals[], parts
     ...(leavesOut.length > 0 && { leavesOut }),
     ...(unchecked.length > 0 && { unchecked }),
     ...(outline.assumedViews && { assumedViews: outline.assumedViews }),
-    basis: { ...outline.basis, skips },
+    basis: { ...outline.basis, skips, seen, doubts: [...doubts, ...fatal.doubts] },
     warnings,
     ...(namedWarnings && { namedWarnings }),
     ...(acceptedWarnings && { acceptedWarnings }),
@@ -202,6 +221,7 @@ export function decisiveFailures(expected: string | undefined, failures: readonl
 function whyInconclusive(
   { expected, stoppedTimers, durableRoles }: Outline,
   { runs, failures, properties, witnesses, rounds }: ReturnType<typeof aggregate>,
+  excused: readonly string[],
 ): SimulationInconclusive | undefined {
   if (decisiveFailures(expected, failures).length > 0) return undefined;
   if (rounds.stoppedBy !== undefined) return { kind: "limit", limit: rounds.stoppedBy };
@@ -209,10 +229,9 @@ function whyInconclusive(
   if (expected !== undefined) return { kind: "missed", property: expected };
   const cutOff = properties.filter(({ undecided }) => undecided !== undefined).map(({ name }) => name);
   if (cutOff.length > 0) return { kind: "cut off", properties: cutOff, witnesses: [], actions: [] };
-  const unmet = witnesses.filter(({ run }) => run === undefined).map(({ name }) => name);
-  unmet.push(...properties.filter(({ saysNothing }) => saysNothing !== undefined).map(({ name }) => name));
-  // As in `check`, the result is vacuous if every property quantified over an empty array.
-  if (properties.every(({ isEmpty }) => isEmpty)) unmet.push(...properties.map(({ name }) => name));
+  const vacuous = [...properties.filter(({ saysNothing }) => saysNothing !== undefined), ...allEmptyAmong(properties)];
+  const unreached = witnesses.filter(({ run }) => run === undefined);
+  const unmet = [...unreached, ...vacuous].map(({ name }) => name).filter((name) => !excused.includes(name));
   const never = rounds.actions.filter(({ isIdle, round }) => !isIdle && round === undefined).map(({ name }) => name);
   return unmet.length + never.length === 0 ? undefined : vacuity(unmet, never, stoppedTimers, durableRoles);
 }
@@ -246,6 +265,17 @@ function mergedWarnings(parts: readonly SimulationResult[], refuted: readonly st
   return { warnings, namedWarnings, acceptedWarnings: addedTo((warned) => warned.acceptedWarnings) };
 }
 
+/** Settles the doubts of the shards with the facts of all. The fatal ones follow from the merged properties. */
+function mergedDoubts(parts: readonly SimulationResult[], refuted: readonly string[]) {
+  const own = { ...parts[0]?.basis, seen: joinFacts(parts.flatMap(({ basis }) => basis?.seen ?? [])) };
+  const suspects = parts
+    .filter(({ shard, draws }) => shard.part === 1 || draws !== undefined)
+    .flatMap(({ basis }) => basis?.doubts ?? [])
+    .filter(({ isFatal, warning }) => !isFatal && !isRefuted(parseWarning(warning), refuted));
+  const { warnings, doubts } = divideSuspects(suspects, own, !hasAlternatives(own.part));
+  return { basis: { ...own, doubts }, warnings };
+}
+
 /**
  * Merges the results of different shards for the same model and seed. Saved failures are excluded (see
  * `withSavedRuns`).
@@ -265,10 +295,11 @@ export function merged(parts: readonly [SimulationResult, ...SimulationResult[]]
     leavesOut: runs > 0 ? leavesOut : undefined,
   }));
   const refuted = [...new Set(parts.flatMap(({ rounds }) => rounds.refuted ?? []))];
+  const { basis, warnings } = mergedDoubts(parts, refuted);
   const outline = {
     ...withLazySite(first),
     shard: { part: 1, of: 1 },
-    basis: first.basis,
+    basis,
     failures: parts.flatMap(({ failures }) => failures.filter(({ run }) => run > 0)),
     ...unionOf(inventories),
     draws: first.draws && parts.flatMap(({ draws }) => draws ?? []).reduce(addedTallies),
@@ -277,7 +308,7 @@ export function merged(parts: readonly [SimulationResult, ...SimulationResult[]]
     stoppedTimers: () => parts.flatMap((part) => vacuityIn(part)?.stoppedTimers ?? []),
     durableRoles: vacuityIn(first)?.durableRoles ?? [],
     refuted,
-    warned: mergedWarnings(parts, refuted),
+    warned: withMoreWarnings(mergedWarnings(parts, refuted), warnings, basis.acceptWarnings),
     withoutSimulator: parts.flatMap(({ withoutSimulator }) => withoutSimulator ?? [])[0],
     hasStoppedProbes: parts.some(({ hasStoppedTrials }) => hasStoppedTrials),
     engine: { threads: Math.max(...parts.map(({ engine }) => engine.threads)) },

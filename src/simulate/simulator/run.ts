@@ -4,7 +4,7 @@ import { Abandoned } from "../../base/long-work.ts";
 import { memoised } from "../../base/memo.ts";
 import { during } from "../../base/running.ts";
 import { newTally, tallying } from "../../define/continuations.ts";
-import { decides, labelOf, WHOLE } from "../../define/evaluate.ts";
+import { decides, labelOf, WHOLE, watchingVariables } from "../../define/evaluate.ts";
 import type { Address } from "../../define/event.ts";
 import type { Always, Evaluable, Outlook, Recovery, Sometimes } from "../../define/property.ts";
 import type { Read } from "../../define/system.ts";
@@ -29,6 +29,10 @@ const PATIENT = 4;
 
 /** All that determines a run. */
 export interface RunSettings<State> {
+  /** Receives the states in which the invariants were evaluated. They change afterwards. */
+  readonly onSample?: ((read: Read) => void) | undefined;
+  /** Returns the variables that the mapping of a refinement has not changed yet. */
+  readonly unchangedOf?: (property: Evaluable<State>) => Set<string>;
   readonly seed: number;
   /** So many of its first steps are careful (live-system.ts). */
   readonly carefulSteps: number;
@@ -199,13 +203,14 @@ export class SimulatedRun<State> {
     const hasInvariants = past === undefined || this.random.oneIn(WITH_INVARIANTS);
     const seemsBroken = (property: Evaluable<State>) => {
       if (property.kind !== "step") return hasInvariants && property.check(after) !== undefined;
+      if (past === undefined) return false;
+      const finding = watchingVariables(this.settings.unchangedOf?.(property), () => property.check(before!, after));
       // A step property does not apply if nothing that it reads has changed, which takes tracked reads to tell.
-      return (
-        past !== undefined && property.check(before!, after) !== undefined && this.decides(property, past, present)
-      );
+      return finding !== undefined && this.decides(property, past, present);
     };
     const property = safety.find((each) => this.blaming(each, () => seemsBroken(each)));
     if (property !== undefined) this.suspicion = { property };
+    else if (hasInvariants) this.settings.onSample?.(present);
     for (const witness of hasInvariants ? witnesses : [])
       if (!this.reached.has(witness) && this.blaming(witness, () => witness.check(after)))
         this.reached.set(witness, this.length);

@@ -7,6 +7,7 @@ import {
   defineNode,
   flag,
   integer,
+  leadsTo,
   type Property,
   step,
   violation,
@@ -124,3 +125,15 @@ export const solo = logModel({
       },
     }) as never,
 });
+
+const countIn = ({ nodes }: State) => nodes.counter[0]?.count ?? 0;
+const late = leadsTo<State>(
+  "late",
+  (state) => countIn(state) > 9,
+  (state) => countIn(state) > 99,
+  { where: ({ limit }) => limit < 5 },
+);
+export const untriggered = counting("untriggered", [SEARCH, LARGE], () => [
+  late,
+  rule("natural", (count) => count >= 0),
+]);

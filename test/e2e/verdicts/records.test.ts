@@ -101,3 +101,19 @@ test("a shard does not say that the job has passed", async () => {
   const { code, stdout } = await checking("configured", " --shard 1/2");
   expect([code, stdout.includes("PASS"), stdout.includes("SHARD DONE")]).toEqual([0, false, true]);
 });
+
+test("an added property that applies nowhere is refused, although a namesake is turned off", async () => {
+  const { folder, synod } = projectWith({});
+  const property = 'always("gc-safety", () => undefined, { where: ({ servers }) => servers > 9 })';
+  writeFileSync(
+    join(folder, "added.ts"),
+    `import { always } from "synod";\nexport const all = [${property}, always("other", () => undefined)];`,
+  );
+  const { code, stderr } = await synod("check paxos/burst --with added.ts --strict");
+  expect([code, stderr]).toEqual([2, expect.stringContaining("nothing has checked gc-safety")]);
+});
+
+test("--property leaves out the configurations without the property, but is still the whole job", async () => {
+  expect((await checking("untriggered", " --property late")).code).toBe(3);
+  expect((await checking("untriggered", "/")).code).toBe(0);
+});

@@ -1,7 +1,9 @@
 /** The cases of the test of verdicts, and what each must give. Nothing here asks Synod. */
+
 import type { SynodMatchers } from "synod/vitest";
 import type { CommandName } from "../../../src/commands/shared/cli/options.ts";
 import { Random } from "../../../src/walk/random.ts";
+import { type Exercise, SUBJECTS } from "./exercise-model.ts";
 import { DEFECTS, KINDS, METHODS, NODES, OPTIONS, type Shape } from "./model.ts";
 
 /** Each way into Synod has its routes here, or none if it gives no verdict on a job. */
@@ -141,4 +143,41 @@ export function sampleOf(seed: number): Case[] {
     for (const pair of best.pairs) open.delete(pair);
   }
   return sample;
+}
+
+const OF_ONE_CONFIGURATION = ["a named configuration", "--set", "toHold"] as const;
+const OF_THE_JOB = [
+  "check",
+  "diagrams",
+  "two workers",
+  "--with",
+  "--property",
+  "--full",
+  "shards",
+  "testModel",
+] as const;
+
+export interface ExerciseCase extends Exercise {
+  readonly route: (typeof OF_ONE_CONFIGURATION)[number] | (typeof OF_THE_JOB)[number];
+}
+
+/** Takes each subject through each route. The methods, and whether it is exercised, take turns. */
+export function exerciseCases(): ExerciseCase[] {
+  const methods = ["search", "declared runs", "drawn runs"] as const;
+  return (Object.keys(SUBJECTS) as Exercise["subject"][]).flatMap((subject, row) =>
+    [...OF_THE_JOB, ...OF_ONE_CONFIGURATION].map((route, column) => ({
+      subject,
+      route,
+      exercisedBy: (row + column) % 2 === 0 ? "target" : "nothing",
+      // Random runs skip `possible`, and an engine is an option of searches.
+      method: subject === "possible" || route === "diagrams" ? "search" : (methods[(row + column) % 3] ?? "search"),
+    })),
+  );
+}
+
+export function expectedOfExercise({ subject, exercisedBy, route }: ExerciseCase): Expected {
+  if (OF_ONE_CONFIGURATION.some((each) => each === route)) return "passes, and names it";
+  if (exercisedBy === "target") return "passes";
+  // A check in which no property has a member has examined nothing.
+  return route === "--property" && subject.endsWith("Each") ? "vacuous" : SUBJECTS[subject].otherwise;
 }

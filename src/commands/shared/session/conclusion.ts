@@ -1,10 +1,10 @@
 /** Asks for the verdict on the outcomes of a command. */
 import { parseWarning } from "../../../base/warning.ts";
-import { acceptedIn, warningsIn } from "../../../define/accepted-warnings.ts";
+import { acceptedIn, howToAccept, triaged, warningsIn } from "../../../define/accepted-warnings.ts";
 import type { Chosen } from "../../../job/chosen.ts";
 import { type AnyOutcome, isFound, ledgerOf } from "../../../report/run.ts";
 import type { Ledger } from "../../../verdict/records.ts";
-import { type CheckedJob, type JobVerdict, verdictOf, withGaps } from "../../../verdict/verdict.ts";
+import { type CheckedJob, type JobVerdict, openWarningsOf, verdictOf, withGaps } from "../../../verdict/verdict.ts";
 import { groupsOf } from "../loading/selection.ts";
 
 export interface Conclusion extends Omit<JobVerdict, "gaps"> {
@@ -14,6 +14,8 @@ export interface Conclusion extends Omit<JobVerdict, "gaps"> {
   readonly added: readonly string[];
   /** The others, each with the reason why its model accepts it. */
   readonly accepted: readonly string[];
+  /** What to do about those that no configuration has exercised. */
+  readonly advice: string | undefined;
 }
 
 export function concluded(
@@ -40,7 +42,14 @@ export function concluded(
     for (const each of acceptedIn(result)) if (!acceptedIn(outcome.result).includes(each)) accepted.add(each);
     return { ...outcome, result } as AnyOutcome;
   });
-  return { ...verdict, outcomes: amended, added, accepted: [...accepted] };
+  const doubts = verdict.gaps.filter(({ isDoubt }) => isDoubt).flatMap(openWarningsOf);
+  return {
+    ...verdict,
+    outcomes: amended,
+    added,
+    accepted: [...accepted],
+    advice: howToAccept(triaged(doubts, undefined)),
+  };
 }
 
 /** Such a warning begins with the path of its trace, which says more than the name of a configuration. */

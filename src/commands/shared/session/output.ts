@@ -134,11 +134,14 @@ export class Printer {
   }
 
   /** Prints the warnings on what the job as a whole has not checked. */
-  gaps(warnings: readonly string[], accepted: readonly string[] = []): void {
+  gaps(warnings: readonly string[], accepted: readonly string[] = [], advice = ""): void {
     const { width, style } = this.layout;
     const texts = warnings.map((each) => `warning: ${printable(each, 1000)}`);
     const notes = this.options.quiet ? [] : accepted.map((each) => `accepted warning: ${printable(each, 1000)}`);
-    const lines = [...indented(texts, width, style.yellow, 0), ...indented(notes, width, style.dim, 0)];
+    const lines = [
+      ...indented(texts, width, style.yellow, 0),
+      ...indented([printable(advice, 1000), ...notes], width, style.dim, 0),
+    ];
     this.print(lines.join("\n"), "block");
   }
 
