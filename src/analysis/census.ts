@@ -5,6 +5,7 @@
  */
 
 import { memoised } from "../base/memo.ts";
+import { filesIn, isOwnFile } from "../base/site.ts";
 import { FACTS, type SeenFacts } from "../define/doubt.ts";
 import { isEmptyIn } from "../define/evaluate.ts";
 import { roleOf } from "../define/event.ts";
@@ -89,12 +90,22 @@ function viewsOf<State>(property: Property<State>): Viewed["view"][] {
   return parts?.flatMap(viewsOf) ?? [viewedBy(property)?.view ?? wholeState];
 }
 
+function ownViewsOf<State>(property: Property<State>): Viewed["view"][] {
+  const views = viewsOf(property).filter((view) => view !== wholeState);
+  return views.length > 0 && (property.isAdded || filesIn(property.definedAt).slice(0, 1).some(isOwnFile)) ? views : [];
+}
+
 export class Census<State> {
   private readonly system: System<State>;
   private readonly names: readonly string[];
   /** There is none for an inbox or a budget. */
   private readonly tallies: readonly (ComponentTally | undefined)[];
   private readonly views = new Map<Viewed["view"], { readonly properties: string[]; readonly tree: FieldTree }>();
+  /**
+   * A view may select by values, so it can have a new path even if no component has one. Looking at it in every state
+   * is slow, and is done only for the user's properties.
+   */
+  private readonly ownViews: ReadonlySet<Viewed["view"]>;
   /** The per-member properties that have had no member yet. */
   private readonly empty: Set<Evaluable<State>>;
   private readonly others: Set<string>;
@@ -111,6 +122,7 @@ export class Census<State> {
     for (const property of properties)
       for (const view of viewsOf(property))
         memoised(this.views, view, () => ({ properties: [], tree: newTree() })).properties.push(property.name);
+    this.ownViews = new Set(properties.flatMap(ownViewsOf));
     this.empty = new Set(properties.filter(isEvaluable).filter((each) => "each" in each && each.each !== undefined));
     this.others = new Set(system.handledTypes?.map(FACTS.message));
   }
@@ -125,11 +137,9 @@ export class Census<State> {
     let isNew = false;
     for (const component of fresh)
       if (this.watches(component)) isNew = this.noteValue(component, read(component)) || isNew;
-    const hasOwnViews = this.views.size > Number(this.views.has(wholeState));
-    if (!isNew && !hasOwnViews && this.empty.size === 0) return;
+    if (!isNew && this.ownViews.size === 0 && this.empty.size === 0) return;
     const state = this.system.state(read, "snapshot");
-    // A view may select by values, so it can have a new path even if no component has one.
-    this.noteViews(state, (view) => isNew || view !== wholeState);
+    this.noteViews(state, (view) => isNew || this.ownViews.has(view));
     for (const property of this.empty)
       attempt(() => {
         if (isEmptyIn(property, { before: state, after: state })) return;
