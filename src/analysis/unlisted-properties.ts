@@ -39,7 +39,7 @@ const hasList = (file: string): boolean =>
   /^invariants\.[mc]?[jt]s$/.test(basename(file)) && /^export const invariants\b/m.test(textOf(file));
 
 /** Each step costs more than the one before, and most models leave nothing for the second. */
-function findUnlisted<State>({ definedAt, parameters }: Checkable<State>, listed: readonly Named[]): Unlisted[] {
+function findUnlisted<State>({ definedAt }: Checkable<State>, listed: readonly Named[]): Unlisted[] {
   const missing = findMissing(definedAt, listed);
   if (missing.length === 0) return [];
 
@@ -60,8 +60,6 @@ function findUnlisted<State>({ definedAt, parameters }: Checkable<State>, listed
   const elsewhere = models.flatMap((each) =>
     [...each.configurations, {}].flatMap((wanted) => orUndefined(() => each.listProperties(wanted)) ?? []),
   );
-  // A `build` may set a variable of its module, which must again have the value for the model that is checked.
-  orUndefined(() => models.find((each) => each.definedAt === definedAt)?.listProperties(parameters));
   return findUnused([...listed, ...elsewhere]);
 }
 

@@ -15,7 +15,6 @@ import { SECOND } from "../engine/costs.ts";
 import { settleBySearch } from "../saved/coverage.ts";
 import type { SavedFailure } from "../saved/load.ts";
 import type { ReplayOutcome, Surroundings } from "../saved/outcome.ts";
-import type { ResolvedFailure } from "../saved/resolve.ts";
 import type { Trace } from "../trace/trace-file.ts";
 import type { Chosen } from "./chosen.ts";
 import { narrowed } from "./only-properties.ts";
@@ -66,13 +65,13 @@ export async function searchForSavedBugs(
   subject: SearchSubject,
   outcomes: readonly ReplayOutcome[],
   uncovered: readonly ReplayOutcome[],
-  saved: readonly ResolvedFailure[],
+  saved: readonly SavedFailure[],
   options: CheckOptions,
 ): Promise<SavedBugSearch> {
   const open = uncovered.flatMap((replayed) => {
     const failure = saved.find(({ path }) => path === replayed.path);
     // A run that was saved without a failure has no fix to confirm.
-    if (failure === undefined || failure.trace.wasFine || failure.isLeftToSearch) return [];
+    if (failure === undefined || failure.trace.wasFine) return [];
     // The replay has found the name that the property has now.
     return { replayed, failure: { ...failure, trace: { ...failure.trace, property: replayed.property } } };
   });

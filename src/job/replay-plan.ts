@@ -5,12 +5,11 @@
 
 import { unlessThrown } from "../base/unless-thrown.ts";
 import { baseOf } from "../define/configuration.ts";
-import { isRoutine } from "../define/exercises.ts";
-import { type Checkable, listAddedNames, type Model } from "../define/model.ts";
+import { type Checkable, listAddedNames } from "../define/model.ts";
 import { drawingOfTrace } from "../saved/drawn-traces.ts";
 import type { SavedFailure } from "../saved/load.ts";
-import { listModelFiles } from "../saved/origin.ts";
-import { agreesWith, buildForTrace, completeParameters, findConfigurations, isAbout } from "../saved/parameters.ts";
+import { findModelFiles, type ModelFiles } from "../saved/origin.ts";
+import { agreesWith, buildForTrace, completeParameters, isAbout } from "../saved/parameters.ts";
 import {
   type ModelSelection,
   type OwnerlessFailure,
@@ -21,7 +20,7 @@ import {
 import { failsUnderNewName, isSelected, nameForSelection } from "../saved/selected.ts";
 import type { Trace } from "../trace/trace-file.ts";
 import { type Chosen, type Entry, hasRuns } from "./chosen.ts";
-import { hasSettings, type Job } from "./job.ts";
+import type { Job } from "./job.ts";
 import { narrowed } from "./only-properties.ts";
 import type { JobOptions } from "./options.ts";
 
@@ -60,14 +59,11 @@ export function planReplays(
       model.modelName === baseOf(failure.trace.model) && file === failure.modelFile;
     const owner = models.find(isOwner);
     const configurations = chosen.filter(({ file }) => file === failure.modelFile);
-    const [{ model } = {}] = configurations.flatMap(({ entry }) => (entry && isOwner(entry) ? entry : []));
-    const isLeft = model !== undefined && isLeftToSearch(model, failure.trace, configurations, request);
-    const marked = { ...failure, ...(isLeft && { isLeftToSearch: true as const }) };
     const isTaken = replays.some((each) => each.replays?.path === failure.path);
-    const replay = owner && !isTaken ? planOwnReplay(owner, marked, configurations, request) : undefined;
-    if (replay === undefined) return marked;
+    const replay = owner && !isTaken ? planOwnReplay(owner, failure, configurations, request) : undefined;
+    if (replay === undefined) return failure;
     replays.push(replay);
-    return { ...marked, isReplayedApart: true };
+    return { ...failure, isReplayedApart: true };
   });
   const wanted = ownerless.filter(({ trace }) => isSelected(trace, options.properties));
   return { saved, replays: [...replays, ...wanted.map(planWithoutModel)], ofOtherFiles };
@@ -75,10 +71,10 @@ export function planReplays(
 
 function listSelectedModels(chosen: readonly Chosen[], models: readonly Entry[], request: ReplayRequest) {
   const select = (name: string, file: string | undefined, build: SelectedModel["build"]): SelectedModel => {
-    let files: readonly string[] | undefined;
+    let files: ModelFiles | undefined;
     const exporting = file === undefined ? (request.listedFiles ?? []) : [file];
-    const findFiles = () => listModelFiles(name, () => build({}), exporting, request.folder);
-    return { name, file, build, listFiles: () => (files ??= findFiles()) };
+    const findFiles = () => (files ??= findModelFiles(name, () => build({}), exporting, request.folder));
+    return { name, file, build, findFiles };
   };
   const ofModel = ({ model, file }: Entry) =>
     select(model.modelName, file, (values) => {
@@ -89,13 +85,6 @@ function listSelectedModels(chosen: readonly Chosen[], models: readonly Entry[],
     entry === undefined ? select(baseOf(name), file, whole) : ofModel(entry);
   const all = [...models.map(ofModel), ...chosen.map(ofConfiguration)];
   return all.filter((each, at) => all.findIndex(({ name, file }) => name === each.name && file === each.file) === at);
-}
-
-/** Returns whether a plain `synod check` searches the parameters of a trace, and this job makes only random runs. */
-function isLeftToSearch(model: Model, trace: Trace, configurations: readonly Chosen[], request: ReplayRequest) {
-  if (hasSettings(request.options) || (!request.isSimulation && !configurations.every(hasRuns))) return false;
-  const own = findConfigurations(model, completeParameters(model, trace).trace);
-  return own.some((each) => isRoutine(each) && each.runs === undefined);
 }
 
 /** Returns undefined if the configurations replay the failure, or the options leave it out. */
@@ -155,22 +144,41 @@ function planWithoutModel(failure: OwnerlessFailure): Chosen {
   const build = (): Checkable => {
     throw new Error(`${failure.path} has no model`);
   };
-  const { name = baseOf(failure.trace.model), file } = failure.suspect ?? {};
+  const { name = baseOf(failure.trace.model), file } = failure.beside ?? {};
   return { name: nameOfReplay(name, failure), file, about: ["", "a saved failure"], replays: failure, build };
 }
 
 const nameOfReplay = (model: string, { path }: SavedFailure): string => `${model}/${path.replaceAll("\\", "/")}`;
 
 /**
- * Lets the configurations answer for the replays, where a report has no place for results of their own. A model that
- * has no sound configuration among them is not checked, and neither are its saved failures.
+ * Gives each replay to a configuration of its model, where a report has no place for results of their own. If there is
+ * none, the model is not checked, and another configuration only names its saved failures.
  */
 export function attachReplays(chosen: readonly Chosen[], replays: readonly Chosen[]): Chosen[] {
   const sound = chosen.filter(({ outline }) => outline?.expect === undefined);
-  function findHost({ name, file, replays: failure }: Chosen): Chosen | undefined {
-    const own = sound.filter((each) => baseOf(each.name) === baseOf(name) && each.file === file);
-    const isOwnerless = failure !== undefined && "outcome" in failure;
-    return own.find((each) => each.name === failure?.trace.model) ?? own[0] ?? (isOwnerless ? sound[0] : undefined);
-  }
-  return chosen.map((each) => ({ ...each, alsoReplays: replays.filter((replay) => findHost(replay) === each) }));
+  const attached = replays.map((replay) => {
+    const own = sound.filter(({ name, file }) => baseOf(name) === baseOf(replay.name) && file === replay.file);
+    const to = own.find(({ name }) => name === replay.replays?.trace.model) ?? own[0];
+    return to === undefined ? { to: sound[0] ?? chosen[0], replay: leaveUntried(replay) } : { to, replay };
+  });
+  return chosen.map((each) => ({
+    ...each,
+    alsoReplays: attached.flatMap(({ to, replay }) => (to === each ? replay : [])),
+  }));
+}
+
+function leaveUntried(replay: Chosen): Chosen {
+  const failure = replay.replays;
+  if (failure === undefined || "outcome" in failure) return replay;
+  const { path, trace } = failure;
+  const reason = `no configuration of ${baseOf(trace.model)} is selected`;
+  const outcome = {
+    path,
+    property: trace.property,
+    outcome: "lost",
+    reason,
+    isUntried: true,
+    isOptional: true,
+  } as const;
+  return { ...replay, replays: { path, trace, outcome } };
 }

@@ -26,7 +26,7 @@ import type { JobOptions } from "./options.ts";
 
 export type SearchAnswer = Pick<Checked, "result" | "gone">;
 
-export const savedFailuresOf = ({ name, file }: Chosen, saved: readonly ResolvedFailure[]): ResolvedFailure[] =>
+export const selectOwnFailures = ({ name, file }: Chosen, saved: readonly ResolvedFailure[]): ResolvedFailure[] =>
   saved.filter(({ trace, modelFile }) => baseOf(trace.model) === baseOf(name) && modelFile === file);
 
 /** Replays the saved failures that have the parameters of a configuration. */
@@ -69,7 +69,7 @@ function describeRefusal({ path, trace }: SavedFailure, thrown: unknown): Unrepl
 export async function settleBesideRuns(
   chosen: Chosen,
   outcomes: readonly ReplayOutcome[],
-  own: readonly ResolvedFailure[],
+  own: readonly SavedFailure[],
   options: JobOptions,
   limits: CheckOptions,
 ): Promise<readonly ReplayOutcome[]> {
@@ -104,25 +104,27 @@ export async function checkSavedFailure(
     if (!(thrown instanceof SynodError) || thrown.kind !== "badParameter") throw thrown;
     return conclude({ parameters }, { ...describeRefusal(failure, thrown), hasNoModel: true });
   }
-  const [replayed = describeSkipped(failure, model)] = replayWithin(limits, () => replayMatching(model, [failure]));
+  const [replayed] = replayWithin(limits, () => replayMatching(model, [failure]));
+  if (replayed === undefined) return conclude(model, describeSkipped(failure, model));
   if (replayed.outcome === "fails") return conclude(model, replayed);
-  // A search with parameters that are in doubt would settle nothing.
-  const open = replayed.outcome === "lost" && replayed.reason === CHANGED ? [] : [replayed];
   const subject = { name, buildFor: build, buildDraws };
-  const { gone, found } = await searchForSavedBugs(subject, [replayed], open, [failure], limits);
+  const { gone, found } = await searchForSavedBugs(subject, [replayed], [replayed], [failure], limits);
   if (found !== undefined) return { result: found.result, gone: [] };
   const [qualified = replayed] = qualifyOutcomes(gone, [failure]);
   return conclude(model, qualified);
 }
-
-const CHANGED = "the parameters of the model have changed";
 
 /** `replayMatching` leaves out a trace that never failed, and one whose parameters are in doubt. */
 function describeSkipped({ path, trace }: SavedFailure, { parameters }: Checkable): ReplayOutcome {
   const known = { path, property: trace.property };
   if (trace.wasFine) return { ...known, outcome: "fixed" };
   const names = namesOnlyIn(trace.parameters, parameters).join(" and ");
-  return { ...known, outcome: "lost", reason: CHANGED, missing: `the parameter ${names}` };
+  return {
+    ...known,
+    outcome: "lost",
+    reason: "the parameters of the model have changed",
+    missing: `the parameter ${names}`,
+  };
 }
 
 /** Checks the saved failures that a configuration answers for, although they do not have its parameters. */

@@ -99,13 +99,19 @@ function candidatesFor(importer: string, specifier: string): string[] {
   return [path.replace(/\.([mc]?)js$/, ".$1ts"), path, ...completed];
 }
 
-/** Returns some files, and all that they import directly or indirectly, as far as they are wanted. */
-export function withImports(files: readonly string[], isWanted: (file: string) => boolean): string[] {
+type FileTest = (file: string) => boolean;
+
+/** Returns some files, and all that they import directly or indirectly, as far as they are wanted and followed. */
+export function withImports(files: readonly string[], isWanted: FileTest, isFollowed: FileTest = () => true): string[] {
   const found = new Set(files.filter(isWanted));
-  for (const file of found) for (const imported of importsOf(file).filter(isWanted)) found.add(imported);
+  for (const file of found)
+    if (isFollowed(file)) for (const imported of importsOf(file).filter(isWanted)) found.add(imported);
   return [...found];
 }
 
 /** Returns whether a name occurs in a text as a whole word. Most files can thus be ruled out without parsing them. */
 export const mentions = (text: string, name: string): boolean =>
   text.includes(name) && text.split(/[^\p{ID_Continue}$]+/u).includes(name);
+
+/** A file without a match creates no model, unless it calls a function of the user's that does. */
+export const DEFINES_MODEL = /\b(defineModel|logModel)\b/;

@@ -4,7 +4,7 @@ import { isPartial } from "../analysis/conclusion.ts";
 import { type CheckResult, isUnfinished } from "../analysis/result.ts";
 import type { Checkable } from "../define/model.ts";
 import type { SavedFailure } from "./load.ts";
-import type { ReplayOutcome, Unreplayed } from "./outcome.ts";
+import type { ReplayOutcome } from "./outcome.ts";
 import { faultsWithoutBudget } from "./renamed.ts";
 
 /**
@@ -24,7 +24,7 @@ export function settleBySearch(
     if (each.outcome !== "lost" || (trace && faultsWithoutBudget(system, trace).length > 0)) return each;
     if (hasHeld(result, property)) return { path, property, outcome: "fixed" };
     // A search shows any exception, and any violation of a property that has only been renamed.
-    const needsNoProperty = trace?.verdict === "step threw" || (lacksProperty(each) && trace?.with === undefined);
+    const needsNoProperty = trace?.verdict === "step threw" || (each.lacksProperty && trace?.with === undefined);
     return needsNoProperty && !isUnfinished(result) ? { ...each, isCovered: true } : each;
   });
 }
@@ -39,5 +39,3 @@ export function listUncovered(result: CheckResult, outcomes: readonly ReplayOutc
 
 const hasHeld = ({ properties }: CheckResult, property: string): boolean =>
   properties.some(({ name, status }) => name === property && status === "held");
-
-export const lacksProperty = ({ missing, property }: Unreplayed): boolean => missing === `the property ${property}`;

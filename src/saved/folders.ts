@@ -29,6 +29,10 @@ function projectOf(start: string): string {
   return dirname([nearest, ...outer].find(listsOwnModels) ?? nearest);
 }
 
+/** Returns the model files that the project of a file lists. */
+export const listProjectModelFiles = (file: string): string[] =>
+  modelsListedBy(join(projectOf(dirname(file)), "package.json"));
+
 function modelsListedBy(manifest: string): string[] {
   try {
     const { synod } = jsonIn(manifest) as { readonly synod?: { readonly models?: string | string[] } };
@@ -47,19 +51,20 @@ function upToProject(start: string, project = projectOf(start)): string[] {
 /** A folder that may contain `traces/`. */
 export interface Home {
   readonly folder: string;
-  /** Whether Synod expects traces here. Elsewhere, a folder of that name may well hold something else. */
-  readonly isUsual: boolean;
+  /** Whether Synod saves traces here. Elsewhere, a folder of that name may well hold something else. */
+  readonly isExpected: boolean;
 }
 
 /** `files` define the models, or test them. Those of an installed package say nothing about the project. */
 export function findHomes(workingFolder: string, files: readonly string[]): Home[] {
   const own = files.map((file) => resolve(workingFolder, file)).filter((file) => !isInstalled(file));
   const starts = [resolve(workingFolder), ...own.map(dirname).filter((folder) => hasManifest(projectOf(folder)))];
-  const isUsual = (folder: string) => folder === starts[0] || modelsListedBy(join(folder, "package.json")).length > 0;
+  const isExpected = (folder: string) =>
+    folder === starts[0] || modelsListedBy(join(folder, "package.json")).length > 0;
   const folders = new Set(starts.flatMap((start) => upToProject(start)));
   // The traces in the output folder are those of every recent failure, which nobody has chosen to keep.
-  const homes = [...folders].filter((folder) => isUsual(folder) || basename(folder) !== "reports");
-  return homes.map((folder) => ({ folder, isUsual: isUsual(folder) }));
+  const homes = [...folders].filter((folder) => isExpected(folder) || basename(folder) !== "reports");
+  return homes.map((folder) => ({ folder, isExpected: isExpected(folder) }));
 }
 
 const isInstalled = (file: string): boolean => /[\\/]node_modules[\\/]/.test(file);

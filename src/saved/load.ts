@@ -3,6 +3,7 @@
 import { type Dirent, readdirSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { SynodError } from "../errors.ts";
+import { textOf } from "../rewrite/source-files.ts";
 import { readTrace, type Trace } from "../trace/trace-file.ts";
 import { findHomes, type Home, rebaseTrace, SAVED_FOLDER } from "./folders.ts";
 
@@ -42,8 +43,12 @@ function loadTraces(workingFolder: string, files: readonly string[], onError: On
 
 function loadFromHome(home: Home, workingFolder: string, onError: OnError): SavedFailure[] {
   const folder = relative(workingFolder, join(home.folder, SAVED_FOLDER));
-  const names = listJsonFiles(resolve(workingFolder, folder));
-  if (names.length > MOST_TRACES && home.isUsual) {
+  // Where Synod does not save traces itself, another tool may keep its own.
+  const isTrace = (name: string) =>
+    (home.isExpected && dirname(name) === ".") ||
+    textOf(resolve(workingFolder, folder, name)).includes('"formatVersion"');
+  const names = listJsonFiles(resolve(workingFolder, folder)).filter(isTrace);
+  if (names.length > MOST_TRACES) {
     const problem = `${folder} has more than ${MOST_TRACES} traces: only the first ${MOST_TRACES} are replayed`;
     onError(new SynodError("tooLarge", problem));
   }
@@ -52,8 +57,7 @@ function loadFromHome(home: Home, workingFolder: string, onError: OnError): Save
     try {
       return [{ path, trace: rebaseTrace(readTrace(resolve(workingFolder, path)), home.folder, workingFolder) }];
     } catch (failure) {
-      const mayBeOfOtherTool = !home.isUsual || dirname(name) !== ".";
-      if (!mayBeOfOtherTool || !(failure instanceof SynodError) || failure.kind !== "traceFormat") onError(failure);
+      onError(failure);
       return [];
     }
   });

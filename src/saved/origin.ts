@@ -10,8 +10,9 @@ import { unlessThrown } from "../base/unless-thrown.ts";
 import { baseOf } from "../define/configuration.ts";
 import { loaded } from "../define/created.ts";
 import type { Checkable } from "../define/model.ts";
-import { withImports } from "../rewrite/source-files.ts";
+import { DEFINES_MODEL, textOf, withImports } from "../rewrite/source-files.ts";
 import type { Trace } from "../trace/trace-file.ts";
+import { listProjectModelFiles } from "./folders.ts";
 import { namesOnlyIn, usesKnownNodes } from "./renamed.ts";
 
 type Located = Pick<Checkable, "definedAt" | "addedAt">;
@@ -27,11 +28,18 @@ const listDefiningFiles = ({ definedAt, addedAt }: Located): string[] => [
   ...listOwnFiles(addedAt),
 ];
 
-/** Returns the files by which a model is known: those that define it, and then those that are said to export it. */
-export function listModelFiles(name: string, build: () => Located, exporting: readonly string[], folder: string) {
+/** The files by which a model is known. */
+export interface ModelFiles {
+  /** Those of the user's that have created it, or else the file of a bundled model. The outermost one comes last. */
+  readonly defining: readonly string[];
+  /** Those that the command line or package.json names. They may export other models too. */
+  readonly exporting: readonly string[];
+}
+
+export function findModelFiles(name: string, build: () => Located, exporting: readonly string[], folder: string) {
   const defining = unlessThrown(() => listDefiningFiles(build())) ?? [];
   const bundled = defining.length === 0 ? shippedFile(folder, name) : undefined;
-  return [...defining, ...(bundled === undefined ? [] : [bundled]), ...exporting];
+  return { defining: bundled === undefined ? defining : [bundled], exporting } satisfies ModelFiles;
 }
 
 /** Returns what a trace of the model records as `definedIn`. */
@@ -44,29 +52,42 @@ export function findDefiningFile(model: Located, folder: string): string | undef
  * Returns whether a trace comes from another model than the one with the given `files`. If its own file is gone, the
  * model may have moved.
  */
-export function isOfOtherFile(trace: Trace, files: readonly string[], folder: string): boolean {
+export function isOfOtherFile(trace: Trace, { defining, exporting }: ModelFiles, folder: string): boolean {
   const origin = trace.definedIn ?? trace.file;
   if (origin === undefined || !existsSync(resolve(folder, origin))) return false;
-  // Earlier releases recorded only the file on the command line, which may merely re-export the model.
-  const imported = trace.definedIn === undefined ? withImports([resolve(folder, origin)], isOwnFile) : [];
-  return ![trace.file, trace.definedIn, ...imported].some((file) => isAmong(file, files, folder));
+  if (isAmong(origin, defining, folder) || isAmong(trace.file, [...defining, ...exporting], folder)) return false;
+  // The model may have moved behind a re-export. Earlier releases record only the file that has passed it on.
+  const passesModelOn = (file: string) =>
+    !DEFINES_MODEL.test(textOf(file)) && (trace.definedIn === undefined || RE_EXPORTS.test(textOf(file)));
+  const reached = withImports([resolve(folder, origin)], isOwnFile, passesModelOn);
+  return !reached.some((file) => isAmong(file, defining.slice(-1), folder));
 }
+
+const RE_EXPORTS = /\bexport\s[^;=(]*\bfrom\b/;
 
 /** Returns whether a model with the given `files` may have saved a trace that has another name. */
-export function mayBeRenamed(trace: Trace, files: readonly string[], folder: string, build: () => Checkable): boolean {
+export function mayBeRenamed(trace: Trace, files: ModelFiles, folder: string, build: () => Checkable): boolean {
   const { definedIn, file } = trace;
   const name = baseOf(trace.model);
-  if (definedIn !== undefined && isAmong(definedIn, files, folder))
-    return !isModelDefinedIn(realPathOf(folder, definedIn), name);
-  if (isModelDefined(name)) return false;
-  if (isAmong(file, files, folder)) return true;
-  return !isOfOtherFile(trace, files, folder) && unlessThrown(() => fits(trace, build())) === true;
+  if (definedIn !== undefined && isAmong(definedIn, files.defining, folder))
+    return !isModelDefinedBy(definedIn, name, folder);
+  if (mayExistElsewhere(name, files, folder) || isOfOtherFile(trace, files, folder)) return false;
+  return (
+    isAmong(file, [...files.defining, ...files.exporting], folder) || unlessThrown(() => fits(trace, build())) === true
+  );
 }
 
-export const isModelDefined = (name: string): boolean => loaded.models.some((model) => model.name === name);
+function isModelDefinedBy(file: string, name: string, folder: string): boolean {
+  return loaded.models.some((model) => model.name === name && isAmong(file, listDefiningFiles(model), folder));
+}
 
-function isModelDefinedIn(file: string, name: string): boolean {
-  return loaded.models.some((model) => model.name === name && listDefiningFiles(model).includes(file));
+/** A test loads only some of the project's models, so this looks for the name in the source of the others. */
+function mayExistElsewhere(name: string, { defining }: ModelFiles, folder: string): boolean {
+  if (loaded.models.some((model) => model.name === name)) return true;
+  const own = defining.map((file) => realPathOf(folder, file));
+  if (!own.some(isOwnFile)) return shippedFile(folder, name) !== undefined;
+  const others = withImports(own.flatMap(listProjectModelFiles), isOwnFile).filter((file) => !own.includes(file));
+  return others.some((file) => ['"', "'", "`"].some((quote) => textOf(file).includes(quote + name + quote)));
 }
 
 /** Without a file to go by, the model must at least have what the trace refers to. */

@@ -36,8 +36,10 @@ export interface Unreplayed extends Replayed {
   readonly isCovered?: true;
   /** Set if no model accepts the name and the parameters of the trace. */
   readonly hasNoModel?: true;
-  /** Set if a model of the same name in another file has saved it. */
-  readonly isOfOtherFile?: true;
+  /** Set if the model that has saved it is not checked, so that nothing is known about its steps. */
+  readonly isUntried?: true;
+  /** Set if `missing` is its property. */
+  readonly lacksProperty?: true;
   /** What to do about `missing`, unless that is to update the trace. */
   readonly remedy?: string;
 }

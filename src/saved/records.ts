@@ -1,19 +1,19 @@
 /** Turns the outcomes of saved failures into the records from which src/verdict/ decides whether the job passes. */
 
 import type { CheckRecord, Ledger } from "../verdict/records.ts";
-import { lacksProperty } from "./coverage.ts";
 import { labelOfTrace } from "./folders.ts";
 import type { ReplayOutcome, Unreplayed } from "./outcome.ts";
 
 /** A search has recorded those that are its counterexamples. */
 export function addSavedRecords(ledger: Ledger, outcomes: readonly ReplayOutcome[]): Ledger {
   const isRecorded = (path: string) => ledger.records.some(({ of, name }) => of === "saved failure" && name === path);
-  const added = outcomes.filter(({ path, isOptional }) => !isOptional && !isRecorded(path)).map(recordOf);
+  const added = outcomes.filter(({ path }) => !isRecorded(path)).map(createRecord);
   return { ...ledger, records: [...ledger.records, ...added] };
 }
 
-function recordOf(replayed: ReplayOutcome): CheckRecord {
+function createRecord(replayed: ReplayOutcome): CheckRecord {
   const subject = { name: replayed.path, of: "saved failure" } as const;
+  if (replayed.isOptional) return { ...subject, status: "out-of-scope" };
   if (replayed.outcome !== "lost")
     return { ...subject, status: replayed.outcome === "fails" ? "violated" : "replayed" };
   const { path, property, near, isCovered, hasNoModel } = replayed;
@@ -25,7 +25,7 @@ function recordOf(replayed: ReplayOutcome): CheckRecord {
     isCovered: isCovered === true || isExhausted,
     hasNoModel: hasNoModel === true,
     problem: describeProblem(replayed),
-    ...(lacksProperty(replayed) && { lacks: property }),
+    ...(replayed.lacksProperty && { lacks: property }),
   };
 }
 

@@ -89,10 +89,10 @@ function findMissing<State>(
   { system, properties }: Checkable<State>,
   trace: Trace,
   lacksProperty: boolean,
-): Pick<Unreplayed, "missing" | "remedy"> {
+): Pick<Unreplayed, "missing" | "lacksProperty" | "remedy"> {
   if (lacksProperty) {
-    const remedy = trace.with && { remedy: `Add${withText(trace.with)}, or move that property into the model` };
-    return { missing: `the property ${trace.property}`, ...remedy };
+    const advice = `Add${withText(trace.with)}, or move that property into the model. If it was renamed, update the trace`;
+    return { missing: `the property ${trace.property}`, lacksProperty, ...(trace.with && { remedy: advice }) };
   }
   const isChecked = trace.verdict === "step threw" || properties.some(({ name }) => name === trace.property);
   const missing = isChecked ? missingFromSystem(system, trace) : undefined;

@@ -4,7 +4,7 @@ import { baseOf } from "../define/configuration.ts";
 import type { Checkable } from "../define/model.ts";
 import type { Trace } from "../trace/trace-file.ts";
 import type { SavedFailure } from "./load.ts";
-import { isOfOtherFile, mayBeRenamed } from "./origin.ts";
+import { isOfOtherFile, type ModelFiles, mayBeRenamed } from "./origin.ts";
 import type { ReplayOutcome, Unreplayed } from "./outcome.ts";
 import { namesOnlyIn } from "./renamed.ts";
 
@@ -13,7 +13,7 @@ export interface SelectedModel {
   /** The model's file, if it was given on the command line. */
   readonly file: string | undefined;
   /** Returns the files that export or define it. This builds it, and reads source maps. */
-  listFiles(): readonly string[];
+  findFiles(): ModelFiles;
   /** Builds it with those of the given values for which it has a parameter, as far as that is possible. */
   build(values: Trace["parameters"]): Checkable;
 }
@@ -26,8 +26,6 @@ export interface ResolvedFailure extends SavedFailure {
   readonly isOfOtherFile?: true;
   /** Set if the job does not depend on its replay. */
   readonly isOptional?: true;
-  /** Set if a search that is not selected will cover it, in case it cannot be replayed to its end. */
-  readonly isLeftToSearch?: true;
   /** Set if it has a result of its own, so that random runs need not replay it. */
   readonly isReplayedApart?: true;
 }
@@ -36,17 +34,17 @@ export interface ResolvedFailure extends SavedFailure {
 export interface OwnerlessFailure extends SavedFailure {
   readonly outcome: Unreplayed;
   /** The selected model to which it may belong, if there is one. */
-  readonly suspect?: Pick<SelectedModel, "name" | "file">;
+  readonly beside?: Pick<SelectedModel, "name" | "file">;
 }
 
 export interface ModelSelection {
   readonly folder: string;
   readonly models: readonly SelectedModel[];
   /**
-   * A command answers for the saved failures of the whole `project`, for those with the `names` of its models, or only
-   * for those of some `parts` of these models. So does a test, which may have the job of a `model` or one `assertion`.
+   * A command selects the whole `project`, some `models`, or only some of their `configurations` or variants. A test
+   * has the model of `testModel` or of a matcher.
    */
-  readonly answersFor: "project" | "names" | "parts" | "model" | "assertion";
+  readonly selects: "project" | "models" | "configurations" | "tested model" | "asserted model";
 }
 
 export interface Resolution {
@@ -64,43 +62,46 @@ export function resolveOwners(all: readonly SavedFailure[], selection: ModelSele
     const namesakes = selection.models.filter(({ name }) => name === baseOf(saved.trace.model));
     const resolved = namesakes.flatMap((model) => resolveFor(model, saved, selection) ?? []);
     const [namesake] = namesakes;
-    if (resolved.length > 0) owned.push(...resolved);
+    const certain = resolved.filter((each) => !each.isOfOtherFile);
+    if (resolved.length > 0) owned.push(...(certain.length > 0 ? certain : resolved));
     else if (namesake === undefined) ownerless.push(...resolveUnknownName(saved, selection));
-    else if (!answersForNames(selection)) ofOtherFiles.push(saved);
-    else ownerless.push(addSuspect({ ...saved, outcome: { ...describeOtherFile(saved), hasNoModel: true } }, namesake));
+    else if (!hasWholeModels(selection)) ofOtherFiles.push(saved);
+    else
+      ownerless.push(placeBeside({ ...saved, outcome: { ...describeOtherFile(saved), hasNoModel: true } }, namesake));
   }
   return { owned, ownerless, ofOtherFiles };
 }
 
-const answersForNames = ({ answersFor }: ModelSelection): boolean => answersFor === "project" || answersFor === "names";
+/** Such a command must account for every trace that has the name of one of its models. */
+const hasWholeModels = ({ selects }: ModelSelection): boolean => selects === "project" || selects === "models";
 
 function resolveFor(model: SelectedModel, saved: SavedFailure, selection: ModelSelection): ResolvedFailure | undefined {
-  const { folder, answersFor } = selection;
+  const { folder, selects } = selection;
   const resolved = { ...saved, modelFile: model.file };
   const isSavedByName = saved.trace.file === undefined;
-  const isSelectedByName = model.file === undefined && answersFor !== "model" && answersFor !== "assertion";
+  const isSelectedByName = model.file === undefined && selects !== "tested model" && selects !== "asserted model";
   // Within a project, a name is enough.
   if (isSavedByName && isSelectedByName) return resolved;
-  if (!isOfOtherFile(saved.trace, model.listFiles(), folder)) return resolved;
+  if (!isOfOtherFile(saved.trace, model.findFiles(), folder)) return resolved;
   // If both name a file, they are known to be two models. Otherwise the trace is worth a try.
-  if (!isSavedByName && !isSelectedByName && answersFor !== "assertion") return undefined;
-  const isOptional = !isSavedByName && !answersForNames(selection);
+  if (!isSavedByName && !isSelectedByName && selects !== "asserted model") return undefined;
+  const isOptional = !isSavedByName && !hasWholeModels(selection);
   return { ...resolved, isOfOtherFile: true, ...(isOptional && { isOptional }) };
 }
 
 /** Returns an empty array if the trace is that of a model which is not selected. */
-function resolveUnknownName(saved: SavedFailure, { models, folder, answersFor }: ModelSelection): OwnerlessFailure[] {
+function resolveUnknownName(saved: SavedFailure, { models, folder, selects }: ModelSelection): OwnerlessFailure[] {
   const { trace } = saved;
   const ownerless = { ...saved, outcome: describeMissingModel(saved) };
-  if (answersFor === "project") return [ownerless];
+  if (selects === "project") return [ownerless];
   const renamed = models.find((each) =>
-    mayBeRenamed(trace, each.listFiles(), folder, () => each.build(trace.parameters)),
+    mayBeRenamed(trace, each.findFiles(), folder, () => each.build(trace.parameters)),
   );
-  return renamed === undefined ? [] : [addSuspect(ownerless, renamed)];
+  return renamed === undefined ? [] : [placeBeside(ownerless, renamed)];
 }
 
-function addSuspect(failure: OwnerlessFailure, { name, file }: SelectedModel): OwnerlessFailure {
-  return { ...failure, suspect: { name, file } };
+function placeBeside(failure: OwnerlessFailure, { name, file }: SelectedModel): OwnerlessFailure {
+  return { ...failure, beside: { name, file } };
 }
 
 function describeMissingModel({ path, trace }: SavedFailure): Unreplayed {
@@ -124,7 +125,7 @@ function describeOtherFile({ path, trace }: SavedFailure): Unreplayed {
     property: trace.property,
     outcome: "lost",
     reason: `it belongs to the model of that name in ${file}`,
-    isOfOtherFile: true,
+    isUntried: true,
     missing: `the model ${baseOf(trace.model)} in ${file}`,
     remedy: 'Check that file too. If its model has moved, update "file" in the trace',
   };
@@ -151,10 +152,8 @@ function withdrawFixed(replayed: ReplayOutcome, failure: SavedFailure): ReplayOu
   return replayed.outcome === "fixed" ? { ...describeOtherFile(failure), isOptional: true } : replayed;
 }
 
-function needsNoReplay({ trace, isOptional, isLeftToSearch }: ResolvedFailure, replayed: ReplayOutcome): boolean {
-  if (replayed.outcome !== "lost") return false;
-  return isOptional === true || trace.wasFine === true || (isLeftToSearch === true && replayed.missing === undefined);
-}
+const needsNoReplay = ({ trace, isOptional }: ResolvedFailure, { outcome }: ReplayOutcome): boolean =>
+  outcome === "lost" && (isOptional === true || trace.wasFine === true);
 
 /** A trace is also tried with every value of a newer parameter, but it need not fit any except the default. */
 const isMeantFor = (trace: Trace, { name, changed = {} }: Pick<Checkable, "name" | "changed">): boolean =>

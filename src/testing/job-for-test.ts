@@ -75,7 +75,7 @@ export async function checkForTest(
 export function planAssertion(chosen: Chosen, whole: Checkable, options: JobOptions, test?: RunningTest) {
   const folder = process.cwd();
   const all = loadSavedFailures(folder, projectFilesOf(whole, test), () => {});
-  const request = { folder, options, answersFor: "assertion" } as const;
+  const request = { folder, options, selects: "asserted model" } as const;
   const { saved, replays } = planReplays({ chosen: [chosen], models: [] }, all, request);
   // A bare system is not the model of any trace.
   const [attached = chosen] = attachReplays([chosen], whole.definedAt === undefined ? [] : replays);

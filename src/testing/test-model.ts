@@ -96,7 +96,7 @@ function defineTests(model: unknown, given: TestModelOptions, called: Error): vo
   const readable = loadSavedFailures(folder, files, (thrown) => {
     vitest.test(`${model.modelName}: the saved failures are readable`, () => Promise.reject(thrownAt(called, thrown)));
   });
-  const { saved, replays, ofOtherFiles } = planReplays(job, readable, { folder, options, answersFor: "model" });
+  const { saved, replays, ofOtherFiles } = planReplays(job, readable, { folder, options, selects: "tested model" });
   const request = { options, saved };
   const variant = Object.keys(options.set).length === 0 ? "" : ` with ${combinationText(options.set)}`;
 

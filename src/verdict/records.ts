@@ -49,7 +49,7 @@ export type CheckRecord =
   | SkipRecord
   /** It has held, but could not have failed within these bounds. `doubts` say what never happened, if that is known. */
   | (Subject & { readonly status: "unexercised"; readonly doubts?: readonly Doubt[] } & Partial<RunCounts>)
-  /** It needs more than this check was asked for, which was confined to some external events. */
+  /** It needs more than this check was asked for: other external events or, for a saved failure, another model. */
   | (Subject & { readonly status: "out-of-scope" })
   | UnreplayedRecord
   | (Subject & { readonly status: "violated" | "undecided" });

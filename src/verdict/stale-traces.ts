@@ -21,9 +21,7 @@ export function findStaleTraces(ledgers: readonly Ledger[], isWholeJob: boolean)
   // The search of a seeded bug ends at that bug, and says nothing about another one.
   const saved = ledgers
     .filter((ledger) => hasPassed(ledger) && !ledger.hasSeededBug && (isFinal || ledger.method === "replay"))
-    .flatMap((ledger) =>
-      ledger.records.filter(({ of }) => of === "saved failure").map((record) => ({ ledger, record })),
-    );
+    .flatMap((ledger) => ledger.records.filter(isRequired).map((record) => ({ ledger, record })));
   return groupedBy(saved, ({ record }) => record.name).flatMap((replays) => {
     const problems = replays.map((each) => findProblem(each, ledgers));
     const [first] = replays;
@@ -36,6 +34,8 @@ export function findStaleTraces(ledgers: readonly Ledger[], isWholeJob: boolean)
     };
   });
 }
+
+const isRequired = ({ of, status }: CheckRecord): boolean => of === "saved failure" && status !== "out-of-scope";
 
 /** Returns undefined if one configuration has settled a saved failure. */
 function findProblem({ ledger, record }: SavedRecord, ledgers: readonly Ledger[]): string | undefined {

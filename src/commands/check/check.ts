@@ -27,12 +27,7 @@ async function checkOnce(terminal: Terminal, options: Options, onChosen: OnChose
   const { shard, weightsFile } = options;
   const { chosen: configurations, models, skipped } = await selectionOf(folder, options, "check");
   if (!configurations.some(hasRuns)) warnAboutOptionsOfRuns(terminal, options);
-  const { saved, replays, unreadable } = await loadReplays(
-    { chosen: configurations, models },
-    folder,
-    options,
-    "check",
-  );
+  const { saved, replays, unreadable } = loadReplays({ chosen: configurations, models }, folder, options, "check");
   const all = [...configurations, ...replays];
   const names = all.map(({ name }) => name);
   const chosen = shard ? shareOf(names, weightsIn(folder, weightsFile), shard).flatMap((at) => all[at] ?? []) : all;

@@ -223,7 +223,7 @@ export function goneText(
     const near = each.outcome === "fails" ? undefined : each.near;
     if (each.outcome === "lost" && each.undecided !== undefined)
       return wrapped(`? ${file} may still fail, since ${printable(each.reason)}`, width).map(style.yellow);
-    if (each.outcome === "lost" && each.isOfOtherFile)
+    if (each.outcome === "lost" && each.isUntried)
       return wrapped(`? ${file} is not settled here: ${printable(each.reason)}`, width).map(style.yellow);
     const heading =
       each.outcome === "lost"

@@ -152,3 +152,52 @@ test("a fixed copy passes, but does not call the project's trace fixed", async (
   expect([code, text]).toEqual([0, expect.stringContaining("it belongs to the model of that name in model.ts")]);
   expect(text).not.toContain("fixed");
 });
+
+test.each(["poll copy.ts", "copy.ts poll"])("of two selected models, the trace's own replays it: %s", async (both) => {
+  const synod = await saveFailure({ "model.ts": modelText(FIXED), "copy.ts": modelText() }, "copy.ts");
+  expect((await synod(`check ${both}`)).code).toBe(1);
+});
+
+test("a trace follows its model to a file that the old one re-exports", async () => {
+  const earlier = await saveFailure({ "model.ts": modelText() }, "model.ts");
+  const synod = createProject({ "model.ts": 'export * from "./core.ts";', "core.ts": modelText() }, earlier);
+  expect((await synod("check core.ts")).code).toBe(1);
+});
+
+describe("the trace of a similar model in another listed file", () => {
+  function createPair(name: string, recorded: object) {
+    const manifest = JSON.stringify({ type: "module", synod: { models: ["./model.ts", "./twin.ts"] } });
+    const files = { "package.json": manifest, "model.ts": modelText(FIXED), "twin.ts": modelText({ ...FIXED, name }) };
+    const synod = createProject(files, original);
+    const path = join(synod.folder, synod.trace());
+    writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, "utf8")), ...recorded }));
+    return synod;
+  }
+
+  test("is left alone if it names no file, and that model is not loaded", async () => {
+    const synod = createPair("unloaded-twin", { model: "unloaded-twin", definedIn: undefined });
+    expect((await synod("check model.ts --strict")).code).toBe(0);
+  });
+
+  test("fails only the checks of that model if it is renamed", async () => {
+    const synod = createPair("renamed-twin", { model: "former-twin", definedIn: "twin.ts" });
+    expect((await synod("check poll --strict")).code).toBe(0);
+    expect((await synod("check renamed-twin --strict")).code).toBe(2);
+  });
+});
+
+test("a damaged trace in a subfolder is an error", async () => {
+  const synod = createProject({ "model.ts": modelText(FIXED) }, original);
+  mkdirSync(join(synod.folder, "traces/old"));
+  writeFileSync(join(synod.folder, "traces/old/torn.json"), '{ "formatVersion": 2,');
+  expect(await synod("check")).toEqual(ending(2, "SYN020"));
+});
+
+test("a simulation names the saved failures of a model that it skips", async () => {
+  const full = modelText().replace(
+    /defineModel\((.*)\);/,
+    'defineModel({ ...$1, configurations: [{ name: "", about: "", full: true }] });',
+  );
+  const synod = createProject({ "model.ts": full + modelText({ ...FIXED, name: "small" }, "small") }, original);
+  expect(await synod("simulate --runs 2 --seed 1")).toEqual(ending(0, "no configuration of poll is selected"));
+});

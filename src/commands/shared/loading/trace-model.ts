@@ -4,7 +4,7 @@ import { baseOf } from "../../../define/configuration.ts";
 import type { Model } from "../../../define/model.ts";
 import { SynodError } from "../../../errors.ts";
 import { type Entry, placeOf } from "../../../job/chosen.ts";
-import { isOfOtherFile, listModelFiles } from "../../../saved/origin.ts";
+import { findModelFiles, isOfOtherFile } from "../../../saved/origin.ts";
 import type { Trace } from "../../../trace/trace-file.ts";
 import { filesOfModels } from "./models.ts";
 
@@ -22,9 +22,9 @@ export function requireModelOf({ model, file }: Trace, models: readonly Model[],
  */
 export function compareFiles(trace: Trace, { model, file }: Entry, folder: string, where: string): string | undefined {
   if (file === undefined && trace.file === undefined) return undefined;
-  const files = listModelFiles(model.modelName, model, filesOfModels(folder, { file }), folder);
+  const files = findModelFiles(model.modelName, model, filesOfModels(folder, { file }), folder);
   if (!isOfOtherFile(trace, files, folder)) return undefined;
-  const [origin, present] = [trace.file ?? trace.definedIn, placeOf(folder, file ?? files[0] ?? "")];
+  const [origin, present] = [trace.file ?? trace.definedIn, placeOf(folder, file ?? files.defining.at(-1) ?? "")];
   const sentence = `the trace was found in ${origin}, but this ${model.modelName} is the model in ${present}`;
   if (file !== undefined) return sentence;
   throw new SynodError("unknownModel", sentence, { hint: `Pass ${origin} ${where}.` });

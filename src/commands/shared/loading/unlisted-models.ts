@@ -1,6 +1,6 @@
 /** Finds the model files that a command on the whole project leaves out. It reads them, but never runs them. */
 import { readdirSync, realpathSync } from "node:fs";
-import { dirname, join, parse, relative, resolve } from "node:path";
+import { dirname, join, parse, relative, resolve, sep } from "node:path";
 import { filesIn, isOwnFile } from "../../../base/site.ts";
 import { jsonIn } from "../../../base/text-in.ts";
 import { warning } from "../../../base/warning.ts";
@@ -8,6 +8,7 @@ import { loaded } from "../../../define/created.ts";
 import { placeOf } from "../../../job/chosen.ts";
 import { chainOf, isCall, isFunction, type Lineage, lineagesIn } from "../../../rewrite/lineage.ts";
 import {
+  DEFINES_MODEL,
   isScript,
   mayHaveScript,
   mayLoad,
@@ -33,7 +34,9 @@ export function findUnlistedModels(folder: string, options: Pick<Options, "words
     ...options.with.map((file) => realpathSync(resolve(folder, file))),
     ...findFilesOfScripts(manifest),
   ].map(withoutExtension);
-  return [...new Set(folders.map((file) => dirname(file)))]
+  // The other models in a folder outside the project are not its concern.
+  const isInProject = (file: string) => file.startsWith(join(dirname(manifest), sep));
+  return [...new Set(folders.filter(isInProject).map((file) => dirname(file)))]
     .flatMap((each) => (orUndefined(() => readdirSync(each).sort()) ?? []).map((name) => join(each, name)))
     .filter((file) => isScript(file) && !isTestFile(file) && !used.includes(withoutExtension(file)))
     .filter((file) => definesModel(file) && !isLoaded(file) && !isImported(file))
@@ -55,8 +58,6 @@ function findFilesOfScripts(manifest: string): string[] {
   const commands = Object.values(Object(Reflect.get(Object(jsonIn(manifest)), "scripts"))).join(" ");
   return (commands.match(/[^\s"'=]+\.[mc]?[jt]s\b/g) ?? []).map((file) => resolve(dirname(manifest), file));
 }
-
-const DEFINES_MODEL = /\b(defineModel|logModel)\b/;
 
 /** A file that exports nothing is a script, and one that calls nothing while it loads only offers functions. */
 function definesModel(file: string): boolean {

@@ -4,7 +4,7 @@
  */
 
 import { existsSync } from "node:fs";
-import { basename, join, relative, resolve } from "node:path";
+import { join, relative, resolve } from "node:path";
 import type { Counterexample } from "../../../analysis/result.ts";
 import type { Chosen } from "../../../job/chosen.ts";
 import { accountOf, shortestText, undecidedRunsIn } from "../../../report/account.ts";
@@ -24,7 +24,7 @@ import {
   type ShrunkFailure,
 } from "../../../report/run.ts";
 import { exceptionTraceOf, replayLine, traceFileName, traceOf } from "../../../report/trace/trace-of.ts";
-import { findFolderForSaving, rebaseTrace, SAVED_FOLDER } from "../../../saved/folders.ts";
+import { findFolderForSaving, labelOfTrace, rebaseTrace, SAVED_FOLDER } from "../../../saved/folders.ts";
 import type { saveFailure } from "../../../saved/save.ts";
 import { digestOf } from "../../../trace/encoding.ts";
 import { type ExceptionRun, ModelError } from "../../../trace/exception.ts";
@@ -295,7 +295,7 @@ export class TraceSaver {
       const near = options.near !== undefined && `near-${digestOf(textOfEvents(trace))}`;
       const suffixes = present(this.shardSuffix, trace.random && "random", isShrunk && "shrunk", near);
       const { replays } = chosen;
-      const name = replays ? basename(replays.path) : traceFileName(trace.model, trace.property, ...suffixes);
+      const name = replays ? flattenPath(replays.path) : traceFileName(trace.model, trace.property, ...suffixes);
       const path = join(options.out, "traces", name);
       writeTrace(resolve(folder, path), trace);
       files.trace = path;
@@ -312,6 +312,9 @@ export class TraceSaver {
     return files;
   }
 }
+
+/** Keeps the traces of two subfolders apart. */
+const flattenPath = (saved: string): string => labelOfTrace(saved).split("/").slice(1).join(".");
 
 type Run = Events & Pick<Counterexample, "parameters">;
 
