@@ -18,8 +18,15 @@ import { callUserCode } from "../values/purity/call.ts";
 import { sameValue, type Value } from "../values/value.ts";
 import { EACH, type Path, pathText } from "./field-paths.ts";
 
-/** An object with more keys is a dictionary, and a view that is any deeper is probably cyclic. */
-const MOST = { keys: 256, depth: 10 };
+/** The limits on the keys of an object, on the length of a path, on all paths, and on the parts of one value. */
+const MOST = { keys: 256, depth: 10, paths: 5000, parts: 50_000 };
+
+/** The state of one look at a value. A view may be cyclic, or reach its objects in very many ways. */
+interface Traversal {
+  readonly root: FieldTree;
+  readonly ancestors: object[];
+  partsLeft: number;
+}
 
 const isPlain = (value: object): boolean => Object.getPrototypeOf(value) === Object.prototype;
 
@@ -28,19 +35,32 @@ class FieldTree {
   private exists = false;
   private isFilled = false;
   private readonly children = new Map<string, FieldTree>();
+  /** In the root, the number of paths below it. */
+  private paths = 0;
 
   /** Returns whether the value has a new path, or the first members at one. */
-  add(value: unknown, depth = 0): boolean {
+  add(value: unknown, traversal: Traversal = { root: this, ancestors: [], partsLeft: MOST.parts }): boolean {
     if (value === undefined) return false;
-    let isNew = !this.exists;
+    const isNew = !this.exists;
     this.exists = true;
-    if (typeof value !== "object" || value === null || depth === MOST.depth) return isNew;
+    if (typeof value !== "object" || value === null) return isNew;
+    const { ancestors } = traversal;
+    if (ancestors.length === MOST.depth || ancestors.includes(value)) return isNew;
+    if (value instanceof Map || value instanceof Set) return this.fill(value.size) || isNew;
+    ancestors.push(value);
+    const hasNewPart = this.addParts(value, traversal);
+    ancestors.pop();
+    return hasNewPart || isNew;
+  }
+
+  private addParts(value: object, traversal: Traversal): boolean {
+    let isNew = false;
     if (Array.isArray(value)) {
-      for (let at = 0; at < value.length; at++) isNew = this.addField(EACH, value, at, depth) || isNew;
+      for (let at = 0; at < value.length; at++) isNew = this.addField(EACH, value, at, traversal) || isNew;
       return this.fill(value.length) || isNew;
     }
-    if (value instanceof Map || value instanceof Set) return this.fill(value.size) || isNew;
-    if (depth === 0 || isPlain(value)) for (const key in value) isNew = this.addField(key, value, key, depth) || isNew;
+    if (traversal.root === this || isPlain(value))
+      for (const key in value) isNew = this.addField(key, value, key, traversal) || isNew;
     return isNew;
   }
 
@@ -50,11 +70,12 @@ class FieldTree {
     return true;
   }
 
-  private addField(name: string, holder: object, key: string | number, depth: number): boolean {
+  private addField(name: string, holder: object, key: string | number, traversal: Traversal): boolean {
     const { children } = this;
-    if (children.size >= MOST.keys && !children.has(name)) return false;
+    if (traversal.partsLeft-- <= 0) return false;
+    if (!children.has(name) && (children.size >= MOST.keys || traversal.root.paths++ >= MOST.paths)) return false;
     try {
-      return memoised(children, name, newTree).add((holder as Record<string, unknown>)[key], depth + 1);
+      return memoised(children, name, newTree).add((holder as Record<string, unknown>)[key], traversal);
     } catch {
       // The field depends on a component that is not known, or its getter cannot handle this state.
       return false;

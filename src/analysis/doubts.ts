@@ -18,7 +18,8 @@ import type { Space } from "../engine/space.ts";
 import { stateOf, type Values } from "../trace/interpret.ts";
 import type { Value } from "../values/value.ts";
 import { type Checked, emptyFieldsIn, misreadFieldsIn } from "./empty-fields.ts";
-import { isBeyondFields, type Path, pathText } from "./field-paths.ts";
+import { type Path, pathText } from "./field-paths.ts";
+import { mayBeWritten } from "./field-writers.ts";
 import { ForbiddenChanges } from "./forbidden-changes.ts";
 import { idleGoalWarnings } from "./lost-evidence.ts";
 import { ModelSource } from "./misspelt-fields.ts";
@@ -114,12 +115,14 @@ function doubtsAboutReads<State>(
   const noteIfForbidden = (path: Path) => {
     // A goal forbids nothing.
     const mayForbid = checked.valuesHad !== undefined && isEvaluable(property) && !isRecovery(property);
-    if (!mayForbid || !new ForbiddenChanges(viewed, property.kind === "step", sample, source).has(path)) return false;
-    for (const each of [pathText(path), ...path]) facts.add(FACTS.forbidden(each));
-    return true;
+    if (!mayForbid || !mayBeWritten(path, reads.views[0], checked.system, source)) return false;
+    const isForbidden = new ForbiddenChanges(viewed, property.kind === "step", sample, source).tryChanging(path);
+    if (isForbidden) facts.add(FACTS.forbidden(pathText(path)));
+    return isForbidden;
   };
-  for (const path of reads.found.values())
-    if (!isBeyondFields(path) && path.some((key) => constantFields.includes(key))) noteIfForbidden(path);
+  const isMeantToStay = (field: string) =>
+    [...reads.found.values()].some((path) => path.at(-1) === field && noteIfForbidden(path));
+  if (constantFields.length > 0 && constantFields.every(isMeantToStay)) facts.add(FACTS.forbidsChanges(property.name));
   // The census cannot follow a view that needs several components at once.
   if (own !== undefined) for (const field of reads.defined) facts.add(FACTS.exists(field));
   const inspection = { reads, source, facts, noteIfForbidden };

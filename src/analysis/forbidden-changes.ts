@@ -1,8 +1,8 @@
 /**
  * Recognises a property which says that something never happens: `error` is never set, or `problems` stays empty. Its
  * field never changes, but that is its claim, and no sign of vacuity. It differs from a property that checks the
- * members of an empty collection in that the change is a violation by itself. To find out, the property is evaluated
- * on its sample with many values in the field. It must reject all of them, in every state in which it reads the field.
+ * members of an empty collection in that the change is a violation by itself, whatever the rest of the state is. To
+ * find out, the property is evaluated on its sample with many values in the field. In doubt, it is not recognised.
  */
 import type { Viewed } from "../define/property.ts";
 import { elsewhere } from "../values/purity/ambient.ts";
@@ -14,10 +14,12 @@ import type { Evaluation } from "./recorded-reads.ts";
 /** The limits on the values that are tried from the states, and from the source, and on the places for each. */
 const MOST = { values: 200, states: 8, elements: 5 };
 
+const SIZES = ["length", "size"];
+
 /** Returns what a field becomes, given its real value. */
 type Change = (real: unknown) => unknown;
 
-/** A change in one element of each array on the path. In all nodes at once, it would hit the one that leads, too. */
+/** A change in one element of each array on the path. A change in all nodes at once could violate much more. */
 interface Edit {
   readonly path: Path;
   readonly element: number;
@@ -29,7 +31,7 @@ export class ForbiddenChanges {
   private readonly isOfSteps: boolean;
   private readonly sample: () => Iterable<Evaluation>;
   private readonly source: ModelSource;
-  /** The other values that the property has read, with which it may compare a member. */
+  /** The values of the other fields that the property has read. */
   private readonly neighbours = new Set<unknown>();
 
   constructor(viewed: Viewed, isOfSteps: boolean, sample: () => Iterable<Evaluation>, source: ModelSource) {
@@ -39,17 +41,19 @@ export class ForbiddenChanges {
     this.source = source;
   }
 
-  /** Returns whether the model's code can change a field, and the property forbids that. */
-  has(path: Path): boolean {
+  /** Evaluates the property with other values in a field, and returns whether it forbids the field to change. */
+  tryChanging(path: Path): boolean {
     let real: unknown;
     const asked = new Set<PropertyKey>();
+    this.neighbours.clear();
     const first = this.evaluateWith(path, Number.POSITIVE_INFINITY, (value) => {
       real = value;
-      return value === undefined || value === null ? standIn(1, asked) : changed(value, standIn(1));
+      return value === undefined || value === null ? standIn(1, asked) : changed(value, standIn(1, asked));
     });
-    if (first === "held" || !this.source.changes(path.at(-1) ?? "")) return false;
+    if (first === "held") return typeof real === "string" && this.forbidsSomeString(path);
+    if (this.mayRelateToOthers(asked)) return false;
     let isViolated = first === "violated";
-    for (const change of this.changesOf(real, asked)) {
+    for (const change of this.listChanges(real, asked)) {
       const result = this.evaluateWith(path, MOST.states, change);
       if (result === "held") return false;
       isViolated ||= result === "violated";
@@ -57,15 +61,30 @@ export class ForbiddenChanges {
     return isViolated;
   }
 
+  /** A string is not set or unset, but may have one bad value, as in "`status` is never `corrupt`". */
+  private forbidsSomeString(path: Path): boolean {
+    const strings = this.source.literals.filter((each) => typeof each === "string").slice(0, MOST.values);
+    const isBad = (text: string) => this.evaluateWith(path, MOST.states, () => text) === "violated";
+    return strings.some(isBad) && this.neighbours.size === 0;
+  }
+
+  /** No trial value is likely to satisfy a relation to another collection, or one between several fields. */
+  private mayRelateToOthers(asked: ReadonlySet<PropertyKey>): boolean {
+    const others = [...this.neighbours];
+    const looksInside = [...asked].some((key) => typeof key === "string" && !SIZES.includes(key));
+    return others.some((each) => typeof each === "object" && each !== null) || (others.length > 0 && looksInside);
+  }
+
   /** An absent field has no type, but what the property has asked of its stand-in suggests one. */
-  private changesOf(real: unknown, asked: ReadonlySet<PropertyKey>): Change[] {
-    if (typeof real === "boolean" || typeof real === "number" || asked.has(AS_NUMBER)) return [];
-    const known = [...elsewhere(() => partsOf(this.neighbours)), ...this.source.literals.slice(0, MOST.values)];
+  private listChanges(real: unknown, asked: ReadonlySet<PropertyKey>): Change[] {
+    const isAbsent = real === undefined || real === null;
+    if (typeof real === "boolean" || typeof real === "number" || (isAbsent && asked.has(AS_NUMBER))) return [];
+    const known = [...this.neighbours, ...this.source.literals.slice(0, MOST.values)];
     const plain = [...new Set([0, 1, -1, 1e9, true, false, "", "?", ...known])];
     const trials = plain.flatMap((value) => [value, standIn(value), withFields(value)]);
-    const isCollection = ["length", "size", Symbol.iterator].some((key) => asked.has(key));
+    if (!isAbsent && typeof real === "object") return trials.map((member) => (value) => changed(value, member));
+    const isCollection = [...SIZES, Symbol.iterator].some((key) => asked.has(key));
     if (isCollection) return trials.map((member) => () => Object.assign([member], { size: 1 }));
-    if (typeof real === "object" && real !== null) return trials.map((member) => (value) => changed(value, member));
     return trials.filter((value) => value && value !== real).map((value) => () => value);
   }
 
@@ -142,18 +161,6 @@ function standIn(value: unknown, asked?: Set<PropertyKey>): object {
 /** Returns an object in which every field has the same value. */
 const withFields = (value: unknown): object =>
   new Proxy({}, { get: (_, key) => (typeof key === "symbol" ? undefined : value) });
-
-/** Returns some values and what they contain, breadth first. */
-function partsOf(values: Iterable<unknown>): unknown[] {
-  const parts = new Set(values);
-  for (const part of parts) {
-    if (parts.size >= MOST.values) break;
-    if (typeof part !== "object" || part === null) continue;
-    const inner = part instanceof Map ? [...part].flat() : part instanceof Set ? [...part] : Object.values(part);
-    for (const each of inner) parts.add(each);
-  }
-  return [...parts].slice(0, MOST.values);
-}
 
 /** Returns a lazy copy of a view in which one field is changed. `others` receives what else is read. */
 function replaced(value: unknown, edit: Edit, others: Set<unknown>): unknown {

@@ -1,4 +1,5 @@
 /** Finds what a search has never seen happen, and what it has seen. The verdict compares them across the job. */
+
 import { isOwnDefinition, type Sites } from "../base/site.ts";
 import { warning } from "../base/warning.ts";
 import { NEVER_WAITED } from "../define/continuations.ts";
@@ -12,6 +13,7 @@ import { fieldsAmong } from "../values/value.ts";
 import { createFatalDoubt } from "../verdict/vacuity.ts";
 import { Census } from "./census.ts";
 import { doubtsAbout, type Sampled } from "./doubts.ts";
+import { EACH, pathText } from "./field-paths.ts";
 import { markMisspelt } from "./misspelt-fields.ts";
 import type { PropertyResult } from "./result.ts";
 
@@ -79,7 +81,9 @@ export function absentFields<State>({ projections, domains, system }: Space<Stat
     const meant = nearest(field, fieldsAmong(states));
     if (meant === undefined) return [];
     const sentence = `a property reads ${field}, which no ${role} ${hasSeenAll ? "ever" : "seen so far"} has (did you mean ${meant}?)`;
-    const lacks = [{ facts: [FACTS.field(role, field), FACTS.forbidden(field)], missing: field }];
+    const lacks = [
+      { facts: [FACTS.field(role, field), FACTS.forbidden(pathText(["nodes", role, EACH, field]))], missing: field },
+    ];
     return [
       { of: "field", name: `${role}.${field}`, warning: warning("undefined-field", [role, field], sentence), lacks },
     ];
@@ -132,7 +136,7 @@ function unchangedFields<State>(space: Space<State>, tracked: TrackedProperty<St
   if (fields.every((field) => mayBeEmpty.some((path) => path.split(".").at(-1) === field))) return [];
   const sentence = `no handler changes ${fields.join(", ")}, which property ${name} reads`;
   const changes = places.map(({ component, field }) => FACTS.changed(component, field));
-  const lacks = [{ facts: [FACTS.varied(name), ...changes, ...fields.map(FACTS.forbidden)] }];
+  const lacks = [{ facts: [FACTS.varied(name), FACTS.forbidsChanges(name), ...changes] }];
   return [{ of: "property", name, warning: warning("constant-field", [name], sentence), lacks }];
 }
 

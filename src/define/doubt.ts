@@ -10,8 +10,9 @@ export const FACTS = {
   filled: (path: string) => `filled ${path}`,
   changed: (component: string, field?: string) => `changed ${component}${field === undefined ? "" : `.${field}`}`,
   field: (role: string, field: string) => `field ${role}.${field}`,
-  /** A property says that a field with this name is never set. */
-  forbidden: (field: string) => `forbidden ${field}`,
+  /** A property says that the field at this path never changes, or says so of all the fields that it reads. */
+  forbidden: (path: string) => `forbidden ${path}`,
+  forbidsChanges: (property: string) => `forbids changes ${property}`,
   /** A node handles or sends this type. */
   message: (type: string) => `message ${type}`,
   /** The property has read more than one value. */

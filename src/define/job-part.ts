@@ -14,7 +14,7 @@ export interface JobPart {
   readonly job: Readonly<Record<JobPart["method"], readonly string[]>>;
   /** The numbers of all configurations, including seeded bugs and those that a plain check skips. */
   readonly configurations: Readonly<Record<JobPart["method"], number>>;
-  /** Set if the model has several configurations without a seeded bug. */
+  /** Set if it is a configuration, and the model has several without a seeded bug. No job includes any other call. */
   readonly hasAlternatives?: true;
   /** The configurations that were left out only because they have none of the selected properties. */
   readonly irrelevant?: readonly string[];
@@ -25,16 +25,19 @@ export function jobPartOf(all: readonly Configuration[], own: Configuration | un
   const routine = all.filter(isRoutine);
   const random = all.filter(({ simulateOnly }) => simulateOnly);
   const namesOf = (configurations: readonly Configuration[]) => configurations.map(({ name }) => name);
+  const configuration = (own ?? routine.find(hasDefaults))?.name;
+  const hasSettings = Object.keys(given).length > 0;
+  const isConfiguration = own !== undefined || (configuration !== undefined && !hasSettings);
   return {
-    configuration: (own ?? routine.find(hasDefaults))?.name,
+    configuration,
     method: own?.runs === undefined || isPinned(own, given) ? "search" : "runs",
-    hasSettings: Object.keys(given).length > 0,
+    hasSettings,
     job: {
       search: namesOf(routine.filter(({ runs }) => runs === undefined)),
       runs: namesOf(routine.filter(({ runs }) => runs !== undefined)),
     },
     configurations: { search: all.length - random.length, runs: random.length },
-    ...(all.filter(({ expect }) => expect === undefined).length > 1 && { hasAlternatives: true }),
+    ...(isConfiguration && all.filter(({ expect }) => expect === undefined).length > 1 && { hasAlternatives: true }),
   };
 }
 

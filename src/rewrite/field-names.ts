@@ -4,7 +4,7 @@
  */
 import type { Node, ObjectExpression } from "@babel/types";
 import { memoised } from "../base/memo.ts";
-import { chainOf, isCall, isMember, keyOf, type Lineage, lineagesIn, unwrapped } from "./lineage.ts";
+import { chainOf, isCall, isFunction, isMember, keyOf, type Lineage, lineagesIn, unwrapped } from "./lineage.ts";
 import { hasUnknownImports, mentions, textOf, treeOf } from "./source-files.ts";
 
 /** For each file and name, the nodes that have the name as their key or their text. */
@@ -59,12 +59,18 @@ export class FieldNames {
 
   /** Like `creates`, but disregards other objects, provided that the code spells out the messages of this type. */
   createsInMessage(field: string, type: string): boolean {
-    const isOfType = ([, , literal]: Lineage) => literal?.type === "ObjectExpression" && typeOf(literal) === type;
     const isSpeltOut =
-      this.someUse(type, isOfType, false) && !this.someUse(type, (use) => isOfType(use) && isOpen(use[2]), true);
+      this.isMessageType(type) && !this.someUse(type, (use) => isTypeOfLiteral(use, type) && isOpen(use[2]), true);
     // Code that allows for the absence of a field may be meant for several types of messages.
     const isOfAnyType = !isSpeltOut || this.someUse(field, allowsForAbsence, false);
-    return this.someUse(field, (use) => isCreation(use) && (isOfAnyType || mayBeOfMessage(use, type)), true);
+    // The strings and the handlers that have the name of a message type are about that type.
+    const namesType = ([node]: Lineage) => isStringOrMethod(node) && this.isMessageType(field);
+    const creates = (use: Lineage) => isCreation(use) && (isOfAnyType || mayBeOfMessage(use, type));
+    return this.someUse(field, (use) => creates(use) && !namesType(use), true);
+  }
+
+  private isMessageType(name: string): boolean {
+    return this.someUse(name, (use) => isTypeOfLiteral(use, name), false);
   }
 
   private someUse(name: string, isWanted: (use: Lineage) => boolean, ifUnreadable: boolean): boolean {
@@ -75,6 +81,12 @@ export class FieldNames {
     });
   }
 }
+
+const isTypeOfLiteral = ([, , literal]: Lineage, type: string): boolean =>
+  literal?.type === "ObjectExpression" && typeOf(literal) === type;
+
+const isStringOrMethod = (node: Node): boolean =>
+  node.type === "StringLiteral" || isFunction(node.type === "ObjectProperty" ? node.value : node);
 
 /** Returns whether a field is read as in `a.b ?? c`, `a.b?.c`, `if (a.b)` or `a.b !== undefined`. */
 function allowsForAbsence([node, parent]: Lineage): boolean {

@@ -114,8 +114,11 @@ export function findVacuities(ledgers: readonly Ledger[]): Gap[] {
 function createGap(ledger: Ledger, { name, isFatal }: Doubt, text: string): Gap {
   if (!isFatal) return { ledger, warning: text, isDoubt: true };
   const hint =
-    "Correct the property, or add a configuration that exercises it; the option `where` can limit it to those.";
-  const error = new SynodError("undecided", `in every configuration, ${parseWarning(text).message}`, { hint });
+    "Correct the property, or add a configuration that exercises it; the option `where` can limit it to those. " +
+    "One that is marked `full` counts only with --full.";
+  const error = new SynodError("undecided", `in every configuration that was checked, ${parseWarning(text).message}`, {
+    hint,
+  });
   return { ledger, warning: text, vacuous: name, error };
 }
 

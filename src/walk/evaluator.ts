@@ -29,6 +29,8 @@ export interface Status<State> {
   evaluations: number;
   /** A few of its evaluations, which the warnings about likely mistakes examine afterwards. */
   readonly examples: { readonly span: Span; readonly ends: readonly Cells[] }[];
+  /** The fields of nodes that it has read. */
+  readonly fields: Set<string>;
   /** Where it has created evidence in the evaluations that returned none. */
   readonly withheld: Origins;
   readonly continuations: Tally;
@@ -70,6 +72,9 @@ interface End<State> {
 /** The numbers of the evaluations that become examples. Late states are large, and seldom show anything new. */
 const KEPT = new Set([1, 2, 3, 4, 5, 6, 7, 8, 10, 13, 17, 23, 31, 43, 61, 89, 131, 199, 307, 499, 997, 1999]);
 
+/** The limit on the further examples, each of which is the first to read a field. */
+const MOST_FIELDS = 32;
+
 export class WalkEvaluator<State> implements Reader<End<State>> {
   readonly properties: readonly Status<State>[];
   /** Those of them that `evaluate` skips, because each evaluation takes a whole run. */
@@ -101,6 +106,7 @@ export class WalkEvaluator<State> implements Reader<End<State>> {
       isEmpty: isEmptyIn(property, { before: initial, after: initial }),
       evaluations: 0,
       examples: [],
+      fields: new Set(),
       withheld: new Map(),
       continuations: newTally("verdicts"),
       unchanged: new Set(property.kind === "step" ? property.variables : []),
@@ -163,7 +169,7 @@ export class WalkEvaluator<State> implements Reader<End<State>> {
     this.after = cells;
     this.reads = [];
     this.evaluation++;
-    this.count(status, WHOLE);
+    if (KEPT.has(++status.evaluations)) this.keepExample(status, WHOLE);
     const fails = tallying(continuations, () => decides(property, WHOLE, this.views));
     status.isDecided ||= fails;
     // The audit would try all sets of down nodes.
@@ -227,8 +233,7 @@ export class WalkEvaluator<State> implements Reader<End<State>> {
     return part.tree.find(this) ?? this.run(part);
   }
 
-  private count(status: Status<State>, span: Span): void {
-    if (!KEPT.has(++status.evaluations)) return;
+  private keepExample(status: Status<State>, span: Span): void {
     status.examples.push({ span, ends: this.before === this.after ? [this.after] : [this.before, this.after] });
   }
 
@@ -238,16 +243,20 @@ export class WalkEvaluator<State> implements Reader<End<State>> {
     const made = evidenceMade();
     this.reads = [];
     this.evaluation++;
-    this.count(status, span);
+    const knownFields = status.fields.size;
+    const isKept = KEPT.has(++status.evaluations);
     const decide = () => decides(property, span, this.views, status.withheld);
     const result = watchingVariables(status.unchanged, () => tallying(status.continuations, decide));
     const isRemarkable = result ? property.kind !== "sometimes" : evidenceMade() !== made;
     status.isEmpty &&= isEmptyIn(property, this.views);
     const { reads } = this;
     for (let at = 0; at < reads.length; at += 2) {
-      const { readers } = (reads[at] as End<State>).watched;
+      const { readers, place } = (reads[at] as End<State>).watched;
       if (!readers.includes(part)) readers.push(part);
+      if (place.field !== undefined && status.fields.size < MOST_FIELDS) status.fields.add(place.field);
     }
+    // A rare branch of a property often reads a field that no other does, which may be misspelt.
+    if (isKept || status.fields.size > knownFields) this.keepExample(status, span);
     if (!part.tree.add(reads, result, this.walk.tables))
       throw notDeterministic(`property ${property.name}`, "it reads different fields");
     this.audit?.noteEvaluation(property, this.before, this.after, isRemarkable);

@@ -20,6 +20,11 @@ export class TrackedPlace {
     this.projection = projection;
   }
 
+  /** The field of a node that it is, or is derived from. */
+  get field(): string | undefined {
+    return this.projection?.field;
+  }
+
   /** Returns whether the place may differ between two values of its component. */
   mayDiffer(before: Cell, after: Cell, tables: Tables): boolean {
     const { field, messages, isDerived } = this.projection ?? WHOLE;

@@ -133,4 +133,20 @@ export const verdictFaults: readonly CaughtByTest[] = [
     test: "test/testing/schedules.test.ts",
     name: "however few the runs",
   },
+  {
+    what: "random runs missed a misspelt field in a rare branch",
+    file: "src/walk/evaluator.ts",
+    right: "isKept || status.fields.size > knownFields",
+    wrong: "isKept",
+    test: "test/e2e/verdicts/vacuity.test.ts",
+    name: "in a rare branch",
+  },
+  {
+    what: "a misspelt field passed if a type of message had its name",
+    file: "src/rewrite/field-names.ts",
+    right: " && !namesType(use)",
+    wrong: "",
+    test: "test/e2e/verdicts/vacuity.test.ts",
+    name: "even if a type of message",
+  },
 ];

@@ -2,9 +2,6 @@
 import { always, check, defineNode, defineObjectNode, flag, simulate, violation } from "synod";
 import { type ClientMessage, type Fact, logModel } from "synod/properties";
 import { expect, expectTypeOf, test } from "vitest";
-import { ledgerOfSearch } from "../../../src/analysis/records.ts";
-import { ledgerOfRuns } from "../../../src/simulate/results/records.ts";
-import { verdictOf } from "../../../src/verdict/verdict.ts";
 
 /** Server 0 serves alone, so it is safe, but survives no outage. */
 const server = ({ repeats = false, discards = false }: Record<string, unknown>) =>
@@ -80,16 +77,7 @@ test("the servers that stay down and the round trips follow `isQuorum`", async (
 
 test("`recovers` does not pass with a quorum that is never met", async () => {
   const down = { of: "server", isQuorum: () => false };
-  const model = logModel({ ...BASE, termination: { down }, idle: ["server: read"] });
-  const search = ledgerOfSearch(await check(model({ thorough: true })));
-  expect(search.records).toContainEqual(expect.objectContaining({ name: "termination", status: "unexercised" }));
-  const job = [ledgerOfSearch(await check(model.configured("")))];
-  for (const { name, runs } of model.configurations)
-    if (runs !== undefined) job.push(ledgerOfRuns(await simulate(model.configured(name), { seed: 1, runs: 4 })));
-  expect(verdictOf({ models: [job], extent: "whole", strict: false })).toMatchObject({
-    outcome: "inconclusive",
-    error: { message: expect.stringContaining("termination is vacuous") },
-  });
+  expect((await check(logModel({ ...BASE, termination: { down } })({ thorough: true }))).verdict).toBe("inconclusive");
 });
 
 test("`recovering` excuses only a server that has crashed", async () => {

@@ -4,6 +4,9 @@ import { actorSystem, bag, defineModel, defineNode, integer, type Property } fro
 export interface Store {
   writes: number;
   failed: boolean;
+  status: string;
+  applied: number;
+  committed: number;
   problems: string[];
   log: { term: number; kind: string }[];
   rare: number[];
@@ -18,7 +21,17 @@ export type State = { nodes: { store: readonly Store[] } };
 const storeWith = (writes: number, durable: readonly string[]) =>
   defineNode<Store, never>({
     name: "store",
-    initial: () => ({ writes: 0, failed: false, problems: [], log: [], rare: [], known: new Set(["x-7"]) }),
+    initial: () => ({
+      writes: 0,
+      failed: false,
+      status: "ok",
+      applied: 0,
+      committed: 0,
+      problems: [],
+      log: [],
+      rare: [],
+      known: new Set(["x-7"]),
+    }),
     ...(durable.length > 0 && { durable: durable as never }),
     actions: {
       write: {
@@ -30,6 +43,8 @@ const storeWith = (writes: number, durable: readonly string[]) =>
           self.error = "too many writes";
           self.vote = "x-7";
           self.failed = true;
+          self.status = "corrupt";
+          self.applied = self.committed = 1;
           self.problems.push("too many writes");
           self.log.push({ term: 1, kind: "plain" });
         },
@@ -37,6 +52,13 @@ const storeWith = (writes: number, durable: readonly string[]) =>
     },
     on: {},
   });
+
+/** It has some of the store's fields, but never changes them. */
+const bystander = defineNode<Pick<Store, "failed" | "problems">, never>({
+  name: "bystander",
+  initial: () => ({ failed: false, problems: [] }),
+  on: {},
+});
 
 interface Options {
   /** The further configurations. The unnamed one writes twice. */
@@ -60,7 +82,10 @@ export function modelWith(
     },
     configurations: [{ name: "", about: "two writes" }, ...(others as [])],
     build: ({ writes }) => ({
-      system: actorSystem({ nodes: { store: [storeWith(writes, durable)] }, network: bag({ noop: "consume" }) }),
+      system: actorSystem({
+        nodes: { store: [storeWith(writes, durable)], bystander: [bystander] },
+        network: bag({ noop: "consume" }),
+      }),
       properties: [property, ...more],
       ...(acceptWarnings && { acceptWarnings }),
     }),

@@ -1,7 +1,21 @@
 // What settles a doubt about vacuity and what does not, and the properties that say that something never happens.
 
 import assert from "node:assert";
-import { always, alwaysEach, check, leadsTo, type Model, simulate, violation } from "synod";
+import {
+  actorSystem,
+  always,
+  alwaysEach,
+  bag,
+  check,
+  defineModel,
+  defineNode,
+  leadsTo,
+  type Model,
+  over,
+  simulate,
+  violation,
+} from "synod";
+import "synod/vitest";
 import { describe, expect, test } from "vitest";
 import { ledgerOfSearch } from "../../../src/analysis/records.ts";
 import { howToAccept } from "../../../src/define/accepted-warnings.ts";
@@ -104,6 +118,7 @@ describe.for(["explicit", "diagrams"] as const)("with the engine %s", (engine) =
     ["a field is never set", never(({ error }) => error !== undefined)],
     ["a field is never truthy", never(({ error }) => error)],
     ["a flag stays false", never(({ failed }) => failed)],
+    ["a string never has one value", never(({ status }) => status === "corrupt")],
     ["a list has no length", never(({ problems }) => problems.length > 0)],
     ["a list equals the empty one", rule(({ problems }) => void assert.deepEqual([...problems], []))],
     ["any member is reported", rule(({ problems }) => problems.map((each) => violation(`found ${each}`))[0])],
@@ -127,6 +142,23 @@ describe.for(["explicit", "diagrams"] as const)("with the engine %s", (engine) =
     ["compares them with a literal", never(({ log }) => log.some(({ kind }) => kind !== "plain"))],
   ] as const)("a property over no members is vacuous if it %s", async ([, property]) => {
     expect(await warningsOn(property)).toContainEqual(expect.stringContaining("which is empty in every state"));
+  });
+
+  test.for([
+    ["a field of another role", (state) => state.nodes.bystander[0].error !== undefined, "undefined in every state"],
+    ["a flag of another role", (state) => state.nodes.bystander[0].failed, "no handler changes failed"],
+    ["a list of another role", (state) => state.nodes.bystander[0].problems.length > 0, "no handler changes problems"],
+    ["a field of the state", (state) => state.error !== undefined, "undefined in every state"],
+    ["two constant numbers", (state) => own(state).applied > own(state).committed, "no handler changes"],
+    [
+      "two empty lists",
+      (state) => own(state).problems.some((each) => !own(state).log.some(({ kind }) => kind === each)),
+      "empty in every state",
+    ],
+    // biome-ignore lint/suspicious/noExplicitAny: see Loose
+  ] as [string, (state: any) => boolean, string][])("a property about %s is vacuous", async ([, isBad, warning]) => {
+    const property = always<State>("p", (state) => (isBad(state) ? violation("bad") : undefined));
+    expect(await warningsOn(property)).toContainEqual(expect.stringContaining(warning));
   });
 
   test("a property that checks the value of a field that is never set is vacuous", async () => {
@@ -193,4 +225,59 @@ test("a mutant that no longer triggers a property is caught, although its config
   expect(untriggered.verdict).toBe("held");
   expect(failureIn(untriggered, triggered, {} as never)).toMatchObject({ kind: "vacuous", by: "p" });
   expect(failureIn(untriggered, untriggered, {} as never)).toBeUndefined();
+});
+
+describe("no other configuration can exercise a property", () => {
+  test("of a model that is called with values of its own", async () => {
+    await expect(check(modelWith(inRare)({ writes: 3 }), { strict: true })).rejects.toThrow("empty-field");
+    expect((await check(modelWith(inRare)(), { strict: true })).verdict).toBe("held");
+  });
+
+  test("that only an assertion has", async () => {
+    const model = modelWith({ ...never(({ writes }) => writes < 0), name: "other" }).configured("");
+    await expect(expect(model).toHold(inRare, { strict: true })).rejects.toThrow("empty in every state");
+  });
+});
+
+test("a view may be cyclic", async () => {
+  function linkAll(state: State) {
+    const all = Array.from({ length: 12 }, () => ({ writes: own(state).writes }));
+    for (const each of all) Object.assign(each, all);
+    return { all };
+  }
+  const few = always<ReturnType<typeof linkAll>>("p", ({ all }) =>
+    all.some(({ writes }) => writes > 9) ? violation("many") : undefined,
+  );
+  const [property] = over(linkAll, [few]);
+  expect((await check(modelWith(property as never, ALONE)())).verdict).toBe("held");
+});
+
+test("random runs notice a misspelt field in a rare branch", async () => {
+  const model = modelWith(
+    never((self) => self.writes === 37 && self.comitted > self.writes),
+    { others: [RUNS] },
+  );
+  const { warnings } = await simulate(model.configured("long"), { seed: 1, strategy: "paced" });
+  expect(warnings).toContainEqual(expect.stringMatching(/comitted/));
+});
+
+test("a field of a message is misspelt even if a type of message has its name", async () => {
+  type Message = { type: "report"; promised: number } | { type: "promise" };
+  const node = defineNode<{ got: number }, Message>({
+    name: "node",
+    initial: () => ({ got: 0 }),
+    start: (_, { send }) => send("node 0", { type: "report", promised: 1 }),
+    on: {
+      report: (_self, _report, { send }) => send("node 0", { type: "promise" }),
+      promise: (self) => void self.got++,
+    },
+  });
+  const system = actorSystem({ nodes: { node: [node] }, network: bag({ noop: "consume" }) });
+  const low = always<ReturnType<typeof system.state>>("p", ({ network }) =>
+    network.ofType("report").some(({ message }) => (message as Record<string, unknown>).promise === 2)
+      ? violation("high")
+      : undefined,
+  );
+  const model = defineModel({ name: "reports", about: "", build: () => ({ system, properties: [low] }) });
+  expect((await check(model())).warnings).toContainEqual(expect.stringContaining("message.promise"));
 });
