@@ -56,6 +56,11 @@ export function isOfOtherFile(trace: Trace, { defining, exporting }: ModelFiles,
   const origin = trace.definedIn ?? trace.file;
   if (origin === undefined || !existsSync(resolve(folder, origin))) return false;
   if (isAmong(origin, defining, folder) || isAmong(trace.file, [...defining, ...exporting], folder)) return false;
+  // A part of the model's own code has been loaded, so it is known whether that still defines a model of this name.
+  const own = defining.map((file) => realPathOf(folder, file));
+  const isPart =
+    isAmong(origin, withImports(own, isOwnFile), folder) && !DEFINES_MODEL.test(textOf(resolve(folder, origin)));
+  if (isPart && !isModelDefinedBy(origin, baseOf(trace.model), folder)) return false;
   // The model may have moved behind a re-export. Earlier releases record only the file that has passed it on.
   const passesModelOn = (file: string) =>
     !DEFINES_MODEL.test(textOf(file)) && (trace.definedIn === undefined || RE_EXPORTS.test(textOf(file)));

@@ -91,8 +91,9 @@ function findMissing<State>(
   lacksProperty: boolean,
 ): Pick<Unreplayed, "missing" | "lacksProperty" | "remedy"> {
   if (lacksProperty) {
-    const advice = `Add${withText(trace.with)}, or move that property into the model. If it was renamed, update the trace`;
-    return { missing: `the property ${trace.property}`, lacksProperty, ...(trace.with && { remedy: advice }) };
+    const added = trace.with && `Add${withText(trace.with)}, or move that property into the model`;
+    const remedy = `${added ?? "Let it apply with the parameters of the trace"}. If it was renamed, update the trace`;
+    return { missing: `the property ${trace.property}`, lacksProperty, remedy };
   }
   const isChecked = trace.verdict === "step threw" || properties.some(({ name }) => name === trace.property);
   const missing = isChecked ? missingFromSystem(system, trace) : undefined;

@@ -112,7 +112,7 @@ function describeMissingModel({ path, trace }: SavedFailure): Unreplayed {
     outcome: "lost",
     reason: "no configuration matches its model and parameters",
     missing: `the model ${baseOf(trace.model)}${file === undefined ? "" : ` in ${file}`}`,
-    remedy: 'If that was renamed or moved, update "model" or "file" in the trace. If it was removed, delete the trace',
+    remedy: 'If it was renamed, update "model" in the trace. If it was removed, delete the trace',
     hasNoModel: true,
   };
 }

@@ -201,3 +201,25 @@ test("a simulation names the saved failures of a model that it skips", async () 
   const synod = createProject({ "model.ts": full + modelText({ ...FIXED, name: "small" }, "small") }, original);
   expect(await synod("simulate --runs 2 --seed 1")).toEqual(ending(0, "no configuration of poll is selected"));
 });
+
+test("a check of the project finds what was saved in the folder of its model", async () => {
+  const synod = createProject({ "model.ts": 'export * from "./protocols/poll.ts";' });
+  const protocols = join(synod.folder, "protocols");
+  mkdirSync(protocols);
+  writeFileSync(join(protocols, "poll.ts"), modelText());
+  expect((await run(protocols, ["check", "poll.ts", "--set", "voters=4", "--save"])).code).toBe(1);
+  expect((await synod("check")).code).toBe(1);
+});
+
+test.each([
+  ["poll", 1],
+  ["split", 2],
+])("a trace follows its model out of a file that stays a part of it: %s", async (name, code) => {
+  const earlier = await saveFailure({ "model.ts": modelText() }, "model.ts");
+  const files = { "model.ts": "export const quorum = 3;", "whole.ts": `import "./model.ts";\n${modelText({ name })}` };
+  const synod = createProject(files, earlier);
+  const path = join(synod.folder, synod.trace());
+  // As above, the old name must not be that of a model which this process has loaded.
+  if (name !== "poll") writeFileSync(path, readFileSync(path, "utf8").replace('"poll"', '"never-loaded"'));
+  expect((await synod("check whole.ts --strict")).code).toBe(code);
+});

@@ -254,11 +254,11 @@ test("a view may be cyclic", async () => {
 
 test("random runs notice a misspelt field in a rare branch", async () => {
   const model = modelWith(
-    never((self) => self.writes === 37 && self.comitted > self.writes),
+    never((self) => self.writes === 37 && self.watermark > self.writes),
     { others: [RUNS] },
   );
   const { warnings } = await simulate(model.configured("long"), { seed: 1, strategy: "paced" });
-  expect(warnings).toContainEqual(expect.stringMatching(/comitted/));
+  expect(warnings).toContainEqual(expect.stringMatching(/watermark/));
 });
 
 test("a field of a message is misspelt even if a type of message has its name", async () => {
