@@ -46,7 +46,7 @@ export function completeParameters(model: Model, trace: Trace): CompletedTrace {
 }
 
 /** Returns the configurations that have the parameters of a trace, and draw none. */
-export function findConfigurations(model: Model, trace: Trace): Configuration[] {
+function findConfigurations(model: Model, trace: Trace): Configuration[] {
   return model.configurations.filter(({ set, draw }) => {
     if (draw !== undefined) return false;
     const parameters = { ...defaultsOf(model), ...set } as Checkable["parameters"];
