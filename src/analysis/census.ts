@@ -171,6 +171,10 @@ export class Census<State> {
 
   /** Notes the values of a search. It may not have whole states, so a view sees one component at a time. */
   noteValues(valuesHad: ValuesOf): void {
+    // Otherwise the first value of each component would be new, and need a look at the views.
+    const [initial] = this.system.initial;
+    if (initial !== undefined)
+      this.noteState((at, projection) => (projection ? projection.of(initial[at]) : initial[at]));
     for (const component of this.tallies.keys())
       for (const value of this.watches(component) ? valuesHad(component) : [])
         if (this.noteValue(component, value)) this.noteViews(this.system.state(readOnly(component, value)), () => true);

@@ -112,6 +112,8 @@ test("a failure is fixed if it passes, and lost if it cannot run or its property
       outcome: "lost",
       reason: `${buggy.name} has no property fairness`,
       missing: "the property fairness",
+      lacksProperty: true,
+      remedy: expect.stringContaining("update the trace"),
     },
     { path: "x", property: "mutual-exclusion", outcome: "lost", reason: "the model has no initial state number 7" },
   ]);

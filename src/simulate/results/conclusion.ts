@@ -113,7 +113,13 @@ export function resultOf(outline: Outline, totals: readonly RoundTotals[], parts
     ...(leavesOut.length > 0 && { leavesOut }),
     ...(unchecked.length > 0 && { unchecked }),
     ...(outline.assumedViews && { assumedViews: outline.assumedViews }),
-    basis: { ...outline.basis, skips, seen, doubts: [...doubts, ...fatal.doubts] },
+    // A failure makes the facts needless, and other shards may have seen more of them after it.
+    basis: {
+      ...outline.basis,
+      skips,
+      seen: isViolated ? [] : seen,
+      doubts: [...doubts, ...fatal.doubts],
+    },
     warnings,
     ...(namedWarnings && { namedWarnings }),
     ...(acceptedWarnings && { acceptedWarnings }),

@@ -36,7 +36,7 @@ test("a terminal shows one progress line that is redrawn, fits the width and is 
   expect(written.length).toBeGreaterThan(100);
   expect(written[50]?.startsWith(ERASE)).toBe(true);
   expect(written[50]?.slice(ERASE.length)).toMatch(
-    /^\S+… {2}1,234,567 states {2}\S+\/s {2}98\.8k queued {2}depth 21 {2}\d+ MB {2}\S+ s$/,
+    /^\S+… {2}1,234,567 states {2}\S+\/s {2}98\.8k queued {2}depth 21 {2}[\d,]+ MB {2}\S+ s$/,
   );
   expect(Math.max(...written.map((text) => text.length - ERASE.length))).toBeLessThan(78);
   expect(written.join("")).not.toContain("\n");
