@@ -18,6 +18,8 @@ interface Unlisted {
 }
 
 const known = new WeakMap<Sites, readonly Unlisted[]>();
+/** The file in which a property was found to have a later use. Finding one may mean reading the whole project. */
+const usedLaterIn = new WeakMap<Named, string>();
 
 export function unlistedProperties<State>(model: Checkable<State>): string[] {
   const { definedAt, asBuilt } = model;
@@ -40,7 +42,7 @@ const hasList = (file: string): boolean =>
 
 /** Each step costs more than the one before, and most models leave nothing for the second. */
 function findUnlisted<State>({ definedAt }: Checkable<State>, listed: readonly Named[]): Unlisted[] {
-  const missing = findMissing(definedAt, listed);
+  const missing = findMissing(definedAt, listed).filter(({ property, file }) => usedLaterIn.get(property) !== file);
   if (missing.length === 0) return [];
 
   const ownFile = filesIn(definedAt).find(isOwnFile);
@@ -54,7 +56,9 @@ function findUnlisted<State>({ definedAt }: Checkable<State>, listed: readonly N
       return !isAmong(used, property) && own.isUnused(definingSites(property.definedAt));
     });
   };
-  if (findUnused([]).length === 0) return [];
+  const candidates = findUnused([]);
+  for (const each of missing) if (!candidates.includes(each)) usedLaterIn.set(each.property, each.file);
+  if (candidates.length === 0) return [];
 
   // Nobody has asked for these configurations, so it is no error if one cannot be built.
   const elsewhere = models.flatMap((each) =>
