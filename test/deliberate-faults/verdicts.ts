@@ -35,7 +35,7 @@ export const verdictFaults: readonly CaughtByTest[] = [
     right: 'if (result === "held") return false;',
     wrong: "",
     test: vacuity,
-    name: "looks them up",
+    name: "compares them with a literal",
   },
   {
     what: "a mutant that makes a property vacuous in one configuration survives",
