@@ -52,9 +52,13 @@ function suite(name: string, directory: string, { exclude = [], ...settings }: S
   ];
 }
 
+const LIBRARIES = "test/full/libraries";
+
 const projects: readonly Settings[] = [
   { ...long, name: "release", include: ["test/release/**/*.test.ts"] },
-  { ...long, name: "full", include: ["test/full/**/*.test.ts"] },
+  { ...long, name: "full", include: ["test/full/**/*.test.ts"], exclude: [`${LIBRARIES}/**`] },
+  // Part of the full suite. Vitest runs the setup of a project only if one of its files is selected.
+  { ...long, name: "libraries", include: [`${LIBRARIES}/*.test.ts`], globalSetup: `${LIBRARIES}/install.ts` },
   ...suite("e2e", "test/e2e", quick),
   ...suite("core", "test", {
     ...quick,

@@ -1,12 +1,12 @@
 // The suites stay short enough to be run on one commit.
-import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { listTestFiles } from "../files.ts";
 import { nameOf, readDurations, TESTS } from "./durations.ts";
 
 const durations = readDurations();
 
-const testFiles = readdirSync(TESTS, { recursive: true, encoding: "utf8" })
+const testFiles = listTestFiles()
   .filter((path) => path.endsWith(".test.ts"))
   .map((path) => nameOf(join(TESTS, path)));
 

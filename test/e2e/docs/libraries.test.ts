@@ -1,18 +1,16 @@
 // Runs docs/guides/libraries.md in an empty project and compares the output. After an intentional change, update the
 // page with `-u` and review the diff.
-import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "vitest";
 import { IN_REPOSITORY, temporaryFolder } from "../../folder.ts";
+import { installForGuide } from "../../full/libraries/install.ts";
 import { expectAsShown } from "../walkthrough.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const folder = temporaryFolder("libraries-guide", IN_REPOSITORY);
 
 test("the commands in the guide produce the output shown", async () => {
-  mkdirSync(join(folder, "node_modules"), { recursive: true });
-  symlinkSync(root, join(folder, "node_modules/synod"));
-  writeFileSync(join(folder, "package.json"), JSON.stringify({ type: "module" }));
+  installForGuide(folder);
   const programOf = (command: string) => [process.execPath, join(root, "dist/cli.js"), ...command.split(" ").slice(2)];
   await expectAsShown(join(root, "docs/guides/libraries.md"), { folder, programOf });
 });

@@ -1,6 +1,6 @@
 // Reproduces reports/libraries.md.
-import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { execFileSync, spawnSync } from "node:child_process";
+import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { buildSync } from "esbuild";
 import { afterAll, describe, expect, test } from "vitest";
@@ -15,6 +15,7 @@ const OLD = {
 
 const project = new Scratch({});
 afterAll(() => project.remove());
+symlinkSync(join(import.meta.dirname, "node_modules"), join(project.folder, "node_modules"));
 
 // A bundle replaces a package for the packages that depend on it too.
 for (const name of ["yjs", "codemirror", "prosemirror"]) {
@@ -24,6 +25,7 @@ for (const name of ["yjs", "codemirror", "prosemirror"]) {
     entryPoints: [file],
     outfile,
     alias: OLD,
+    absWorkingDir: import.meta.dirname,
     external: ["synod"],
     bundle: true,
     format: "esm",
@@ -38,6 +40,12 @@ const synod = (command: string) => project.synod(...command.split(" "));
 async function expectResult(command: string, code: number, text: RegExp): Promise<void> {
   expect(await synod(command)).toMatchObject({ code, text: expect.stringMatching(text) });
 }
+
+test("the models have no type errors", () => {
+  const tsc = join(import.meta.dirname, "../../../node_modules/typescript/bin/tsc");
+  const result = spawnSync(process.execPath, [tsc, "-p", import.meta.dirname], { encoding: "utf8" });
+  expect(result).toMatchObject({ status: 0, stdout: "" });
+});
 
 describe.each([
   { name: "yjs", set: "--set faults=0", violates: /✗ converges .* after 4 steps/, states: /750 states/ },
