@@ -1,6 +1,6 @@
 /** Hands a run to the nodes whose state only stands for something else. */
 import { roleOf } from "../define/event.ts";
-import { CONFIRM, type Confirmation, type Scope } from "../define/host.ts";
+import { CONFIRM, type Confirmation, FAKES, type Scope } from "../define/host.ts";
 import type { System } from "../define/system.ts";
 import type { Node } from "./actors.ts";
 
@@ -8,13 +8,18 @@ const confirmOf = ({ definition }: Node): Confirmation | undefined => Reflect.ge
 
 export const standsForObject = (node: Node): boolean => confirmOf(node) !== undefined;
 
+const rolesOf = (nodes: readonly Node[]) => [...new Set(nodes.map(({ identity }) => roleOf(identity.address)))];
+
 export function confirmationOf(nodes: readonly Node[], scope: Scope): Pick<System<unknown>, "confirmation"> {
   const confirming = nodes.filter(standsForObject);
   if (confirming.length === 0) return {};
+  const rolesFaking = (fake: string) =>
+    rolesOf(confirming.filter(({ definition }) => Reflect.get(definition, FAKES)?.includes(fake)));
   return {
     confirmation: {
       scope,
-      roles: [...new Set(confirming.map(({ identity }) => roleOf(identity.address)))],
+      roles: rolesOf(confirming),
+      faked: { clock: rolesFaking("clock"), random: rolesFaking("random") },
       confirm(start, all, extent = "run") {
         for (const node of confirming) {
           const { address } = node.identity;

@@ -28,6 +28,15 @@ export interface Host {
 /** The key of the `Confirmation` in a node's definition. */
 export const CONFIRM = Symbol.for("synod.confirm");
 
+/** The key of the list of what a node's objects have of their own. */
+export const FAKES = Symbol.for("synod.fakes");
+
+/** The roles whose objects have their own clock, and those whose objects have their own random numbers. */
+export interface FakedRoles {
+  readonly clock: readonly string[];
+  readonly random: readonly string[];
+}
+
 /**
  * - `run`: the events from an initial state;
  * - `continuation`: the events from the end of the last run that was confirmed;
@@ -52,6 +61,7 @@ export interface RunConfirmation {
   readonly scope: Scope;
   /** The roles of the nodes that need it. */
   readonly roles: readonly string[];
+  readonly faked: FakedRoles;
   /** `start` has the value of each component. */
   confirm(start: readonly Value[], events: readonly Event[], extent?: Extent): void;
 }
@@ -66,8 +76,15 @@ export function takeStatesFrom(system: Confirming, source: Confirming): void {
   if (own !== undefined && other !== undefined && own !== other) own.source = other;
 }
 
-/** Returns the roles whose views a result assumes to be complete. Throws if one of them is known not to be. */
-export function assumedViewsOf({ confirmation }: Confirming): { readonly assumedViews?: readonly string[] } {
+interface ObjectAssumptions {
+  readonly assumedViews?: readonly string[];
+  readonly faked?: FakedRoles;
+}
+
+/** Returns what a result assumes about the roles with objects. Throws if a view is known to be incomplete. */
+export function assumedViewsOf({ confirmation }: Confirming): ObjectAssumptions {
   if (confirmation?.scope.failure !== undefined) throw confirmation.scope.failure;
-  return confirmation === undefined ? {} : { assumedViews: confirmation.roles };
+  if (confirmation === undefined) return {};
+  const { roles, faked } = confirmation;
+  return { assumedViews: roles, ...(faked.clock.length + faked.random.length > 0 && { faked }) };
 }

@@ -6,12 +6,11 @@
  * survivor that `--mutant` names gets several times as much. A mutant that reaches `--max-memory` is undecided.
  */
 import { existsSync, readFileSync } from "node:fs";
-import { performance } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
-import { realNow } from "../values/purity/ambient.ts";
+import { realNow, realUptime } from "../values/purity/ambient.ts";
 
 // Budgets are also checked inside handlers, where an audit moves the clocks, even a stored `Date.now`.
-export const milliseconds = performance.now.bind(performance);
+export const milliseconds = realUptime;
 
 const SCHEDULER_FILE = "/proc/thread-self/schedstat";
 

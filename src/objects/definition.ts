@@ -10,7 +10,12 @@ import type { Context, Duration, Environment, Peers } from "../define/node.ts";
 export interface ObjectContext<M extends Message = Message, Recorded = unknown>
   extends Omit<Context<M, Recorded>, "warn">,
     Peers<M>,
-    Pick<Environment, "choose" | "resetTimer"> {}
+    Pick<Environment, "choose" | "resetTimer"> {
+  /** Moves the object's own clock forward by a whole number of milliseconds. It needs `fake: ["clock"]`. */
+  advanceClock(milliseconds: number): void;
+}
+
+export type Fake = "clock" | "random";
 
 /** A handler changes its object or, if that is `immutable`, returns the one that replaces it. */
 // biome-ignore lint/suspicious/noConfusingVoidType: a handler with a block body returns void
@@ -63,6 +68,17 @@ export interface ObjectNodeDefinition<Held, View, M extends Message, Recorded = 
    * then takes many steps from one object, instead of building it again for each.
    */
   readonly immutable?: boolean;
+  /**
+   * Gives each object its own clock, its own random numbers, or both, for a library that has no option for them.
+   * - `clock` covers `Date`, `performance.now`, `process.hrtime` and `Temporal.Now`. It starts at noon on 1 January 2025
+   *   (UTC), and moves only by `context.advanceClock`.
+   * - `random` covers `Math.random`, Web Crypto and the synchronous functions of node:crypto. Each node has one sequence,
+   *   which continues after a crash.
+   *
+   * How far they have come is in the hidden fields `fakeClock` and `fakeRandom` of the state. `view` and `save` change
+   * neither. Within the object, they take precedence over a stub of the same function.
+   */
+  readonly fake?: readonly Fake[];
   /** Frees what the garbage collector cannot, such as WebAssembly memory. It is not called for an immutable object. */
   dispose?(object: NoInfer<Held>): void;
   /** Messages, timers and actions that may stay disabled. */

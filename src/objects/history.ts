@@ -2,11 +2,13 @@
 import { combined, hashOfText } from "../base/hash.ts";
 import type { Address, Event, Message } from "../define/event.ts";
 import { canonicalText, type Value } from "../values/value.ts";
+import { type AnyObjectNode, SAVED } from "./definition.ts";
+import { type FakeFields, fakeFieldsIn } from "./fakes.ts";
 
 /** What makes an object take a step. The first two create it. */
 export type Cause =
   | { readonly kind: "create" }
-  | { readonly kind: "load"; readonly saved: Value }
+  | { readonly kind: "load"; readonly saved: Value; readonly fakes: FakeFields }
   | { readonly kind: "deliver"; readonly from: Address; readonly message: Message }
   | { readonly kind: "act" | "timeout"; readonly name: string };
 
@@ -44,8 +46,13 @@ export function inputsOf(history: History): Input[] {
   return inputs.reverse();
 }
 
+/** Returns the cause that creates the object again, after a crash in this state. */
+export function loadingFrom(definition: AnyObjectNode, state: object): Cause {
+  return { kind: "load", saved: Reflect.get(state, SAVED), fakes: fakeFieldsIn(definition, state) };
+}
+
 /** Returns undefined for an event that runs none of the node's code, such as the loss of a message to it. */
-export function inputFor(event: Event, saved: Value): Input | undefined {
+export function inputFor(event: Event, definition: AnyObjectNode, state: object): Input | undefined {
   const { chose = [] } = event;
   switch (event.kind) {
     case "deliver":
@@ -55,7 +62,7 @@ export function inputFor(event: Event, saved: Value): Input | undefined {
     case "timeout":
       return { cause: { kind: "timeout", name: event.timer }, chose };
     case "restart":
-      return { cause: { kind: "load", saved }, chose };
+      return { cause: loadingFrom(definition, state), chose };
     default:
       return undefined;
   }

@@ -7,12 +7,13 @@ import { memoised } from "../base/memo.ts";
 import type { Address, Message } from "../define/event.ts";
 import { type Fields, validateFields } from "../define/fields.ts";
 import { extraArgument, requireForm } from "../define/form.ts";
-import { CONFIRM, type Confirmation, HOST, type Host, type Scope } from "../define/host.ts";
+import { CONFIRM, type Confirmation, FAKES, HOST, type Host, type Scope } from "../define/host.ts";
 import { type NodeDefinition, withWarningsOfNode } from "../define/node.ts";
 import { SynodError } from "../errors.ts";
 import { requireKind, sameValue, type Value } from "../values/value.ts";
 import { type AnyObjectNode, type ObjectNodeDefinition, SAVED } from "./definition.ts";
-import type { Cause } from "./history.ts";
+import { fakesOf, fieldsOfFakes, validateFakes } from "./fakes.ts";
+import { type Cause, loadingFrom } from "./history.ts";
 import { type EngineContext, Stepper } from "./stepper.ts";
 import { Views } from "./views.ts";
 
@@ -26,6 +27,7 @@ const DEFINITION: Fields = {
     load: "a function",
     dispose: "a function",
     immutable: "a boolean",
+    fake: "a list",
     optional: "a list",
     hidden: "a list",
   },
@@ -73,6 +75,7 @@ function validate(definition: AnyObjectNode): string[] {
   for (const [type, handler] of Object.entries(on)) requireKind(`${what}: on.${type}`, handler, "a function");
   for (const [name, step] of [...Object.entries(actions), ...Object.entries(timers)])
     requireKind(`${what}: ${name}.run`, step?.run, "a function");
+  validateFakes(what, definition);
   return warnings;
 }
 
@@ -80,6 +83,7 @@ type State = Record<string, Value>;
 
 function nodeAround(definition: AnyObjectNode) {
   const { name, on, actions = {}, timers = {}, save, optional = [], hidden = [] } = definition;
+  const added = [...(save === undefined ? [] : [SAVED]), ...fieldsOfFakes(definition)];
   // A test may call a handler with a context of its own.
   const withoutSystem: Scope = {};
 
@@ -112,13 +116,14 @@ function nodeAround(definition: AnyObjectNode) {
     actions: ownSteps("act", actions),
     timers: ownSteps("timeout", timers),
     optional,
-    hidden: save === undefined ? hidden : [...hidden, SAVED],
+    hidden: added.length === 0 ? hidden : [...(hidden || []), ...added],
     ...(save && {
-      durable: [SAVED],
+      durable: added,
       restart: (self: State, context: EngineContext) =>
-        step(self, { kind: "load", saved: (isDraft(self) ? (original(self) as State) : self)[SAVED] }, context),
+        step(self, loadingFrom(definition, isDraft(self) ? (original(self) as State) : self), context),
     }),
     [CONFIRM]: confirm,
+    [FAKES]: fakesOf(definition),
   };
 }
 

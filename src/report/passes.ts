@@ -12,7 +12,7 @@ import { effectiveIn } from "./parts/effective.ts";
 import { flowed, type Layout, present, printable, wrapped } from "./parts/layout.ts";
 import type { Mark } from "./parts/trace-text.ts";
 import { isOfRuns, ledgerOf, type Result, replayIn } from "./run.ts";
-import { assumedViewsText, uncheckedTexts, unexercisedIn, unexercisedText } from "./unchecked.ts";
+import { assumptionsOnObjects, uncheckedTexts, unexercisedIn, unexercisedText } from "./unchecked.ts";
 
 /** The width of the labels. */
 const LABEL = "Guarantees".length;
@@ -152,7 +152,7 @@ function conditionTexts(passes: readonly Result[], verbose: boolean): string[] {
     );
     for (const text of [
       ...ofMethod,
-      ...present(assumedViewsText(result)),
+      ...assumptionsOnObjects(result),
       ...downTexts(result),
       ...uncheckedTexts(unchecked),
       ...present(unexercisedText(unexercisedIn(result).filter((each) => verbose || !isExercisedBy(ledgers, each)))),

@@ -29,20 +29,24 @@ const isPass = ({ verdict }: Result): boolean => verdict === "held" || verdict =
 
 /** Lists what a pass has not checked, and what it assumes. An incomplete view may also have hidden a witness. */
 export function omissionTexts(result: Result): string[] {
-  if (!isPass(result)) return result.verdict === "inconclusive" ? present(assumedViewsText(result)) : [];
+  if (!isPass(result)) return result.verdict === "inconclusive" ? assumptionsOnObjects(result) : [];
   const { unchecked = [], leavesOut } = result;
   return present(
     ...uncheckedTexts(unchecked),
     unexercisedText(unexercisedIn(result)),
     leavesOut && `leaves out: ${printable(leavesOut.join(", "), 400)}`,
-    assumedViewsText(result),
+    ...assumptionsOnObjects(result),
   );
 }
 
-/** Returns an empty string for a model without object nodes. */
-export function assumedViewsText({ assumedViews }: Result): string {
-  if (assumedViews === undefined) return "";
-  return `assumes that objects with equal views behave alike, as those compared did: ${printable(assumedViews.join(", "))}`;
+export function assumptionsOnObjects({ assumedViews = [], faked }: Result): string[] {
+  const about = (roles: readonly string[] | undefined, text: string) =>
+    roles?.length ? [`${text}: ${printable(roles.join(", "))}`] : [];
+  return [
+    ...about(assumedViews, "assumes that objects with equal views behave alike, as those compared did"),
+    ...about(faked?.clock, "covers only a clock that stands still until advanceClock moves it"),
+    ...about(faked?.random, "covers only one sequence of random numbers for each node"),
+  ];
 }
 
 /** Adds the values that the runs have not tried, for a report that does not describe the draws. */

@@ -52,6 +52,7 @@ interface Outline extends Defined, Inventory, Pick<SimulationResult, Given | "se
   readonly expected?: string | undefined;
   readonly startsFrom?: string | undefined;
   readonly assumedViews?: readonly string[] | undefined;
+  readonly faked?: SimulationResult["faked"] | undefined;
   readonly draws?: DrawsResult | undefined;
   readonly definition?: string | undefined;
   readonly refuted: readonly string[];
@@ -113,6 +114,7 @@ export function resultOf(outline: Outline, totals: readonly RoundTotals[], parts
     ...(leavesOut.length > 0 && { leavesOut }),
     ...(unchecked.length > 0 && { unchecked }),
     ...(outline.assumedViews && { assumedViews: outline.assumedViews }),
+    ...(outline.faked && { faked: outline.faked }),
     // A failure makes the facts needless, and other shards may have seen more of them after it.
     basis: {
       ...outline.basis,
