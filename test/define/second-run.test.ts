@@ -64,19 +64,15 @@ test.each<[string, () => unknown]>([
   await expect(written({ handler })).rejects.toMatchObject({ code: "SYN013" });
 });
 
-const isLate = () => Date.now() > Date.UTC(2027, 11);
+const inAYear = Date.now() + 365 * 86_400_000;
+const isLate = () => Date.now() > inAYear;
 
 test.each<[string, Writing]>([
   ["node 0: go: enabled", { guard: isLate }],
   ["observer seen", { observer: isLate }],
   ["property holds", { property: () => !isLate() }],
 ])("%s must not depend on the date", async (what, writing) => {
-  vi.useFakeTimers({ now: Date.UTC(2027, 0), toFake: ["Date"] });
-  try {
-    await expect(written(writing)).rejects.toMatchObject({ code: "SYN013", message: expect.stringContaining(what) });
-  } finally {
-    vi.useRealTimers();
-  }
+  await expect(written(writing)).rejects.toMatchObject({ code: "SYN013", message: expect.stringContaining(what) });
 });
 
 test("actions and their updates must not depend on the date", async () => {
