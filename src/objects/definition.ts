@@ -15,8 +15,6 @@ export interface ObjectContext<M extends Message = Message, Recorded = unknown>
   advanceClock(milliseconds: number): void;
 }
 
-export type Fake = "clock" | "random";
-
 /** A handler changes its object or, if that is `immutable`, returns the one that replaces it. */
 // biome-ignore lint/suspicious/noConfusingVoidType: a handler with a block body returns void
 type Successor<Held> = Held | void | null | boolean | number | string;
@@ -78,7 +76,7 @@ export interface ObjectNodeDefinition<Held, View, M extends Message, Recorded = 
    * How far they have come is in the hidden fields `fakeClock` and `fakeRandom` of the state. `view` and `save` change
    * neither. Within the object, they take precedence over a stub of the same function.
    */
-  readonly fake?: readonly Fake[];
+  readonly fake?: readonly ("clock" | "random")[];
   /** Frees what the garbage collector cannot, such as WebAssembly memory. It is not called for an immutable object. */
   dispose?(object: NoInfer<Held>): void;
   /** Messages, timers and actions that may stay disabled. */

@@ -6,9 +6,9 @@ import { combined, hashOfText, mixed } from "../base/hash.ts";
 import type { Address } from "../define/event.ts";
 import { SynodError } from "../errors.ts";
 import { type Draw, FIRST_DATE } from "../values/purity/sources.ts";
-import type { OwnSources } from "../values/purity/stand-ins.ts";
+import type { Fake, OwnSources } from "../values/purity/stand-ins.ts";
 import { shortText, type Value } from "../values/value.ts";
-import type { AnyObjectNode, Fake } from "./definition.ts";
+import type { AnyObjectNode } from "./definition.ts";
 
 /** The fields of the state. A node has only those of its fakes. */
 export interface FakeFields {

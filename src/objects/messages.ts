@@ -4,7 +4,7 @@ import { printable } from "../base/printable.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { showValue } from "../trace/describe.ts";
 import { sameValue, type Value } from "../values/value.ts";
-import { type History, type Input, inputsOf } from "./history.ts";
+import { type Cause, type History, type Input, inputsOf } from "./history.ts";
 import type { Result } from "./result.ts";
 import type { Output, Stepper } from "./stepper.ts";
 
@@ -14,13 +14,6 @@ export interface Behaviour {
 }
 
 export class Mismatch extends SynodError {}
-
-export function notDeterministic({ identity, definition }: Stepper, problem: string): SynodError {
-  const cause = definition.immutable ? " It is declared `immutable`, so no handler may change it either." : "";
-  return new Mismatch("impure", `the object of ${identity.self} is not deterministic: ${problem}`, {
-    hint: `Give the library fixed ids, a fixed clock and fixed random numbers, and share nothing between objects.${cause}`,
-  });
-}
 
 export function changedByView({ identity, definition }: Stepper, problem: string): SynodError {
   const functions = definition.save === undefined ? "`view`" : "`view` or `save`";
@@ -35,11 +28,12 @@ export function fieldDifference(a: object, b: object): string | undefined {
   return field && `${field} is ${valueText(first)}, and then ${valueText(second)}`;
 }
 
+export const nameOfCause = (cause: Cause): string =>
+  cause.kind === "deliver" ? cause.message.type : "name" in cause ? cause.name : cause.kind;
+
 /** Names the last steps of a history in one line. */
 export function stepsText(history: History): string {
-  const names = stepsOf(history).map(({ cause }) => {
-    return cause.kind === "deliver" ? cause.message.type : "name" in cause ? cause.name : cause.kind;
-  });
+  const names = stepsOf(history).map(({ cause }) => nameOfCause(cause));
   const shown = names.length > MOST.steps ? ["…", ...names.slice(-MOST.steps)] : names;
   return `after ${printable(shown.join(", ")) || "create"}`;
 }

@@ -1,14 +1,9 @@
 /** Finds out why two objects that should be alike are not. */
+import { printable } from "../base/printable.ts";
 import type { SynodError } from "../errors.ts";
 import { extended, type History, type Input, inputsOf } from "./history.ts";
-import {
-  type Behaviour,
-  changedByView,
-  fieldDifference,
-  incompleteView,
-  notDeterministic,
-  stepsText,
-} from "./messages.ts";
+import { type Behaviour, changedByView, fieldDifference, incompleteView, nameOfCause, stepsText } from "./messages.ts";
+import { notDeterministic, requireRepeatable } from "./nondeterminism.ts";
 import { builtAfresh } from "./pool.ts";
 import { digestOfResult, keyOf, resultOf } from "./result.ts";
 import type { Live, Stepper } from "./stepper.ts";
@@ -25,6 +20,7 @@ interface Trial extends Behaviour {
 export function requireView(stepper: Stepper, history: History, live: Live, key: string): Live {
   const state = stepper.stateOf(live);
   if (keyOf(state) === key) return live;
+  requireRepeatable(stepper, history);
   const viewed = stepper.stateOf(builtAfresh(stepper, history, (each) => stepper.stateOf(each)));
   const difference = fieldDifference(viewed, state);
   const problem = `${stepsText(history)}, ${difference ?? "its state is not what it was the first time"}`;
@@ -43,10 +39,11 @@ export function mismatchOf(stepper: Stepper, input: Input, one: History, other: 
     return { history, result, digest: `${view} ${digest}` };
   }
 
+  for (const history of [one, other]) requireRepeatable(stepper, extended(history, input));
   const [first, second] = [trialOf(one), trialOf(other)];
   const isRepeatable = [first, second].every(({ history, digest }) => trialOf(history).digest === digest);
   if (!isRepeatable || first.digest === second.digest)
-    return notDeterministic(stepper, "a step has another result when it is repeated on a new object");
+    return notDeterministic(stepper, `${printable(nameOfCause(input.cause))} has another result on a new object`);
   return incompleteView(stepper, input, shortened(first, trialOf), shortened(second, trialOf));
 }
 

@@ -12,6 +12,7 @@ import { type Callable, DATE, SOURCES, type Source } from "./sources.ts";
 import {
   type Ambient,
   exportStandIns,
+  type Fake,
   inForce,
   installStandIns,
   LATER,
@@ -74,6 +75,7 @@ function withStandIns<T>(sources: readonly Source[], run: () => T): T {
 export function withOwnSources<T>(own: OwnSources | undefined, run: () => T): T {
   const outer = inForce.own;
   inForce.own = own;
+  if (own !== undefined) inForce.ambient?.noteObject?.(own);
   try {
     return own?.elapsed === undefined && own?.draw === undefined ? run() : withStandIns(SOURCES, run);
   } finally {
@@ -124,7 +126,7 @@ export interface AmbientRead {
   /** Whether `steadily` decides what they return. */
   readonly isSteady: boolean;
   /** If an object makes the calls, the entry of its option `fake` that covers them. */
-  readonly fake: "clock" | "random" | undefined;
+  readonly fake: Fake | undefined;
 }
 
 /** Makes the calls from one place return extreme values: a time far in the future, or a random number. */
@@ -142,11 +144,13 @@ const EXTREME_DRAWS = 8;
 /** The limit on the places that a steady run records. */
 const MOST_READS = 16;
 
-interface SteadyRun<T> {
+export interface SteadyRun<T> {
   readonly result: T;
   readonly reads: readonly AmbientRead[];
   /** The calls of crypto that objects have answered from their own streams. */
   readonly ownReads: readonly AmbientRead[];
+  /** If it has run the code of an object, what that object has of its own. */
+  readonly fakes: readonly Fake[] | undefined;
 }
 
 export const isSameRead = (one: AmbientRead, other: AmbientRead | undefined): boolean =>
@@ -156,6 +160,7 @@ export const isSameRead = (one: AmbientRead, other: AmbientRead | undefined): bo
 export function steadily<T>(run: () => T, variation?: Variation): SteadyRun<T> {
   const reads: AmbientRead[] = [];
   const ownReads: AmbientRead[] = [];
+  let fakes: Fake[] | undefined;
   let ticks = 0;
   let draws = 0;
   function record(all: AmbientRead[], source: Source, entry: Callable, isSteady: boolean) {
@@ -178,9 +183,13 @@ export function steadily<T>(run: () => T, variation?: Variation): SteadyRun<T> {
     },
     note: (source, entry) => void record(reads, source, entry, false),
     noteOwn: (source, entry) => void (source.kind === "crypto" && record(ownReads, source, entry, true)),
+    noteObject({ elapsed, draw }) {
+      fakes ??= [...(elapsed === undefined ? [] : ["clock" as const]), ...(draw ? ["random" as const] : [])];
+    },
     isLater: true,
   };
-  return { result: inAudit(steady, SOURCES, run), reads, ownReads };
+  const result = inAudit(steady, SOURCES, run);
+  return { result, reads, ownReads, fakes };
 }
 
 let calls = 0;

@@ -9,9 +9,10 @@ import { unlessThrown } from "../../base/unless-thrown.ts";
 import { SynodError } from "../../errors.ts";
 import { childrenOf, contrastOf, isComposite, type Part } from "../parts.ts";
 import { mapParts, sameValue, shortText, type Value } from "../value.ts";
-import { type AmbientRead, HIGHEST_RANDOM, steadily, type Variation } from "./ambient.ts";
+import { type AmbientRead, HIGHEST_RANDOM, isSameRead, type SteadyRun, steadily, type Variation } from "./ambient.ts";
 import { freeze } from "./freeze.ts";
 import { entriesInOrder, keysInOrder, largestCollectionIn, type Order, ordersFor, reordered } from "./orders.ts";
+import { type Fake, letTimePass } from "./stand-ins.ts";
 
 /** A call of a model's function that can be repeated. */
 export interface Repeatable<T, Input = Value> {
@@ -23,8 +24,12 @@ export interface Repeatable<T, Input = Value> {
   run(state: Input): T;
   /** Describes how two results differ, or returns undefined if they are equal. */
   differenceBetween(one: T, other: T): string | undefined;
-  /** Returns an object whose fields show a result to the user. The default has only the field `result`. */
-  shown?(result: T): object;
+  /** Returns an object whose fields show a result beside another. The default has only the field `result`. */
+  shown?(result: T, other: T): object;
+  /** How a message says that it has run again. */
+  readonly repeatedAs?: string;
+  /** Lowers the limit on its repetitions, if it takes long. */
+  readonly mostRepeats?: number;
 }
 
 export function differenceInResult(one: Value, other: Value): string | undefined {
@@ -38,7 +43,26 @@ const HINTS = {
     "Synod ignores the order of a Map, a Set and an object's keys, so states that differ only in it count as one. Sort the entries before you iterate, or store an array.",
   outside:
     "It must depend only on the contents of its arguments. Look for a variable outside the state, a hidden clock or random number, or a Map or Set of a message or an event whose order matters.",
+  pool: 'The package shares one pool of random bytes between all objects, which `fake` cannot separate. Pass it ids of your own, or replace its generator with one that calls crypto.randomUUID, and use `fake: ["random"]`.',
 };
+
+const OWN = { clock: "a clock", random: "random numbers" };
+
+/** Returns the hint for calls that an object makes, or else the one for any function. */
+function hintOnReads(reads: readonly AmbientRead[]): string {
+  const fakes = [...new Set(reads.flatMap(({ fake }) => fake ?? []))].sort();
+  if (fakes.length === 0) return HINTS.ambient;
+  const [names, things] = [fakes.map((fake) => `"${fake}"`), fakes.map((fake) => OWN[fake])];
+  return `Add \`fake: [${names.join(", ")}]\` to the node, which gives each object ${things.join(" and ")} of its own. Or use the library's option for that, if it has one.`;
+}
+
+/** Returns the hint for an object that differs although no call is to blame. `fakes` are those that it has. */
+export function hintOnObject(fakes: readonly Fake[]): string {
+  const shared = "Share nothing between objects, such as a counter or a pool of random bytes in a module.";
+  return fakes.length === 0
+    ? `${shared} If the library has a clock or draws ids, add \`fake: ["clock", "random"]\` to the node.`
+    : `${shared} \`fake\` misses a function that a package has stored before Synod was loaded. In Vitest, import "synod/vitest" first, or list it in \`setupFiles\`; elsewhere, use \`synod check\`.`;
+}
 
 /** Returns SYN013 for a function whose impurity has no known cause. */
 export const notDeterministic = (what: string, how: string): SynodError => errorOf({ what }, how, HINTS.outside, []);
@@ -64,14 +88,24 @@ interface Difference<T> {
 
 /** Returns SYN013 with the cause that changes the result of a call. `known` is what the audit has seen. */
 export function impurityOf<T, Input>(call: Repeatable<T, Input>, known?: Difference<T>): SynodError {
+  const steady = unlessThrown(() => steadily(() => call.run(call.state)));
+  return (steady && findCause(call, steady)) ?? blameOutside(call, known, steady);
+}
+
+/** Does the same for a call that may be deterministic after all, and then returns undefined. */
+export function findImpurity<T, Input>(call: Repeatable<T, Input>): SynodError | undefined {
+  const steady = unlessThrown(() => steadily(() => call.run(call.state)));
+  return steady && findCause(call, steady);
+}
+
+function findCause<T, Input>(call: Repeatable<T, Input>, steady: SteadyRun<T>): SynodError | undefined {
   const { state } = call;
-  const steady = unlessThrown(() => steadily(() => call.run(state)));
-  if (steady === undefined) return blameOutside(call, known);
   const { result, reads } = steady;
 
+  // A clock that has no stand-in must have moved by the next run.
+  letTimePass();
   const repeated = differenceFrom(result, call, { input: state }, REPEATS);
-  const unsteady = reads.find(({ isSteady }) => !isSteady);
-  if (repeated !== undefined) return unsteady ? blameRead(call, unsteady, repeated) : blameOutside(call, repeated);
+  if (repeated !== undefined) return blameUnsteady(call, steady, repeated);
 
   const effectOf = (experiment: Experiment<Input>) => {
     const difference = differenceFrom(result, call, experiment, 1);
@@ -80,7 +114,7 @@ export function impurityOf<T, Input>(call: Repeatable<T, Input>, known?: Differe
   for (const read of reads)
     for (const luck of [HIGHEST_RANDOM, 0]) {
       const difference = effectOf({ input: state, variation: { read, luck } });
-      if (difference !== undefined) return blameRead(call, read, difference);
+      if (difference !== undefined) return blameRead(call, [read], difference, read.fake && hintOnReads(reads));
     }
   for (const { subject, labels, whole } of reorderingsOf(state)) {
     const difference = effectOf({ input: whole as Input });
@@ -88,7 +122,26 @@ export function impurityOf<T, Input>(call: Repeatable<T, Input>, known?: Differe
     const details = resultLines(call, difference.results, labels);
     return errorOf(call, `with ${subject} in another order, ${difference.text}`, HINTS.order, details);
   }
-  return blameOutside(call, known, reads);
+  return undefined;
+}
+
+/** Enough for a pool of random bytes to be filled again. A typical one lasts for 128 ids. */
+const MOST_REPEATS = 300;
+
+/** Explains a result that changes by itself. A call that an object makes in only some repetitions fills a pool. */
+function blameUnsteady<T, Input>(call: Repeatable<T, Input>, steady: SteadyRun<T>, known: Difference<T>): SynodError {
+  const cryptoReadsOf = ({ reads, ownReads }: SteadyRun<T>) => [...reads.filter((each) => !each.isSteady), ...ownReads];
+  const unsteady = steady.reads.filter(({ isSteady }) => !isSteady);
+  const repeats = steady.fakes === undefined ? 0 : unsteady.length > 0 ? 1 : MOST_REPEATS;
+  const first = cryptoReadsOf(steady);
+  for (let time = 0; time < Math.min(repeats, call.mostRepeats ?? repeats); time++) {
+    const again = unlessThrown(() => cryptoReadsOf(steadily(() => call.run(call.state))));
+    if (again === undefined) break;
+    const isIn = (reads: readonly AmbientRead[], read: AmbientRead) => reads.some((each) => isSameRead(read, each));
+    const filling = [...first, ...again].find((read) => isIn(first, read) !== isIn(again, read));
+    if (filling?.fake === "random") return blameRead(call, [filling], known, HINTS.pool);
+  }
+  return unsteady.length > 0 ? blameRead(call, unsteady, known) : blameOutside(call, known, { ...steady, reads: [] });
 }
 
 interface Experiment<Input> {
@@ -112,18 +165,31 @@ function differenceFrom<T, Input>(
   return undefined;
 }
 
-type Described<T> = Pick<Repeatable<T>, "what" | "definedAt" | "shown">;
+type Described<T> = Pick<Repeatable<T>, "what" | "definedAt" | "shown" | "repeatedAs">;
 
-function blameRead<T>(call: Described<T>, read: AmbientRead, { text, results }: Difference<T>): SynodError {
-  const details = [callText(read), ...resultLines(call, results)];
-  return errorOf(call, `with another result of ${read.source}, ${text}`, HINTS.ambient, details);
+/** The limit on the calls that a message lists if it cannot tell which of them matters. */
+const MOST_BLAMED = 3;
+
+function blameRead<T>(
+  call: Described<T>,
+  reads: readonly AmbientRead[],
+  { text, results }: Difference<T>,
+  hint = hintOnReads(reads),
+): SynodError {
+  const blamed = reads.slice(0, MOST_BLAMED);
+  const sources = [...new Set(blamed.map(({ source }) => source))].join(" or ");
+  const details = [...blamed.map(callText), ...resultLines(call, results)];
+  return errorOf(call, `with another result of ${sources}, ${text}`, hint, details);
 }
 
-/** `suspects` made no difference one at a time, but the result may depend on several, or on a narrow range. */
-function blameOutside<T>(call: Described<T>, known?: Difference<T>, suspects: readonly AmbientRead[] = []): SynodError {
-  const how = known === undefined ? ON_EQUAL_STATE : `run twice on the same state, ${known.text}`;
-  const details = [...suspects.map(callText), ...(known === undefined ? [] : resultLines(call, known.results))];
-  return errorOf(call, how, suspects.length > 0 ? HINTS.ambient : HINTS.outside, details);
+/** The reads made no difference one at a time, but the result may depend on several, or on a narrow range. */
+function blameOutside<T>(call: Described<T>, known?: Difference<T>, steady?: SteadyRun<T>): SynodError {
+  const { repeatedAs = "run twice on the same state" } = call;
+  const { reads = [], fakes } = steady ?? {};
+  const how = known === undefined ? ON_EQUAL_STATE : `${repeatedAs}, ${known.text}`;
+  const details = [...reads.map(callText), ...(known === undefined ? [] : resultLines(call, known.results))];
+  const withoutReads = fakes === undefined ? HINTS.outside : hintOnObject(fakes);
+  return errorOf(call, how, reads.length > 0 ? hintOnReads(reads) : withoutReads, details);
 }
 
 const callText = ({ source, caller }: AmbientRead) => `${source} is called at ${caller}`;
@@ -137,7 +203,7 @@ export function resultLines<T>(
   labels: Labels = ["one result", "the other"],
 ): string[] {
   try {
-    const { path, texts } = contrastOf(shown(one), shown(other));
+    const { path, texts } = contrastOf(shown(one, other), shown(other, one));
     return path === "" ? [] : texts.map((text, at) => `${labels[at]}: ${path} = ${text}`);
   } catch {
     // The second result has not been validated, and may not be plain data.

@@ -4,6 +4,7 @@
  */
 
 import { syncBuiltinESMExports } from "node:module";
+import { memoised } from "../../base/memo.ts";
 import { type Callable, type ClockSource, DATE, type Draw, type RandomSource, type Source } from "./sources.ts";
 
 /** 400 days, 7 hours, 7 minutes and 7.007 seconds in milliseconds, chosen to change every field of a date. */
@@ -16,11 +17,15 @@ export interface Ambient {
   random(source: Source, entry: Callable, real: number): number;
   /** Is called for a source whose result it does not choose. */
   note?(source: Source, entry: Callable): void;
+  /** Is called whenever the code of an object begins to run. */
+  noteObject?(own: OwnSources): void;
   /** Is called if an object draws from its own stream. */
   noteOwn?(source: Source, entry: Callable): void;
   /** Whether the clocks whose result is not a number show a later time. */
   readonly isLater: boolean;
 }
+
+export type Fake = "clock" | "random";
 
 /** What an object has of its own. It takes precedence over both the ambient and a stub of the user. */
 export interface OwnSources {
@@ -42,6 +47,9 @@ let decisions = 0;
 const PROBES = 20;
 const fixedness = new WeakMap<object, boolean>();
 
+/** Waits for a millisecond, without a timer or a clock, which may be stubs. */
+export const letTimePass = (): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
+
 function standsStill(sample: () => unknown): boolean {
   const { ambient } = inForce;
   inForce.ambient = undefined;
@@ -49,7 +57,7 @@ function standsStill(sample: () => unknown): boolean {
     const first = String(sample());
     for (let probe = 0; probe < PROBES; probe++) {
       if (String(sample()) !== first) return false;
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
+      letTimePass();
     }
     return true;
   } finally {
@@ -118,15 +126,17 @@ const TRAPS_OF_DATE: ProxyHandler<DateConstructor> = {
   },
 };
 
-const standIns = new WeakMap<object, object>();
+/** By the name of their source too, since one stub may replace several sources. */
+const standIns = new Map<string, WeakMap<object, object>>();
 const originals = new WeakMap<object, object>();
 
 /** A proxy keeps the properties of the original, such as those of a spy. */
 function standInFor(source: Source, original: object): object {
-  const known = standIns.get(original);
+  const ofSource = memoised(standIns, source.name, () => new WeakMap<object, object>());
+  const known = ofSource.get(original);
   if (known !== undefined) return known;
   const standIn = new Proxy(original, (source === DATE ? TRAPS_OF_DATE : trapsOfFunction(source)) as object);
-  standIns.set(original, standIn);
+  ofSource.set(original, standIn);
   originals.set(standIn, original);
   return standIn;
 }
