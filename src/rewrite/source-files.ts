@@ -114,4 +114,4 @@ export const mentions = (text: string, name: string): boolean =>
   text.includes(name) && text.split(/[^\p{ID_Continue}$]+/u).includes(name);
 
 /** A file without a match creates no model, unless it calls a function of the user's that does. */
-export const DEFINES_MODEL = /\b(defineModel|logModel)\b/;
+export const DEFINES_MODEL = /\b(defineModel|logModel|crdtModel)\b/;

@@ -1,0 +1,71 @@
+/** The parameters of `crdtModel`, and the configurations that make up its job. */
+
+import { type Configuration, grouped, integer, type Values } from "synod";
+import { changeConfiguration } from "../shared/options.ts";
+import type { CrdtModelOptions } from "./options.ts";
+
+export const crdtParameters = grouped({
+  sizes: {
+    replicas: integer({ default: 2, min: 2, max: 4, about: "the number of replicas" }),
+    editors: integer({ default: 4, min: 1, max: 4, about: "how many replicas make edits, at most" }),
+    edits: integer({ default: 1, min: 1, max: 99, about: "the number of edits of each editor" }),
+  },
+  faults: {
+    duplicates: integer({ default: 0, about: "how many messages may be duplicated" }),
+    reopens: integer({ default: 0, max: 99, about: "how often each replica may be saved and opened again" }),
+    snapshots: integer({ default: 0, about: "how many snapshots each replica may send" }),
+    lazy: integer({ default: 0, max: 4, about: "how many replicas read only now and then, instead of in every step" }),
+  },
+});
+
+export type CrdtParameters = typeof crdtParameters;
+export type CrdtValues = Values<CrdtParameters>;
+
+/** Every order of inputs is another state, so the searches must be tiny. Most bugs are left to the random runs. */
+function createUsualJob({ receive, save, merge, exactlyOnce, edits }: CrdtModelOptions): Configuration[] {
+  const usual = receive === undefined ? { snapshots: 1 } : {};
+  const searches = [
+    { name: "", about: "One edit each.", set: { ...usual, duplicates: exactlyOnce ? 0 : 1 } },
+    { name: "sequence", about: "Two edits of one replica.", set: { ...usual, editors: 1, edits: 2 } },
+    save && { name: "reopened", about: "One edit each, with reopening.", set: { ...usual, reopens: 1 } },
+    merge && receive && { name: "merged", about: "One edit, with snapshots.", set: { editors: 1, snapshots: 1 } },
+  ];
+  const drawn = {
+    name: "drawn",
+    about: "Drawn sizes and faults.",
+    runs: 100,
+    exercises: Object.keys(edits).map((name) => `replica: ${name}`),
+    draw: {
+      replicas: [2, 2, 3, 3, 3, 4],
+      edits: [2, 3, 4, 4, 6, 10],
+      lazy: [0, 1, 4, 4],
+      ...(!exactlyOnce && { duplicates: [0, 1, 3] }),
+      ...(save && { reopens: [0, 1, 2] }),
+      ...(merge && { snapshots: receive ? [0, 1, 2, 4] : [2, 4, 8] }),
+    },
+  };
+  return [...searches.filter((each) => each !== undefined), drawn];
+}
+
+/** Returns the job, followed by the user's configurations. One that has a name of the job changes that part of it. */
+export function createJob(options: CrdtModelOptions): Configuration[] {
+  const own = (options.configurations ?? []) as readonly Configuration[];
+  const usual = createUsualJob(options);
+  const changes = usual.map(({ name }) => own.find((each) => each.name === name));
+  const job = usual.map((each, at) => changeConfiguration(each, changes[at] ?? {}));
+  return [...job, ...own.filter((each) => !changes.includes(each))];
+}
+
+/** Returns what these values and options do not cover. */
+export function listOmissions({ save, merge, receive, order }: CrdtModelOptions, values: CrdtValues): string[] {
+  const { replicas, duplicates, reopens, snapshots, lazy } = values;
+  return [
+    replicas < 3 && "a third replica",
+    receive !== undefined && order === "fifo" && "updates that overtake those of their sender",
+    receive !== undefined && order === "causal" && "updates out of causal order",
+    duplicates === 0 && "duplicates",
+    (save === undefined || reopens === 0) && "reopening",
+    (merge === undefined || snapshots === 0) && "snapshots",
+    lazy === 0 && "several changes between two reads",
+  ].filter((each) => each !== false);
+}

@@ -1,0 +1,81 @@
+/** Convergence: replicas that have had the same updates read the same. This is strong eventual consistency. */
+
+import { type Address, always, canonicalText, type Observer, sameValue, sometimes, violation } from "synod";
+
+/** Only a replica whose updates wait for no other records its reading, since a library may hold such updates back. */
+export interface RecordedReading {
+  readonly type: "reading";
+  readonly value: unknown;
+  /** It identifies the updates that the replica has had. */
+  readonly version: string;
+}
+
+interface ReadingBy {
+  readonly node: Address;
+  readonly value: unknown;
+}
+
+interface Readings {
+  /** The first reading of each version. */
+  readonly first: Readonly<Record<string, ReadingBy>>;
+  readonly conflict: readonly [earlier: ReadingBy, later: ReadingBy] | null;
+  /** Whether a replica has confirmed a reading of another, which differs from the initial one. */
+  readonly isConfirmed: boolean;
+}
+
+const isInitial = (version: string) => !/[1-9]/.test(version);
+
+export const readings: Observer<Readings, RecordedReading> = {
+  initial: { first: {}, conflict: null, isConfirmed: false },
+  hidden: true,
+  observe(seen, { value, version }, node) {
+    const first = seen.first[version];
+    if (seen.conflict !== null) return seen;
+    if (first === undefined) return { ...seen, first: { ...seen.first, [version]: { node, value } } };
+    if (!sameValue(first.value, value)) return { ...seen, conflict: [first, { node, value }] };
+    if (seen.isConfirmed || first.node === node || isInitial(version)) return seen;
+    return { ...seen, isConfirmed: Object.values(seen.first).some((other) => !sameValue(other.value, value)) };
+  },
+};
+
+interface Observed {
+  readonly observed: { readonly readings: Readings };
+}
+
+function checkConvergence({ observed }: Observed) {
+  const { conflict } = observed.readings;
+  if (conflict === null) return undefined;
+  const [earlier, later] = conflict;
+  const { path, texts } = findDifference(later.value, earlier.value, "");
+  const other = earlier.node === later.node ? "it" : earlier.node;
+  const place = path === "" ? "" : ` at ${path}`;
+  return violation(`${later.node} reads ${texts[0]}${place}, but ${other} read ${texts[1]} after the same updates`, {
+    readings: conflict,
+  });
+}
+
+/** Two values of this length fit on a line each. */
+const MOST_CHARACTERS = 60;
+
+const isComposite = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null;
+
+/** Descends into long values, as far as the first part in which they differ. */
+function findDifference(one: unknown, other: unknown, path: string): { path: string; texts: readonly string[] } {
+  const texts = [one, other].map((value) => (value === undefined ? "nothing" : canonicalText(value)));
+  if (texts.every(({ length }) => length <= MOST_CHARACTERS) || !isComposite(one) || !isComposite(other))
+    return { path, texts };
+  const keys = Object.keys({ ...one, ...other }).sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+  const key = keys.find((each) => !sameValue(one[each], other[each]));
+  if (key === undefined) return { path, texts };
+  return findDifference(one[key], other[key], Array.isArray(one) ? `${path}[${key}]` : `${path && `${path}.`}${key}`);
+}
+
+export const converges = {
+  ...always("converges", checkConvergence, { about: "Replicas that have had the same updates read the same." }),
+  // The steps already show each value that is read.
+  shows: [],
+};
+
+export const anEditSpreads = sometimes("an-edit-spreads", ({ observed }: Observed) => observed.readings.isConfirmed, {
+  about: "An edit changes what `read` returns, and another replica then reads the same. Otherwise nothing is compared.",
+});

@@ -1,0 +1,236 @@
+/** One replica of a CRDT: the library's document, the updates that it has had, and the calls of the user's functions. */
+
+import { hash } from "node:crypto";
+import { types } from "node:util";
+import { type Address, type ObjectContext, SynodError } from "synod";
+import { decode, encode } from "./encoding.ts";
+import { KnownUpdates, type VersionVector } from "./known-updates.ts";
+import type { CrdtEditContext, CrdtModelOptions } from "./options.ts";
+import type { RecordedReading } from "./readings.ts";
+
+export interface UpdateMessage {
+  readonly type: "update";
+  /** The step that has made it, and its number among those of its origin. */
+  readonly of: string;
+  readonly origin: number;
+  readonly version: VersionVector;
+  /** How many updates have led to this one, each being sent on receiving the previous. */
+  readonly echoes: number;
+  readonly payload: string;
+}
+
+export interface SnapshotMessage {
+  readonly type: "snapshot";
+  readonly updates: readonly string[];
+  readonly version: VersionVector;
+  readonly payload: string;
+}
+
+export type CrdtMessage = UpdateMessage | SnapshotMessage;
+
+export interface ReplicaView {
+  /** The latest result of `read`. */
+  value: unknown;
+  /** Whether the document has had no input since then. */
+  isRead: boolean;
+  hasUpdates: boolean;
+  edits: number;
+  reopens: number;
+  snapshots: number;
+  /** A digest of every input so far. It makes the view complete without any call of the library. */
+  inputs: string;
+}
+
+type Context = ObjectContext<CrdtMessage, RecordedReading>;
+
+/** The limit on `echoes`. A library may answer an update with a correction, but that must come to an end. */
+const MOST_ECHOES = 6;
+
+/** Ends an edit that has no options. */
+const INAPPLICABLE = new Error("the edit does not apply to this document");
+
+export class Replica {
+  readonly view: ReplicaView = {
+    value: null,
+    isRead: false,
+    hasUpdates: false,
+    edits: 0,
+    reopens: 0,
+    snapshots: 0,
+    inputs: "",
+  };
+  private readonly library: CrdtModelOptions;
+  private readonly context: Context;
+  /** Whether it reads only in steps of its own. Reading after every step would keep a library's cache fresh. */
+  private readonly isLazy: boolean;
+  private readonly known: KnownUpdates;
+  /** The user's function that is running. */
+  private running = { name: "open", echoes: 0 };
+  private doc: unknown;
+  /** The id under which the document is open. */
+  private id: string | undefined;
+
+  constructor(library: CrdtModelOptions, context: Context, { isLazy }: { readonly isLazy: boolean }) {
+    this.library = library;
+    this.context = context;
+    this.isLazy = isLazy;
+    this.known = new KnownUpdates(context.peers("replica").length + 1);
+    this.open(undefined);
+    this.read();
+  }
+
+  edit(name: string): void {
+    const { library, context, known, view } = this;
+    const before = known.version;
+    const choices: number[] = [];
+    try {
+      this.call(name, () => library.edits[name]?.(this.doc, this.createEditContext(name, choices)));
+    } catch (thrown) {
+      if (thrown !== INAPPLICABLE) throw thrown;
+      // A step that changes nothing is not taken.
+      if (known.version === before) return;
+    }
+    // An edit of a state-based CRDT sends nothing, but snapshots must still be told apart by their edits.
+    if (library.receive === undefined) known.addOwn(context.index);
+    view.edits++;
+    context.advanceClock(1);
+    this.noteChange(`edit ${name} ${choices}`);
+  }
+
+  /** Leaves the replica as it is if the library must not get the update now. The message then stays in flight. */
+  receive({ origin, version, echoes, payload }: UpdateMessage): void {
+    const { library, known } = this;
+    if (library.order === "fifo" && !known.hasPrevious(origin, version)) return;
+    if (library.order === "causal" && !known.hasAllBefore(origin, version)) return;
+    if (library.exactlyOnce && known.has(origin, version)) return;
+    known.add(origin, version);
+    this.call("receive", () => library.receive?.(this.doc, decode(payload)), echoes + 1);
+    this.noteChange(`receive ${origin} ${version} ${echoes} ${payload}`);
+  }
+
+  merge({ updates, version, payload }: SnapshotMessage): void {
+    this.known.addAll(updates, version);
+    this.call("merge", () => this.library.merge?.(this.doc, decode(payload)));
+    this.noteChange(`merge ${updates} ${version} ${payload}`);
+  }
+
+  share(to: Address): void {
+    const { known } = this;
+    const payload = this.save();
+    this.context.send(to, { type: "snapshot", updates: known.list(), version: known.version, payload });
+    this.view.snapshots++;
+    this.noteInput("share");
+  }
+
+  reopen(): void {
+    const saved = this.save();
+    this.close();
+    this.view.reopens++;
+    this.open(decode(saved));
+    this.noteChange("reopen");
+  }
+
+  read(): void {
+    const { known, view } = this;
+    const value = this.call("read", () => this.library.read(this.doc));
+    // The library may change what it has returned.
+    view.value = decode(encode("read returns", value ?? null));
+    view.isRead = true;
+    this.noteInput("read");
+    if (known.isComplete) this.context.record({ type: "reading", value: view.value, version: known.version.join() });
+  }
+
+  close(): void {
+    this.id = undefined;
+    this.call("dispose", () => this.library.dispose?.(this.doc));
+  }
+
+  private open(saved: unknown): void {
+    const { index } = this.context;
+    const id = `${(index + 1) * 100_000 + this.view.reopens}`;
+    this.id = id;
+    // A library may announce that it is being closed, which is no edit.
+    const send = (update: unknown) => void (this.id === id && this.send(update));
+    this.doc = this.call("open", () => this.library.open({ index, id, send, saved }));
+    if (typeof this.doc !== "object" || this.doc === null)
+      throw new SynodError("badReturn", `open returns ${this.doc}, not a document`, {
+        hint: "Return an object, which the other functions then change.",
+      });
+    this.context.advanceClock(1);
+  }
+
+  private save(): string {
+    const saved = this.call("save", () => this.library.save?.(this.doc));
+    if (saved === undefined)
+      throw new SynodError("badReturn", "save returns nothing", { hint: "Return the document as bytes or plain data." });
+    return encode("save returns", saved);
+  }
+
+  private readonly send = (update: unknown): void => {
+    const { context, running } = this;
+    if (this.library.receive === undefined)
+      throw new SynodError("badDefinition", `${running.name} sends an update, but the model has no \`receive\``);
+    if (running.echoes > MOST_ECHOES)
+      throw new SynodError("endless", `${MOST_ECHOES} updates in a row have each made their receiver send another`, {
+        hint: "Send only the updates that a replica makes itself, and not those that it receives.",
+      });
+    const payload = encode(`${running.name} sends`, update);
+    const { index: origin } = context;
+    const version = this.known.addOwn(origin);
+    const of = `${running.name} #${version[origin]}`;
+    context.broadcast("replica", { type: "update", of, origin, version, echoes: running.echoes, payload });
+  };
+
+  /** `choices` gets the position of each option that is chosen. */
+  private createEditContext(name: string, choices: number[]): CrdtEditContext {
+    const { context, send, id = "" } = this;
+    function choose<Option>(given: Iterable<Option>): Option {
+      const options = [...given];
+      if (options.length === 0) throw INAPPLICABLE;
+      const option = context.choose(options);
+      choices.push(options.indexOf(option));
+      return option;
+    }
+    function between(least: number, most: number): number {
+      if (!Number.isInteger(least) || !Number.isInteger(most))
+        throw new SynodError("badDefinition", `${name} calls between(${least}, ${most}), which needs whole numbers`);
+      return choose(countFrom(least, most));
+    }
+    return { index: context.index, id, fresh: letterOf(context.index, this.view.edits), send, choose, between };
+  }
+
+  private call(name: string, run: () => unknown, echoes = 0): unknown {
+    this.running = { name, echoes };
+    const returned = run();
+    if (types.isGeneratorObject(returned))
+      throw new SynodError("badReturn", `${name} returns a generator, which is never run`, { hint: "Remove the `*`." });
+    if (!types.isPromise(returned)) return returned;
+    // The mistake is being reported here, so a later rejection must not crash the process.
+    returned.catch(() => undefined);
+    throw new SynodError("badReturn", `${name} returns a promise, which is never awaited`, {
+      hint: "Synod runs only synchronous code. For an asynchronous library, use fast-check's scheduler.",
+    });
+  }
+
+  private noteChange(input: string): void {
+    this.noteInput(input);
+    this.view.isRead = false;
+    if (!this.isLazy) this.read();
+  }
+
+  private noteInput(input: string): void {
+    this.view.inputs = hash("sha256", `${this.view.inputs} ${input}`, "base64");
+    this.view.hasUpdates = !this.known.isEmpty;
+  }
+}
+
+/** One more than `choose` accepts, so that it reports a range that is too large. */
+const MOST_NUMBERS = 10_001;
+
+const countFrom = (least: number, most: number): number[] =>
+  Array.from({ length: Math.min(most - least + 1, MOST_NUMBERS) }, (_, at) => least + at);
+
+/** The first edits of four replicas get the letters A to X, and later ones Chinese characters. */
+function letterOf(index: number, edit: number): string {
+  return String.fromCodePoint(edit < 6 ? 0x41 + index * 6 + edit : 0x4e00 + edit * 4 + index);
+}

@@ -1,0 +1,247 @@
+// `crdtModel` finds the usual mistakes of a CRDT, accepts correct ones, and refuses what could check nothing.
+import { always, check, simulate, violation } from "synod";
+import { type CrdtContext, crdtModel } from "synod/properties";
+import { afterAll, describe, expect, expectTypeOf, test } from "vitest";
+import { Scratch } from "../testing/scratch.ts";
+
+type Operation = { add: string } | { remove: string };
+
+/** A two-phase set, whose operations commute and are idempotent. */
+class Letters {
+  added = new Set<string>();
+  removed = new Set<string>();
+
+  apply(operation: Operation) {
+    if ("add" in operation) this.added.add(operation.add);
+    else this.removed.add(operation.remove);
+  }
+
+  merge({ added, removed }: Pick<Letters, "added" | "removed">) {
+    for (const add of added) this.apply({ add });
+    for (const remove of removed) this.apply({ remove });
+    return this;
+  }
+
+  list() {
+    return [...this.added].filter((letter) => !this.removed.has(letter)).sort();
+  }
+}
+
+const edit = (operation: Operation, letters: Letters, send: (operation: Operation) => void) => {
+  letters.apply(operation);
+  send(operation);
+};
+
+const LETTERS = {
+  name: "letters",
+  open: ({ saved }) => (saved ? new Letters().merge(saved) : new Letters()),
+  edits: {
+    add: (letters, { fresh, send }) => edit({ add: fresh }, letters, send),
+    remove: (letters, { choose, send }) => edit({ remove: choose(letters.list()) }, letters, send),
+  },
+  receive: (letters, operation) => letters.apply(operation),
+  read: (letters) => letters.list(),
+  save: ({ added, removed }) => ({ added, removed }),
+  merge: (letters, saved) => letters.merge(saved),
+};
+
+const modelWith = (changes: object) => crdtModel({ ...LETTERS, ...changes } as never);
+
+async function outcomeOf(changes: object, values = {}) {
+  const { verdict, properties, warnings } = await check(modelWith(changes)(values));
+  expect(warnings).toEqual([]);
+  return properties.find(({ status }) => status === "violated")?.name ?? verdict;
+}
+
+/** It keeps no tombstone for a letter that it has not seen. */
+function removeIfPresent(letters: Letters, operation: Operation) {
+  if ("add" in operation || letters.added.has(operation.remove)) letters.apply(operation);
+}
+
+test("a correct CRDT passes every part of its job", async () => {
+  const model = modelWith({});
+  expect(model.configurations.map(({ name }) => name)).toEqual(["", "sequence", "reopened", "merged", "drawn"]);
+  for (const name of ["", "sequence", "reopened", "merged"])
+    expect(await check(model.configured(name))).toMatchObject({ verdict: "held", warnings: [] });
+  expect(await simulate(model.configured("drawn"), { seed: 1, runs: 2 })).toMatchObject({ warnings: [] });
+});
+
+describe("the order of updates", () => {
+  const [ofOne, ofThree] = [
+    { editors: 1, edits: 2 },
+    { replicas: 3, editors: 2 },
+  ];
+
+  test.each([
+    ["any", ofOne, "converges"],
+    ["fifo", ofOne, "held"],
+    ["fifo", ofThree, "converges"],
+    ["causal", ofThree, "held"],
+  ])("%s, with %o, gives %s", async (order, values, expected) => {
+    expect(await outcomeOf({ order, receive: removeIfPresent }, values)).toBe(expected);
+  });
+
+  test("a pass says which orders it leaves out", () => {
+    expect(modelWith({ order: "causal" })().leavesOut).toContain("updates out of causal order");
+  });
+});
+
+test("duplicates are delivered, unless the library needs each update exactly once", async () => {
+  const counter = {
+    open: ({ saved = 0 }) => ({ count: saved }),
+    edits: { increment: (counter, { send }) => send(counter.count++) },
+    receive: (counter) => counter.count++,
+    read: ({ count }) => count,
+    save: ({ count }) => count,
+    merge: (counter, count) => Object.assign(counter, { count: Math.max(count, counter.count) }),
+  };
+  expect(await outcomeOf(counter)).toBe("held");
+  expect(await outcomeOf(counter, { duplicates: 1 })).toBe("converges");
+  expect(await outcomeOf(counter, { editors: 1, snapshots: 1 })).toBe("converges");
+  expect(await outcomeOf({ ...counter, exactlyOnce: true }, { editors: 1, snapshots: 1, duplicates: 1 })).toBe("held");
+});
+
+test.each([
+  ["saving loses tombstones", { save: ({ added }) => ({ added, removed: [] }) }, { editors: 1, edits: 2, reopens: 1 }],
+  ["`open` ignores `saved`", { open: () => new Letters() }, { reopens: 1 }],
+  ["a merge overwrites", { merge: (letters, saved) => Object.assign(letters, saved) }, { snapshots: 1 }],
+  ["an edit sends nothing", { edits: { ...LETTERS.edits, hide: (letters) => letters.added.add("?") } }, {}],
+  ["replicas begin differently", { open: ({ id }) => new Letters().merge({ added: [id], removed: [] }) }, {}],
+])("replicas diverge if %s", async (_, changes, values) => {
+  expect(await outcomeOf(changes, values)).toBe("converges");
+});
+
+test("a stale cache is a violation, if a replica does not read in every step", async () => {
+  function read(letters) {
+    if (letters.cached?.length !== letters.list().length) letters.cached = letters.list();
+    return letters.cached;
+  }
+  expect(await outcomeOf({ read }, { editors: 1, edits: 3 })).toBe("held");
+  expect(await outcomeOf({ read }, { editors: 1, edits: 3, lazy: 1 })).toBe("converges");
+});
+
+test("a state-based CRDT needs no `receive`", async () => {
+  const stateBased = { receive: undefined, edits: { add: (letters, { fresh }) => letters.apply({ add: fresh }) } };
+  const verdictOf = async (changes: object) => (await check(modelWith(changes).configured(""))).verdict;
+  expect(await verdictOf(stateBased)).toBe("held");
+  expect(await verdictOf({ ...stateBased, merge: (letters, saved) => Object.assign(letters, saved) })).toBe("violated");
+});
+
+test("each replica has its own clock and random numbers, so that writes can tie", async () => {
+  const register = (isLater: (write, known) => boolean) => ({
+    open: () => ({ id: Math.random(), write: { at: 0 } }),
+    edits: {
+      set(register, { fresh, send }) {
+        register.write = { at: Math.max(Date.now(), register.write.at + 1), by: register.id, value: fresh };
+        send(register.write);
+      },
+    },
+    receive: (register, write) => isLater(write, register.write) && Object.assign(register, { write }),
+    read: ({ write }) => write.value,
+  });
+  expect(await outcomeOf(register((a, b) => a.at > b.at))).toBe("converges");
+  expect(await outcomeOf(register((a, b) => a.at > b.at || (a.at === b.at && a.by > b.by)))).toBe("held");
+});
+
+test("an update arrives as it was sent, with the order of its keys", async () => {
+  const update = () => ({
+    z: [undefined, Number.NaN, 10n, null, "é"],
+    a: new Map([[new Date(5), new Set([Buffer.from("ab").subarray(1)])]]),
+    bytes: [Uint8Array.of(0, 255), Uint8Array.of(7).buffer],
+  });
+  const received: unknown[] = [];
+  const edits = { send: (_, { send }) => send(update()) };
+  await check(modelWith({ edits, receive: (_, each) => received.push(each) })({ editors: 1 }));
+  expect(received[0]).toStrictEqual(update());
+  expect(Object.keys(received[0])).toEqual(["z", "a", "bytes"]);
+});
+
+test.each([
+  ["`read` shows no edit", { read: () => "" }],
+  ["`read` returns nothing", { read() {} }],
+  ["no edit applies", { edits: { remove: LETTERS.edits.remove } }],
+])("a check is vacuous if %s", async (_, changes) => {
+  expect(await outcomeOf(changes)).toBe("vacuous");
+});
+
+test.each([
+  [{ receive: async () => {} }, /receive returns a promise/],
+  [{ open() {} }, /open returns undefined/],
+  [{ save() {} }, /save returns nothing/],
+  [{ save: (letters) => letters }, /save returns an instance of Letters/],
+  [{ read: (letters) => letters.added.values() }, /read returns an instance of/],
+  [{ edits: { add: (_, { between }) => between(0, undefined) } }, /add calls between\(0, undefined\)/],
+  [{ open: ({ send }) => Object.assign(new Letters(), { send }), receive: ({ send }, each) => send(each) }, /in a row/],
+])("a mistake in a function is an error: %#", async (changes, message) => {
+  await expect(check(modelWith(changes)({ editors: 1, reopens: 1 }))).rejects.toThrow(message);
+});
+
+test.each([
+  [{ recieve: () => {} }, "has no option recieve"],
+  [{ read: undefined }, "needs a function as `read`"],
+  [{ edits: {} }, "needs at least one edit"],
+  [{ edits: { add: { run() {} } } }, "needs an object of functions as `edits`"],
+  [{ order: "total" }, 'needs "any", "fifo" or "causal" as `order`'],
+  [{ save: undefined }, "needs `save` beside `merge`"],
+  [{ receive: undefined, merge: undefined }, "needs `receive`, or `save` and `merge`"],
+])("an invalid option is refused: %#", (changes, message) => {
+  expect(() => modelWith(changes)).toThrow(`crdtModel ${message}`);
+});
+
+test("a configuration changes the part of the job that has its name", () => {
+  const { configurations } = modelWith({ configurations: [{ name: "drawn", about: "Few.", set: { replicas: 2 } }] });
+  expect(configurations.at(-1)).toMatchObject({ set: { replicas: 2 }, draw: { edits: expect.anything() } });
+  expect(configurations.at(-1)?.draw).not.toHaveProperty("replicas");
+});
+
+test("the types follow from `open`, and a further property reads the values", async () => {
+  const model = crdtModel({
+    name: "letters",
+    open: (_: CrdtContext<Operation>) => new Letters(),
+    edits: { add: (letters, { fresh, send }) => edit({ add: fresh }, letters, send) },
+    receive(letters, operation) {
+      expectTypeOf(operation).toEqualTypeOf<Operation>();
+      letters.apply(operation);
+    },
+    read: (letters) => letters.list(),
+  }).withProperties(
+    always("short", ({ nodes }) => (nodes.replica.some(({ value }) => value.length > 1) ? violation("two") : undefined)),
+  );
+  expect(await check(model())).toMatchObject({ verdict: "violated" });
+});
+
+describe("the command", () => {
+  const project = new Scratch({
+    "list.ts": `
+      import { crdtModel } from "synod/properties";
+      export default crdtModel({
+        name: "list",
+        open: () => [],
+        edits: {
+          insert(list, { between, fresh, send }) {
+            const at = between(0, list.length);
+            list.splice(at, 0, fresh);
+            send({ at, letter: fresh });
+          },
+          never: (list, { choose }) => choose([]),
+        },
+        exactlyOnce: true,
+        receive: (list, { at, letter }) => list.splice(at, 0, letter),
+        read: (list) => list.join(""),
+      });`,
+  });
+  afterAll(() => project.remove());
+
+  test("shows edits, choices and values, and nothing of the machinery", async () => {
+    const { code, stdout } = await project.synod("check", "list.ts", "--bail");
+    expect(code).toBe(1);
+    expect(stdout.split("\n").filter((line) => /^ +\d+ {2}|same updates/.test(line))).toMatchInlineSnapshot();
+    expect(stdout).not.toMatch(/payload|version|inputs|observed|records/);
+  });
+
+  test("does not pass if an edit never applies", async () => {
+    const { code, text } = await project.synod("simulate", "list.ts/drawn", "--set", "editors=1", "--runs", "1");
+    expect(code).not.toBe(0);
+    expect(text).toContain("never");
+  });
+});
