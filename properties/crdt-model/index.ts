@@ -1,6 +1,6 @@
 /** A ready-made model around any CRDT: its replicas, its faults, its properties and its job. */
 
-import { actorSystem, bag, type Configuration, defineModel, defineObjectNode, type Model } from "synod";
+import { actorSystem, bag, defineModel, defineObjectNode, type Model } from "synod";
 import { isObject } from "../shared/options.ts";
 import { type CrdtParameters, type CrdtValues, crdtParameters, createJob, listOmissions } from "./job.ts";
 import { type CrdtModelOptions, STEPS, validateOptions } from "./options.ts";
@@ -37,7 +37,7 @@ export function crdtModel(options: CrdtModelOptions, ...others: readonly unknown
     name: options.name,
     about: options.about ?? "the replicas of a CRDT",
     parameters: crdtParameters,
-    configurations: createJob(options) as readonly Configuration<CrdtParameters>[],
+    configurations: createJob(options),
     build: (values) => build(options, values),
   });
 }
@@ -48,7 +48,7 @@ function build(options: CrdtModelOptions, values: CrdtValues) {
     network: bag({ noop: "leave" }),
     faults: { duplication: values.duplicates },
     observers: { readings },
-    show: (value) => (isReading(value) ? { type: "reading", value: value.value } : undefined),
+    show: (value) => (isReading(value) ? { value: value.value } : undefined),
   });
   return {
     system,
@@ -68,7 +68,7 @@ const HIDDEN = {
 
 function defineReplica(options: CrdtModelOptions, values: CrdtValues, index: number) {
   const { edits, receive, save, merge, dispose } = options;
-  const mostEdits = index < values.editors ? values.edits : 0;
+  const mostEdits = index < values.replicas - values.passive ? values.edits : 0;
   const isLazy = index < values.lazy;
   const editActions = Object.keys(edits).map((name) => {
     return [name, { enabled: (view: ReplicaView) => view.edits < mostEdits, run: (self: Replica) => self.edit(name) }];

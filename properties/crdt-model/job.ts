@@ -7,8 +7,8 @@ import type { CrdtModelOptions } from "./options.ts";
 export const crdtParameters = grouped({
   sizes: {
     replicas: integer({ default: 2, min: 2, max: 4, about: "the number of replicas" }),
-    editors: integer({ default: 4, min: 1, max: 4, about: "how many replicas make edits, at most" }),
-    edits: integer({ default: 1, min: 1, max: 99, about: "the number of edits of each editor" }),
+    edits: integer({ default: 1, min: 1, max: 99, about: "the number of edits of each replica" }),
+    passive: integer({ default: 0, max: 3, about: "how many replicas make no edit" }),
   },
   faults: {
     duplicates: integer({ default: 0, about: "how many messages may be duplicated" }),
@@ -22,34 +22,35 @@ export type CrdtParameters = typeof crdtParameters;
 export type CrdtValues = Values<CrdtParameters>;
 
 /** Every order of inputs is another state, so the searches must be tiny. Most bugs are left to the random runs. */
-function createUsualJob({ receive, save, merge, exactlyOnce, edits }: CrdtModelOptions): Configuration[] {
+function createUsualJob({ receive, save, merge, exactlyOnce, edits }: CrdtModelOptions): Configuration<CrdtParameters>[] {
   const usual = receive === undefined ? { snapshots: 1 } : {};
+  const faults = { duplicates: exactlyOnce ? 0 : 1, reopens: save ? 1 : 0, snapshots: merge ? 1 : 0 };
   const searches = [
-    { name: "", about: "One edit each.", set: { ...usual, duplicates: exactlyOnce ? 0 : 1 } },
-    { name: "sequence", about: "Two edits of one replica.", set: { ...usual, editors: 1, edits: 2 } },
-    save && { name: "reopened", about: "One edit each, with reopening.", set: { ...usual, reopens: 1 } },
-    merge && receive && { name: "merged", about: "One edit, with snapshots.", set: { editors: 1, snapshots: 1 } },
+    { name: "", about: "One edit each.", set: usual },
+    { name: "sequence", about: "Two edits of one replica.", set: { ...usual, passive: 1, edits: 2 } },
+    { name: "faults", about: "One edit, with each kind of fault.", set: { passive: 1, ...faults } },
   ];
   const drawn = {
     name: "drawn",
     about: "Drawn sizes and faults.",
     runs: 100,
     exercises: Object.keys(edits).map((name) => `replica: ${name}`),
+    where: ({ lazy, replicas }: CrdtValues) => lazy <= replicas,
     draw: {
       replicas: [2, 2, 3, 3, 3, 4],
       edits: [2, 3, 4, 4, 6, 10],
-      lazy: [0, 1, 4, 4],
+      lazy: [0, 1, 2, 2, 3, 4],
       ...(!exactlyOnce && { duplicates: [0, 1, 3] }),
       ...(save && { reopens: [0, 1, 2] }),
       ...(merge && { snapshots: receive ? [0, 1, 2, 4] : [2, 4, 8] }),
     },
   };
-  return [...searches.filter((each) => each !== undefined), drawn];
+  return [...searches, drawn];
 }
 
 /** Returns the job, followed by the user's configurations. One that has a name of the job changes that part of it. */
-export function createJob(options: CrdtModelOptions): Configuration[] {
-  const own = (options.configurations ?? []) as readonly Configuration[];
+export function createJob(options: CrdtModelOptions): Configuration<CrdtParameters>[] {
+  const { configurations: own = [] } = options;
   const usual = createUsualJob(options);
   const changes = usual.map(({ name }) => own.find((each) => each.name === name));
   const job = usual.map((each, at) => changeConfiguration(each, changes[at] ?? {}));

@@ -1,6 +1,6 @@
 /** Convergence: replicas that have had the same updates read the same. This is strong eventual consistency. */
 
-import { type Address, always, canonicalText, type Observer, sameValue, sometimes, violation } from "synod";
+import { type Address, type Always, always, canonicalText, type Observer, sameValue, sometimes, violation } from "synod";
 
 /** Only a replica whose updates wait for no other records its reading, since a library may hold such updates back. */
 export interface RecordedReading {
@@ -70,7 +70,7 @@ function findDifference(one: unknown, other: unknown, path: string): { path: str
   return findDifference(one[key], other[key], Array.isArray(one) ? `${path}[${key}]` : `${path && `${path}.`}${key}`);
 }
 
-export const converges = {
+export const converges: Always<Observed> = {
   ...always("converges", checkConvergence, { about: "Replicas that have had the same updates read the same." }),
   // The steps already show each value that is read.
   shows: [],

@@ -1,6 +1,6 @@
 // `crdtModel` finds the usual mistakes of a CRDT, accepts correct ones, and refuses what could check nothing.
 import { always, check, simulate, violation } from "synod";
-import { type CrdtContext, crdtModel } from "synod/properties";
+import { type CrdtContext, type CrdtModelOptions, crdtModel } from "synod/properties";
 import { afterAll, describe, expect, expectTypeOf, test } from "vitest";
 import { Scratch } from "../testing/scratch.ts";
 
@@ -32,7 +32,11 @@ const edit = (operation: Operation, letters: Letters, send: (operation: Operatio
   send(operation);
 };
 
-const LETTERS = {
+type Options = CrdtModelOptions<Letters, Operation, Pick<Letters, "added" | "removed">, string[]>;
+// biome-ignore lint/suspicious/noExplicitAny: the tests replace the document, and return what they should not
+type Changes = Partial<CrdtModelOptions<any, any, any>>;
+
+const LETTERS: Options = {
   name: "letters",
   open: ({ saved }) => (saved ? new Letters().merge(saved) : new Letters()),
   edits: {
@@ -45,9 +49,9 @@ const LETTERS = {
   merge: (letters, saved) => letters.merge(saved),
 };
 
-const modelWith = (changes: object) => crdtModel({ ...LETTERS, ...changes } as never);
+const modelWith = (changes: Changes) => crdtModel({ ...LETTERS, ...changes } as never);
 
-async function outcomeOf(changes: object, values = {}) {
+async function outcomeOf(changes: Changes, values = {}) {
   const { verdict, properties, warnings } = await check(modelWith(changes)(values));
   expect(warnings).toEqual([]);
   return properties.find(({ status }) => status === "violated")?.name ?? verdict;
@@ -60,16 +64,16 @@ function removeIfPresent(letters: Letters, operation: Operation) {
 
 test("a correct CRDT passes every part of its job", async () => {
   const model = modelWith({});
-  expect(model.configurations.map(({ name }) => name)).toEqual(["", "sequence", "reopened", "merged", "drawn"]);
-  for (const name of ["", "sequence", "reopened", "merged"])
+  expect(model.configurations.map(({ name }) => name)).toEqual(["", "sequence", "faults", "drawn"]);
+  for (const name of ["", "sequence", "faults"])
     expect(await check(model.configured(name))).toMatchObject({ verdict: "held", warnings: [] });
   expect(await simulate(model.configured("drawn"), { seed: 1, runs: 2 })).toMatchObject({ warnings: [] });
 });
 
 describe("the order of updates", () => {
   const [ofOne, ofThree] = [
-    { editors: 1, edits: 2 },
-    { replicas: 3, editors: 2 },
+    { passive: 1, edits: 2 },
+    { replicas: 3, passive: 1 },
   ];
 
   test.each([
@@ -78,7 +82,7 @@ describe("the order of updates", () => {
     ["fifo", ofThree, "converges"],
     ["causal", ofThree, "held"],
   ])("%s, with %o, gives %s", async (order, values, expected) => {
-    expect(await outcomeOf({ order, receive: removeIfPresent }, values)).toBe(expected);
+    expect(await outcomeOf({ order, receive: removeIfPresent } as Changes, values)).toBe(expected);
   });
 
   test("a pass says which orders it leaves out", () => {
@@ -87,7 +91,7 @@ describe("the order of updates", () => {
 });
 
 test("duplicates are delivered, unless the library needs each update exactly once", async () => {
-  const counter = {
+  const counter: Changes = {
     open: ({ saved = 0 }) => ({ count: saved }),
     edits: { increment: (counter, { send }) => send(counter.count++) },
     receive: (counter) => counter.count++,
@@ -97,38 +101,41 @@ test("duplicates are delivered, unless the library needs each update exactly onc
   };
   expect(await outcomeOf(counter)).toBe("held");
   expect(await outcomeOf(counter, { duplicates: 1 })).toBe("converges");
-  expect(await outcomeOf(counter, { editors: 1, snapshots: 1 })).toBe("converges");
-  expect(await outcomeOf({ ...counter, exactlyOnce: true }, { editors: 1, snapshots: 1, duplicates: 1 })).toBe("held");
+  expect(await outcomeOf(counter, { passive: 1, snapshots: 1 })).toBe("converges");
+  expect(await outcomeOf({ ...counter, exactlyOnce: true }, { passive: 1, snapshots: 1, duplicates: 1 })).toBe("held");
 });
 
-test.each([
-  ["saving loses tombstones", { save: ({ added }) => ({ added, removed: [] }) }, { editors: 1, edits: 2, reopens: 1 }],
+test.each<[string, Changes, object]>([
+  ["saving loses tombstones", { save: ({ added }) => ({ added, removed: [] }) }, { passive: 1, edits: 2, reopens: 1 }],
   ["`open` ignores `saved`", { open: () => new Letters() }, { reopens: 1 }],
   ["a merge overwrites", { merge: (letters, saved) => Object.assign(letters, saved) }, { snapshots: 1 }],
   ["an edit sends nothing", { edits: { ...LETTERS.edits, hide: (letters) => letters.added.add("?") } }, {}],
-  ["replicas begin differently", { open: ({ id }) => new Letters().merge({ added: [id], removed: [] }) }, {}],
+  ["replicas begin differently", { open: ({ id }) => new Letters().merge({ added: new Set([id]), removed: new Set() }) }, {}],
 ])("replicas diverge if %s", async (_, changes, values) => {
   expect(await outcomeOf(changes, values)).toBe("converges");
 });
 
 test("a stale cache is a violation, if a replica does not read in every step", async () => {
-  function read(letters) {
+  function read(letters: Letters & { cached?: string[] }) {
     if (letters.cached?.length !== letters.list().length) letters.cached = letters.list();
     return letters.cached;
   }
-  expect(await outcomeOf({ read }, { editors: 1, edits: 3 })).toBe("held");
-  expect(await outcomeOf({ read }, { editors: 1, edits: 3, lazy: 1 })).toBe("converges");
+  expect(await outcomeOf({ read }, { passive: 1, edits: 3 })).toBe("held");
+  expect(await outcomeOf({ read }, { passive: 1, edits: 3, lazy: 1 })).toBe("converges");
 });
 
 test("a state-based CRDT needs no `receive`", async () => {
-  const stateBased = { receive: undefined, edits: { add: (letters, { fresh }) => letters.apply({ add: fresh }) } };
-  const verdictOf = async (changes: object) => (await check(modelWith(changes).configured(""))).verdict;
+  const stateBased: Changes = {
+ receive: undefined as never,
+ edits: { add: (letters, { fresh }) => letters.apply({ add: fresh }) } };
+  const verdictOf = async (changes: Changes) => (await check(modelWith(changes).configured(""))).verdict;
   expect(await verdictOf(stateBased)).toBe("held");
   expect(await verdictOf({ ...stateBased, merge: (letters, saved) => Object.assign(letters, saved) })).toBe("violated");
 });
 
 test("each replica has its own clock and random numbers, so that writes can tie", async () => {
-  const register = (isLater: (write, known) => boolean) => ({
+  type Write = { at: number; by: number };
+  const register = (isLater: (write: Write, known: Write) => boolean): Changes => ({
     open: () => ({ id: Math.random(), write: { at: 0 } }),
     edits: {
       set(register, { fresh, send }) {
@@ -149,34 +156,34 @@ test("an update arrives as it was sent, with the order of its keys", async () =>
     a: new Map([[new Date(5), new Set([Buffer.from("ab").subarray(1)])]]),
     bytes: [Uint8Array.of(0, 255), Uint8Array.of(7).buffer],
   });
-  const received: unknown[] = [];
-  const edits = { send: (_, { send }) => send(update()) };
-  await check(modelWith({ edits, receive: (_, each) => received.push(each) })({ editors: 1 }));
+  const received: object[] = [];
+  const edits: Changes["edits"] & {} = { send: (_, { send }) => send(update()) };
+  await check(modelWith({ edits, receive: (_, each) => received.push(each) })({ passive: 1 }));
   expect(received[0]).toStrictEqual(update());
-  expect(Object.keys(received[0])).toEqual(["z", "a", "bytes"]);
+  expect(Object.keys(received[0] ?? {})).toEqual(["z", "a", "bytes"]);
 });
 
-test.each([
+test.each<[string, Changes]>([
   ["`read` shows no edit", { read: () => "" }],
   ["`read` returns nothing", { read() {} }],
-  ["no edit applies", { edits: { remove: LETTERS.edits.remove } }],
+  ["no edit applies", { edits: { remove: (_, { choose }) => choose([]) } }],
 ])("a check is vacuous if %s", async (_, changes) => {
   expect(await outcomeOf(changes)).toBe("vacuous");
 });
 
-test.each([
+test.each<[Changes, RegExp]>([
   [{ receive: async () => {} }, /receive returns a promise/],
   [{ open() {} }, /open returns undefined/],
   [{ save() {} }, /save returns nothing/],
   [{ save: (letters) => letters }, /save returns an instance of Letters/],
   [{ read: (letters) => letters.added.values() }, /read returns an instance of/],
-  [{ edits: { add: (_, { between }) => between(0, undefined) } }, /add calls between\(0, undefined\)/],
+  [{ edits: { add: (_, { between }) => between(0, undefined as never) } }, /add calls between\(0, undefined\)/],
   [{ open: ({ send }) => Object.assign(new Letters(), { send }), receive: ({ send }, each) => send(each) }, /in a row/],
 ])("a mistake in a function is an error: %#", async (changes, message) => {
-  await expect(check(modelWith(changes)({ editors: 1, reopens: 1 }))).rejects.toThrow(message);
+  await expect(check(modelWith(changes)({ passive: 1, reopens: 1 }))).rejects.toThrow(message);
 });
 
-test.each([
+test.each<[object, string]>([
   [{ recieve: () => {} }, "has no option recieve"],
   [{ read: undefined }, "needs a function as `read`"],
   [{ edits: {} }, "needs at least one edit"],
@@ -233,14 +240,14 @@ describe("the command", () => {
   afterAll(() => project.remove());
 
   test("shows edits, choices and values, and nothing of the machinery", async () => {
-    const { code, stdout } = await project.synod("check", "list.ts", "--bail");
+    const { code, text } = await project.synod("check", "list.ts", "--bail");
     expect(code).toBe(1);
-    expect(stdout.split("\n").filter((line) => /^ +\d+ {2}|same updates/.test(line))).toMatchInlineSnapshot();
-    expect(stdout).not.toMatch(/payload|version|inputs|observed|records/);
+    expect(text.split("\n").filter((line) => /^ +\d+ {2}|same updates/.test(line))).toMatchInlineSnapshot();
+    expect(text).not.toMatch(/payload|version|inputs|observed|records/);
   });
 
   test("does not pass if an edit never applies", async () => {
-    const { code, text } = await project.synod("simulate", "list.ts/drawn", "--set", "editors=1", "--runs", "1");
+    const { code, text } = await project.synod("simulate", "list.ts/drawn", "--set", "passive=1", "--runs", "1");
     expect(code).not.toBe(0);
     expect(text).toContain("never");
   });
