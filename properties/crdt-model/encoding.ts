@@ -31,7 +31,7 @@ export function encode(what: string, whole: unknown): string {
     if (types.isSet(value)) return ["set", ...visitAll(value)];
     if (types.isDate(value)) return ["date", ...visitAll([value.getTime()])];
     if (types.isArrayBuffer(value)) return ["arrayBuffer", textOfBytes(new Uint8Array(value))];
-    throw refuse(`an instance of ${value.constructor?.name ?? "a class"}`);
+    throw refuse(`an instance of ${Reflect.get(value, Symbol.toStringTag) ?? value.constructor?.name}`);
   }
   const refuse = (part: string) =>
     new SynodError("notAValue", `${what} ${part}, which cannot be copied`, {

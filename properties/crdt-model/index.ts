@@ -2,9 +2,10 @@
 
 import { actorSystem, bag, defineModel, defineObjectNode, type Model } from "synod";
 import { isObject } from "../shared/options.ts";
-import { type CrdtParameters, type CrdtValues, crdtParameters, createJob, listOmissions } from "./job.ts";
+import { createJob, listOmissions } from "./job.ts";
 import { type CrdtModelOptions, STEPS, validateOptions } from "./options.ts";
-import { anEditSpreads, converges, type RecordedReading, readings } from "./readings.ts";
+import { type CrdtParameters, type CrdtValues, crdtParameters } from "./parameters.ts";
+import { createProperties, type RecordedReading, readings } from "./readings.ts";
 import { type CrdtMessage, Replica, type ReplicaView } from "./replica.ts";
 
 export type { CrdtContext, CrdtEditContext, CrdtModelOptions } from "./options.ts";
@@ -52,7 +53,7 @@ function build(options: CrdtModelOptions, values: CrdtValues) {
   });
   return {
     system,
-    properties: [converges, anEditSpreads],
+    properties: createProperties(),
     leavesOut: listOmissions(options, values),
     acceptWarnings: options.acceptWarnings,
   };

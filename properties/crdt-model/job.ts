@@ -1,28 +1,18 @@
-/** The parameters of `crdtModel`, and the configurations that make up its job. */
+/** The configurations that make up the job of `crdtModel`, and what each leaves out. */
 
-import { type Configuration, grouped, integer, type Values } from "synod";
+import type { Configuration } from "synod";
 import { changeConfiguration } from "../shared/options.ts";
 import type { CrdtModelOptions } from "./options.ts";
-
-export const crdtParameters = grouped({
-  sizes: {
-    replicas: integer({ default: 2, min: 2, max: 4, about: "the number of replicas" }),
-    edits: integer({ default: 1, min: 1, max: 99, about: "the number of edits of each replica" }),
-    passive: integer({ default: 0, max: 3, about: "how many replicas make no edit" }),
-  },
-  faults: {
-    duplicates: integer({ default: 0, about: "how many messages may be duplicated" }),
-    reopens: integer({ default: 0, max: 99, about: "how often each replica may be saved and opened again" }),
-    snapshots: integer({ default: 0, about: "how many snapshots each replica may send" }),
-    lazy: integer({ default: 0, max: 4, about: "how many replicas read only now and then, instead of in every step" }),
-  },
-});
-
-export type CrdtParameters = typeof crdtParameters;
-export type CrdtValues = Values<CrdtParameters>;
+import type { CrdtParameters, CrdtValues } from "./parameters.ts";
 
 /** Every order of inputs is another state, so the searches must be tiny. Most bugs are left to the random runs. */
-function createUsualJob({ receive, save, merge, exactlyOnce, edits }: CrdtModelOptions): Configuration<CrdtParameters>[] {
+function createUsualJob({
+  receive,
+  save,
+  merge,
+  exactlyOnce,
+  edits,
+}: CrdtModelOptions): Configuration<CrdtParameters>[] {
   const usual = receive === undefined ? { snapshots: 1 } : {};
   const faults = { duplicates: exactlyOnce ? 0 : 1, reopens: save ? 1 : 0, snapshots: merge ? 1 : 0 };
   const searches = [

@@ -2,7 +2,7 @@
 
 import { type Configuration, SynodError } from "synod";
 import { isObject } from "../shared/options.ts";
-import type { CrdtParameters } from "./job.ts";
+import type { CrdtParameters } from "./parameters.ts";
 
 /** The argument of `open`. Annotate it, so that the types of `receive` and `merge` follow. */
 export interface CrdtContext<Update, Saved = Update> {

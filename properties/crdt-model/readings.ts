@@ -1,6 +1,15 @@
 /** Convergence: replicas that have had the same updates read the same. This is strong eventual consistency. */
 
-import { type Address, type Always, always, canonicalText, type Observer, sameValue, sometimes, violation } from "synod";
+import {
+  type Address,
+  always,
+  canonicalText,
+  type Observer,
+  type Property,
+  sameValue,
+  sometimes,
+  violation,
+} from "synod";
 
 /** Only a replica whose updates wait for no other records its reading, since a library may hold such updates back. */
 export interface RecordedReading {
@@ -70,12 +79,13 @@ function findDifference(one: unknown, other: unknown, path: string): { path: str
   return findDifference(one[key], other[key], Array.isArray(one) ? `${path}[${key}]` : `${path && `${path}.`}${key}`);
 }
 
-export const converges: Always<Observed> = {
-  ...always("converges", checkConvergence, { about: "Replicas that have had the same updates read the same." }),
-  // The steps already show each value that is read.
-  shows: [],
-};
-
-export const anEditSpreads = sometimes("an-edit-spreads", ({ observed }: Observed) => observed.readings.isConfirmed, {
-  about: "An edit changes what `read` returns, and another replica then reads the same. Otherwise nothing is compared.",
-});
+export function createProperties(): Property<Observed>[] {
+  const converges = always("converges", checkConvergence, {
+    about: "Replicas that have had the same updates read the same.",
+  });
+  const anEditSpreads = sometimes("an-edit-spreads", ({ observed }: Observed) => observed.readings.isConfirmed, {
+    about: "An edit changes what `read` returns, and another replica then reads the same.",
+  });
+  // The steps already show each value that is read, so a trace needs none of the recorded events.
+  return [{ ...converges, shows: [] }, anEditSpreads];
+}

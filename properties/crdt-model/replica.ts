@@ -162,7 +162,9 @@ export class Replica {
   private save(): string {
     const saved = this.call("save", () => this.library.save?.(this.doc));
     if (saved === undefined)
-      throw new SynodError("badReturn", "save returns nothing", { hint: "Return the document as bytes or plain data." });
+      throw new SynodError("badReturn", "save returns nothing", {
+        hint: "Return the document as bytes or plain data.",
+      });
     return encode("save returns", saved);
   }
 

@@ -110,7 +110,11 @@ test.each<[string, Changes, object]>([
   ["`open` ignores `saved`", { open: () => new Letters() }, { reopens: 1 }],
   ["a merge overwrites", { merge: (letters, saved) => Object.assign(letters, saved) }, { snapshots: 1 }],
   ["an edit sends nothing", { edits: { ...LETTERS.edits, hide: (letters) => letters.added.add("?") } }, {}],
-  ["replicas begin differently", { open: ({ id }) => new Letters().merge({ added: new Set([id]), removed: new Set() }) }, {}],
+  [
+    "replicas begin differently",
+    { open: ({ id }) => new Letters().merge({ added: new Set([id]), removed: new Set() }) },
+    {},
+  ],
 ])("replicas diverge if %s", async (_, changes, values) => {
   expect(await outcomeOf(changes, values)).toBe("converges");
 });
@@ -126,8 +130,9 @@ test("a stale cache is a violation, if a replica does not read in every step", a
 
 test("a state-based CRDT needs no `receive`", async () => {
   const stateBased: Changes = {
- receive: undefined as never,
- edits: { add: (letters, { fresh }) => letters.apply({ add: fresh }) } };
+    receive: undefined as never,
+    edits: { add: (letters, { fresh }) => letters.apply({ add: fresh }) },
+  };
   const verdictOf = async (changes: Changes) => (await check(modelWith(changes).configured(""))).verdict;
   expect(await verdictOf(stateBased)).toBe("held");
   expect(await verdictOf({ ...stateBased, merge: (letters, saved) => Object.assign(letters, saved) })).toBe("violated");
@@ -168,7 +173,10 @@ test.each<[string, Changes]>([
   ["`read` returns nothing", { read() {} }],
   ["no edit applies", { edits: { remove: (_, { choose }) => choose([]) } }],
 ])("a check is vacuous if %s", async (_, changes) => {
-  expect(await outcomeOf(changes)).toBe("vacuous");
+  expect(await check(modelWith(changes)())).toMatchObject({
+    verdict: "inconclusive",
+    witnesses: [{ name: "an-edit-spreads", reached: false }],
+  });
 });
 
 test.each<[Changes, RegExp]>([
@@ -176,11 +184,20 @@ test.each<[Changes, RegExp]>([
   [{ open() {} }, /open returns undefined/],
   [{ save() {} }, /save returns nothing/],
   [{ save: (letters) => letters }, /save returns an instance of Letters/],
-  [{ read: (letters) => letters.added.values() }, /read returns an instance of/],
+  [{ read: (letters) => letters.added.values() }, /read returns an instance of Set Iterator/],
   [{ edits: { add: (_, { between }) => between(0, undefined as never) } }, /add calls between\(0, undefined\)/],
-  [{ open: ({ send }) => Object.assign(new Letters(), { send }), receive: ({ send }, each) => send(each) }, /in a row/],
+  [
+    {
+      open: ({ send }) => ({ send }),
+      edits: { ping: ({ send }) => send(0) },
+      receive: ({ send }) => send(0),
+      read: () => 0,
+      save: () => 0,
+    },
+    /in a row/,
+  ],
 ])("a mistake in a function is an error: %#", async (changes, message) => {
-  await expect(check(modelWith(changes)({ passive: 1, reopens: 1 }))).rejects.toThrow(message);
+  await expect(async () => check(modelWith(changes)({ passive: 1, reopens: 1 }))).rejects.toThrow(message);
 });
 
 test.each<[object, string]>([
@@ -212,14 +229,15 @@ test("the types follow from `open`, and a further property reads the values", as
     },
     read: (letters) => letters.list(),
   }).withProperties(
-    always("short", ({ nodes }) => (nodes.replica.some(({ value }) => value.length > 1) ? violation("two") : undefined)),
+    always("short", ({ nodes }) =>
+      nodes.replica.some(({ value }) => value.length > 1) ? violation("two") : undefined,
+    ),
   );
   expect(await check(model())).toMatchObject({ verdict: "violated" });
 });
 
 describe("the command", () => {
-  const project = new Scratch({
-    "list.ts": `
+  const list = `
       import { crdtModel } from "synod/properties";
       export default crdtModel({
         name: "list",
@@ -235,20 +253,29 @@ describe("the command", () => {
         exactlyOnce: true,
         receive: (list, { at, letter }) => list.splice(at, 0, letter),
         read: (list) => list.join(""),
-      });`,
-  });
+      });`;
+  const project = new Scratch({ "list.ts": list });
   afterAll(() => project.remove());
 
   test("shows edits, choices and values, and nothing of the machinery", async () => {
-    const { code, text } = await project.synod("check", "list.ts", "--bail");
+    const { code, text } = await project.synod("check", "list.ts/sequence");
     expect(code).toBe(1);
-    expect(text.split("\n").filter((line) => /^ +\d+ {2}|same updates/.test(line))).toMatchInlineSnapshot();
+    expect(text.split("\n").filter((line) => /^ +\d+ {2}|same updates/.test(line))).toMatchInlineSnapshot(`
+      [
+        "   1  replica 0              insert chooses 0                      value: "" → A",
+        "   2  replica 0              insert chooses 0                      value: A → BA",
+        "   3  replica 0 → replica 1  update of insert #2                   value: "" → B",
+        "   4  replica 0 → replica 1  update of insert #1 (sent in step 1)  value: B → AB",
+        "    replica 1 reads "AB", but replica 0 read "BA" after the same updates",
+      ]
+    `);
     expect(text).not.toMatch(/payload|version|inputs|observed|records/);
   });
 
   test("does not pass if an edit never applies", async () => {
-    const { code, text } = await project.synod("simulate", "list.ts/drawn", "--set", "passive=1", "--runs", "1");
+    const command = "simulate list.ts/drawn --set replicas=2 --set passive=1 --set edits=1 --runs 2 --seed 1";
+    const { code, text } = await project.synod(...command.split(" "));
     expect(code).not.toBe(0);
-    expect(text).toContain("never");
+    expect(text).toContain("replica: never");
   });
 });

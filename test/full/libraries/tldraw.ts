@@ -158,7 +158,13 @@ export default defineModel({
   },
   configurations: [
     { name: "", about: "One editor, with an outage." },
-    { name: "drawn", about: "Two editors.", runs: 60, set: { clients: 2 }, draw: { edits: [2, 3, 4], outages: [0, 1, 2] } },
+    {
+      name: "drawn",
+      about: "Two editors.",
+      runs: 60,
+      set: { clients: 2 },
+      draw: { edits: [2, 3, 4], outages: [0, 1, 2] },
+    },
   ],
   build({ clients, edits, outages }) {
     const nodes = { client: Array.from({ length: clients }, () => defineClient(edits, outages)), server: [server] };
