@@ -23,6 +23,8 @@ export interface Host {
   readonly isUnordered?: ((sent: { readonly to: Address; readonly message: Message }) => boolean) | undefined;
   /** Set if the engine never returns to an earlier state within a run. It returns another object in each run. */
   readonly currentRun?: (() => object) | undefined;
+  /** Set if the engine skips all audits, because a replay will confirm whatever it finds. */
+  readonly isTrusting?: boolean | undefined;
 }
 
 /** The key of the `Confirmation` in a node's definition. */
@@ -69,6 +71,9 @@ export interface RunConfirmation {
 interface Confirming {
   readonly confirmation?: RunConfirmation;
 }
+
+/** Returns whether some nodes of a system stand for objects. */
+export const hasObjects = ({ confirmation }: Confirming): boolean => confirmation !== undefined;
 
 /** Lets a system find the objects behind the states that it is given from another one. */
 export function takeStatesFrom(system: Confirming, source: Confirming): void {

@@ -10,6 +10,8 @@ export const SECOND = 1e6;
 const BLOCK = 90;
 const EFFECT = 35;
 const EVALUATION = 55;
+/** A step of an object costs this much more, since the object usually has to be built again from its history. */
+export const OBJECT_STEP = 300;
 /**
  * An action or property that reads several components is called for every combination of their values. After this many
  * calls it is compiled and seldom audited, so a call costs far less.
@@ -26,13 +28,15 @@ interface Calls {
 /** The prices of the user's functions in one search. */
 export class Prices {
   private readonly hasCostlySteps: boolean;
+  private readonly effect: number;
 
   /**
    * Set `hasCostlySteps` if a call that returns a step never becomes cheap. A node needs a draft of its state for each,
    * and decision diagrams add each to their relation.
    */
-  constructor({ hasCostlySteps }: { readonly hasCostlySteps: boolean }) {
+  constructor({ hasCostlySteps, hasObjects }: { readonly hasCostlySteps: boolean; readonly hasObjects: boolean }) {
     this.hasCostlySteps = hasCostlySteps;
+    this.effect = hasObjects ? EFFECT + OBJECT_STEP : EFFECT;
   }
 
   workOf(calls: Calls, evaluations: number): number {
@@ -45,7 +49,7 @@ export class Prices {
   /** Returns that work without the warm calls. */
   workAtFullPrice(calls: Calls, evaluations: number): number {
     const { blocks, effects } = this.costlyAmong(calls);
-    return BLOCK * blocks + EFFECT * effects + EVALUATION * Math.min(evaluations, WARM_UP);
+    return BLOCK * blocks + this.effect * effects + EVALUATION * Math.min(evaluations, WARM_UP);
   }
 
   private costlyAmong({ blocks, effects }: Calls): Calls {
