@@ -147,6 +147,7 @@ export interface Identity {
   readonly index: number;
   readonly addressesOf: (role: string) => readonly Address[];
   readonly scope?: Scope;
+  readonly isTrusting?: boolean;
   readonly isUnordered?: Host["isUnordered"];
 }
 

@@ -32,7 +32,7 @@ export interface Effects extends Pick<Host, "currentRun"> {
  * callback of `map` or `forEach` gets an index.
  */
 export function handlerContext(identity: Identity, from: Address, effects: Effects): HandlerContext {
-  const { address, index, addressesOf } = identity;
+  const { address, index, addressesOf, scope, isUnordered, isTrusting } = identity;
   const { environment } = effects;
   const peers = (role: string) => addressesOf(role).filter((each) => each !== address);
 
@@ -44,7 +44,7 @@ export function handlerContext(identity: Identity, from: Address, effects: Effec
 
   return {
     [EXCHANGED]: effects.listExchanged,
-    [HOST]: { scope: identity.scope, isUnordered: identity.isUnordered, currentRun: effects.currentRun },
+    [HOST]: { scope, isUnordered, isTrusting, currentRun: effects.currentRun },
     from,
     self: address,
     index,

@@ -88,11 +88,13 @@ function nodeAround(definition: AnyObjectNode) {
   const withoutSystem: Scope = {};
 
   function step(self: State, cause: Cause, context: EngineContext): void {
-    const { scope = withoutSystem, currentRun }: Host = Reflect.get(context, HOST) ?? {};
+    const { scope = withoutSystem, currentRun, isTrusting }: Host = Reflect.get(context, HOST) ?? {};
     const views = tableOf(definition, scope, context);
     const before = isDraft(self) ? (original(self) as State) : self;
     const after = (
-      currentRun ? views.stepInRun(currentRun(), before, cause, context) : views.step(before, cause, context)
+      currentRun
+        ? views.stepInRun(currentRun(), before, cause, context)
+        : views.step(before, cause, context, { compares: !isTrusting })
     ) as State;
     for (const field of Object.keys(before)) if (!Object.hasOwn(after, field)) delete self[field];
     for (const field of Object.keys(after)) if (!sameValue(before[field], after[field])) self[field] = after[field];

@@ -55,7 +55,7 @@ export function instanceOrNothing<State>(model: Checkable<State>, values: Settin
   }
 }
 
-const workOf = ({ stepsTried, workOfCalls }: Runs<unknown>) => STEP * stepsTried + workOfCalls;
+const workOf = (runs: Runs<unknown>) => STEP * runs.stepsTried + runs.workOfCalls + runs.workOfObjects;
 
 /** Yields what becomes of a run in another instance, whether or not it fails there, with the work of that. */
 export function* movedTo<State>(instance: Checkable<State>, from: InstanceRun<State>, checking: Checking<State>) {

@@ -5,6 +5,7 @@
  * if that is no shorter, since most improvements take several edits.
  */
 
+import { SECOND } from "../engine/costs.ts";
 import type { InternedEvent } from "../walk/interned-event.ts";
 import { Random } from "../walk/random.ts";
 import { drawnFrom } from "../walk/step.ts";
@@ -14,6 +15,8 @@ import type { Run, Runs, Step } from "./runs.ts";
 /** The number of steps after which the search ends if it has not led to a shorter run, and in any case. */
 const PATIENCE = 45_000;
 const MOST_STEPS = 200_000;
+/** The same two limits for the work of objects. */
+const WORK_OF_OBJECTS = { patience: 0.8 * SECOND, most: 2 * SECOND };
 /** A short run has few variations, so the patience is also at most this many times the square of its length. */
 const PATIENCE_FACTOR = 300;
 /** How many steps a variation may have in excess of the best run. */
@@ -40,27 +43,37 @@ const RECIPES: readonly { readonly weight: number; readonly edits: readonly Edit
 ];
 const WEIGHTS = RECIPES.map(({ weight }) => weight);
 
+type Spent = Pick<Runs<unknown>, "stepsTried" | "workOfObjects">;
+
+const spentBy = ({ stepsTried, workOfObjects }: Spent): Spent => ({ stepsTried, workOfObjects });
+
 export class Variations<State> {
   best: Run<State>;
   private current: readonly Step[];
   private readonly runs: Runs<State>;
   private readonly random = new Random(1);
-  /** The values of `stepsTried` at the start and when the best run was found. */
-  private readonly startedAt: number;
-  private improvedAt: number;
+  /** What had been spent at the start and when the best run was found. */
+  private readonly startedAt: Spent;
+  private improvedAt: Spent;
 
   constructor(runs: Runs<State>, given: Run<State>) {
     this.runs = runs;
     this.best = given;
     this.current = given.steps;
-    this.startedAt = runs.stepsTried;
-    this.improvedAt = runs.stepsTried;
+    this.startedAt = spentBy(runs);
+    this.improvedAt = this.startedAt;
   }
 
   get hasWorkLeft(): boolean {
     const { length } = this.best.steps;
     const patience = Math.min(PATIENCE, PATIENCE_FACTOR * length ** 2);
-    return length > 1 && this.runs.stepsTried < Math.min(this.improvedAt + patience, this.startedAt + MOST_STEPS);
+    const isWithin = (since: Spent, steps: number, work: number) =>
+      this.runs.stepsTried < since.stepsTried + steps && this.runs.workOfObjects < since.workOfObjects + work;
+    return (
+      length > 1 &&
+      isWithin(this.improvedAt, patience, WORK_OF_OBJECTS.patience) &&
+      isWithin(this.startedAt, MOST_STEPS, WORK_OF_OBJECTS.most)
+    );
   }
 
   /** Tries one variation. */
@@ -71,7 +84,7 @@ export class Variations<State> {
     if (found === undefined || found.steps.length > best.steps.length + SLACK) return;
     if (found.steps.length <= current.length || random.chance(UPHILL)) this.current = found.steps;
     if (isBetter(found.steps, best.steps)) this.best = found;
-    if (found.steps.length < best.steps.length) this.improvedAt = runs.stepsTried;
+    if (found.steps.length < best.steps.length) this.improvedAt = spentBy(runs);
   }
 }
 
