@@ -86,8 +86,8 @@ test("diagrams start in a smaller space if the explicit search would have to ana
   expect(leaderOf({ explicit: { ...explicit, hasAnalysis: true } })).toBe("diagrams");
 });
 
-const ofNodes = new Prices({ hasCostlySteps: true });
-const ofVariables = new Prices({ hasCostlySteps: false });
+const ofNodes = new Prices({ hasCostlySteps: true, hasObjects: false });
+const ofVariables = new Prices({ hasCostlySteps: false, hasObjects: false });
 
 test("the calls of a transition system become cheap, even if they return a step", () => {
   const priceOf = (calls: number) => ofVariables.workOf({ blocks: calls, effects: calls }, 0) / calls;
