@@ -57,7 +57,7 @@ describe("an object's own sources", () => {
       const [uptime, precise, pair] = [performance.now(), process.hrtime.bigint(), process.hrtime()];
       advanceClock(1500);
       expect([performance.now() - uptime, process.hrtime.bigint() - precise]).toEqual([1500, 1_500_000_000n]);
-      expect([process.hrtime(pair), new Date().valueOf()]).toEqual([[1, 5e8], Date.now()]);
+      expect([process.hrtime(pair), Date.parse(new Date().toJSON())]).toEqual([[1, 5e8], Date.now()]);
       return Date.now() - NOON;
     }
     const onTime = always("on-time", ({ nodes }) =>
@@ -127,11 +127,11 @@ describe("an object's own sources", () => {
 });
 
 describe("a stub", () => {
-  const readAll = () => [Date.now(), new Date().valueOf(), performance.now(), process.hrtime()];
+  const readAll = () => [Date.now(), new Date().toJSON(), performance.now(), process.hrtime()];
 
   test.each([
     ["fake timers", () => vi.useFakeTimers(), readAll],
-    ["a system time", () => vi.setSystemTime(1000), () => [Date.now(), new Date().valueOf()]],
+    ["a system time", () => vi.setSystemTime(1000), () => [Date.now(), new Date().toJSON()]],
     ["a spy on the clock", () => vi.spyOn(Date, "now").mockReturnValue(7), () => Date.now()],
     ["a spy on Math.random", () => vi.spyOn(Math, "random").mockReturnValue(0.5), () => Math.random()],
     ["another global", () => vi.stubGlobal("crypto", { randomUUID: () => "id" }), () => crypto.randomUUID()],
