@@ -104,21 +104,26 @@ function decideRandom(ambient: Ambient, source: RandomSource, entry: Callable, r
   return real;
 }
 
-const isIdle = (): boolean => inForce.ambient === undefined && inForce.own === undefined;
+/** Returns whether a call of the source can go straight to the original. */
+function isIdle({ kind }: Source): boolean {
+  const { ambient, own } = inForce;
+  if (kind === "clock") return ambient === undefined && own?.elapsed === undefined;
+  return own?.draw === undefined && (kind === "random" ? ambient : ambient?.note) === undefined;
+}
 
 function trapsOfFunction(source: Source): ProxyHandler<Callable> {
   function apply(original: Callable, owner: unknown, given: unknown[]): unknown {
-    if (isIdle()) return Reflect.apply(original, owner, given);
     return readSource(source, original, apply, given, () => Reflect.apply(original, owner, given));
   }
-  return { apply };
+  // Without a trap, the stack has no frame of Synod between the original and its caller.
+  return Object.defineProperty({}, "apply", { get: () => (isIdle(source) ? undefined : apply) });
 }
 
 const CALLED_DATE: ClockSource = { ...DATE, name: "Date()" };
 
 const TRAPS_OF_DATE: ProxyHandler<DateConstructor> = {
   construct: function construct(date, parts, made): object {
-    if (parts.length > 0 || isIdle()) return Reflect.construct(date, parts, made);
+    if (parts.length > 0 || isIdle(DATE)) return Reflect.construct(date, parts, made);
     return Reflect.construct(date, [readSource(DATE, date, construct, [], () => new date().getTime())], made);
   },
   apply: function apply(date): string {

@@ -7,7 +7,7 @@ const { random } = Math;
 const getRandomValues = webcrypto.getRandomValues.bind(webcrypto);
 const storedBytes = randomBytes;
 
-export const readStored = () => `${now()} ${random()} ${getRandomValues(new Uint32Array(1))} ${storedBytes(4).join()}`;
+const readStored = () => `${now()} ${random()} ${getRandomValues(new Uint32Array(1))} ${storedBytes(4).join()}`;
 
 /** Two documents, each of which keeps what `read` returns in two edits, and may crash once. */
 export function stamping(read: (context: ObjectContext) => unknown, more: object = {}) {
