@@ -5,6 +5,7 @@
 import { mixed } from "../base/hash.ts";
 import { pacer } from "../base/long-work.ts";
 import type { Address, Event, Message } from "../define/event.ts";
+import { noteChoices } from "../define/failed-choices.ts";
 import { requireKnown } from "../define/names.ts";
 import type { Call, Environment } from "../define/node.ts";
 import { SynodError } from "../errors.ts";
@@ -80,15 +81,37 @@ export interface Answers {
   readonly pick?: ((nth: number, ranking: Ranking) => number) | undefined;
   /** Returns whether a timer has expired, or undefined if either answer is possible. */
   isExpired(timer: string): boolean | undefined;
+  /** Gets the nth choice as soon as it is made, since the reducer may not return. */
+  readonly onChoice?: ((nth: number, choice: Choice) => void) | undefined;
+}
+
+/** Runs a step with these answers. If it throws, the error has the options that it has taken. */
+export function answering<Result>(
+  { way, rankings, pick }: Way,
+  isExpired: Answers["isExpired"],
+  run: (answers: Answers) => Result,
+): Result {
+  const made: Choice[] = [];
+  // An audit repeats the reducer, and may get another result.
+  const onChoice = (nth: number, choice: Choice) => {
+    made[nth] ??= choice;
+  };
+  try {
+    return run({ way, rankings, pick, isExpired, onChoice });
+  } catch (thrown) {
+    noteChoices(thrown, optionsTaken(made));
+    throw thrown;
+  }
 }
 
 /** Returns the answers for a reducer that runs in the same step as earlier ones, which have made these requests. */
 export function answersAfter(earlier: Requests | undefined, answers: Answers): Answers {
   if (earlier === undefined) return answers;
-  const { pick } = answers;
+  const { pick, onChoice } = answers;
   const { length } = earlier.choices;
   return {
     pick: pick && ((nth, ranking) => pick(length + nth, ranking)),
+    onChoice: onChoice && ((nth, choice) => onChoice(length + nth, choice)),
     way: answers.way.slice(length),
     rankings: answers.rankings?.slice(length),
     isExpired: (timer) => (earlier.resets.includes(timer) ? false : answers.isExpired(timer)),
@@ -166,13 +189,19 @@ export class Recorder implements Environment {
     const { way, rankings, pick } = this.requireAnswers("choose");
     if (pick !== undefined) {
       const { option, index, count, copies } = pickedAmong(this.what, given, (all) => pick(choices.length, all));
-      choices.push({ index, count, taken: asTaken(option), copies });
+      this.addChoice({ index, count, taken: asTaken(option), copies });
       return option;
     }
     const index = way[choices.length] ?? 0;
     const { option, count, ranking } = optionAmong(this.what, given, index, rankings?.[choices.length]);
-    choices.push({ index, count, taken: asTaken(option), ranking });
+    this.addChoice({ index, count, taken: asTaken(option), ranking });
     return option;
+  }
+
+  private addChoice(choice: Choice): void {
+    const { choices } = this.ensureRequests();
+    this.answers?.onChoice?.(choices.length, choice);
+    choices.push(choice);
   }
 
   /** Implements `Call.choose`, whose options keep their order and need not be plain data. */

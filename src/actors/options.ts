@@ -81,7 +81,7 @@ export function arrayOf<T>(what: string, given: Iterable<T>): readonly T[] {
   if (options.length > MOST_OUTCOMES) throw tooMany(what);
   if (options.length > 0) return options;
   throw new SynodError("badDefinition", `${what} chooses from no options`, {
-    hint: "Handle that case before the call.",
+    hint: "Return from the handler before the call if there is nothing to choose, or rule that state out with `enabled`.",
   });
 }
 

@@ -1,6 +1,6 @@
 /** What a step does to the messages in flight. Clocks and connections keep track of single messages with this. */
 import type { Address } from "../define/event.ts";
-import { actsOn } from "../define/event-kinds.ts";
+import { actsOn, type MessageFault } from "../define/event-kinds.ts";
 import { type Envelope, type Inbox, type Network, orderOf } from "../define/network.ts";
 import type { Effect, Update } from "../define/system.ts";
 import { sameValue, type Value } from "../values/value.ts";
@@ -70,4 +70,13 @@ function struck(before: Inbox, after: Inbox, { kind }: Network, isLoss: boolean)
   const envelope = before[place] as Envelope;
   const nth = before.slice(0, place).filter((each) => orderOf(kind, each) === orderOf(kind, envelope)).length;
   return { kind: isLoss ? "take" : "copy", envelope, nth } as const;
+}
+
+export function inboxAfter(fault: MessageFault, inbox: Inbox, place: number): Inbox {
+  switch (fault) {
+    case "lose":
+      return inbox.toSpliced(place, 1);
+    case "duplicate":
+      return inbox.toSpliced(place, 0, inbox[place] as Envelope);
+  }
 }

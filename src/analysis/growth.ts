@@ -6,6 +6,7 @@
 
 import { memoised } from "../base/memo.ts";
 import { count } from "../base/numbers.ts";
+import { roleOf } from "../define/event.ts";
 import type { Inbox } from "../define/network.ts";
 import { type Bound, type Component, type System, zoneComponentOf } from "../define/system.ts";
 import { isRecord } from "../define/views.ts";
@@ -38,6 +39,10 @@ const INTERNAL: Readonly<Record<NonNullable<Component["internal"]>, string>> = {
 const NO_DELAY = "remove `delay` unless a property depends on it: it gives each message in flight a clock";
 const FEWER_EVENTS = "use fewer nodes or smaller parameters, so that the nodes record fewer distinct events";
 
+/** The view of an object must stay complete, and its messages are those of its library. */
+const FEWER_EDITS =
+  "let the objects take fewer steps or choose from fewer options, and leave longer runs to `synod simulate`";
+
 type Grown = Omit<Growth, "advice">;
 
 /** Finds the part of the state that took the most values, or returns undefined if none stands out. */
@@ -62,6 +67,7 @@ export function growthIn<State>(space: Space<State>): Growth | undefined {
   const shrinking = () => {
     if (internal !== undefined) return INTERNAL[internal];
     if (components[at]?.isHidden) return FEWER_EVENTS;
+    if (system.confirmation?.roles.includes(roleOf(components[at]?.inboxOf ?? found.component))) return FEWER_EDITS;
     return hasNodes ? inNodes(growth, components, valuesOf(at).at(-1)) : inVariables(growth);
   };
   const timeouts = hasNodes && hasEndlessTimers(space) ? "limit timeouts, as in faults: { timeout: 2 }" : undefined;

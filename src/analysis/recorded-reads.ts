@@ -5,6 +5,7 @@
 import { networkThrough } from "../actors/actors.ts";
 import { memoised } from "../base/memo.ts";
 import { callersOf, filesIn, isAuthored, stackKeyOf } from "../base/site.ts";
+import { ASSERTION_LIBRARY } from "../base/thrown-at.ts";
 import type { Span } from "../define/evaluate.ts";
 import { nearest } from "../define/names.ts";
 import type { Viewed } from "../define/property.ts";
@@ -54,9 +55,6 @@ const OTHER_SIZE = new Map([
 
 /** The fields that JavaScript itself looks up. */
 const PROBED = ["then", "toJSON"];
-
-const ASSERTION_LIBRARY =
-  /node:(internal|assert)|node_modules[\\/](@?vitest|@?jest|expect|chai|deep-eql|loupe|pretty-format)\b/;
 
 type Trap = (...args: never) => unknown;
 

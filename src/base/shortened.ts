@@ -8,6 +8,46 @@ interface Group {
   readonly items: readonly string[];
 }
 
+/** A string that may occur in a text. It is shortened around its `focus`, and its brackets mean nothing. */
+export interface StringInText {
+  readonly text: string;
+  readonly focus: number;
+}
+
+/** A part of a text, and its ever shorter forms. */
+interface Part {
+  readonly start: number;
+  readonly end: number;
+  readonly forms: string[];
+}
+
+/** The lengths to which a string is shortened. */
+const STRING_LENGTHS = [120, 80, 60, 48, 40, 32, 26, 20, 16];
+
+/** Returns whether a string needs to be known in order to shorten a text that contains it. */
+export const mayBeShortened = (text: string): boolean => text.length > (/[[({]/.test(text) ? SHORT : 32);
+
+/** Returns the index of the first character in which two texts differ. */
+export function firstDifference(text: string, other: string): number {
+  let at = 0;
+  while (at < text.length && text[at] === other[at]) at++;
+  return at;
+}
+
+/** Shortens a text to about `length` characters, most of which follow `focus`. */
+export function partAround(text: string, focus: number, length: number): string {
+  if (text.length <= length) return text;
+  const isInside = (at: number) => /^(?:\d[\d.]|\.\d|[\ud800-\udbff][\udc00-\udfff])$/.test(text.slice(at - 1, at + 1));
+  const isEarly = focus < length / 2;
+  let start = isEarly ? 0 : Math.min(focus - Math.floor(length / 3), text.length - length + 1);
+  let end = Math.min(start + length - (isEarly ? 1 : 2), text.length);
+  if (end === text.length - 1) end++;
+  // A part of a number would read as another number, but a very long one has to be cut somewhere.
+  for (let moved = 0; start > 0 && moved < SHORT && isInside(start); moved++) start--;
+  for (let moved = 0; moved < SHORT && isInside(end); moved++) end++;
+  return `${start > 0 ? "…" : ""}${text.slice(start, end)}${end < text.length ? "…" : ""}`;
+}
+
 /** Brackets with so few characters in them stay as they are. */
 const SHORT = 10;
 /** The most items that a shortened collection keeps. */
@@ -15,12 +55,10 @@ const MOST_ITEMS = 8;
 /** No line has room for more groups than this, so later ones are not worth shortening. */
 const MOST_GROUPS = 12;
 
-/** Yields a text, and then ever shorter versions of it. They shorten its collections and objects, the longest first. */
-export function* shorterForms(text: string): Generator<string> {
-  const groups = groupsIn(text)
-    .slice(0, MOST_GROUPS)
-    .map((group) => ({ ...group, forms: formsOf(text, group) }));
-  const lengthOf = ({ forms: [form = ""] }: (typeof groups)[number]) => form.length;
+/** Yields a text, and then ever shorter versions of it. They shorten its collections and strings, the longest first. */
+export function* shorterForms(text: string, strings: readonly StringInText[] = []): Generator<string> {
+  const groups = partsIn(text, strings).slice(0, MOST_GROUPS);
+  const lengthOf = ({ forms: [form = ""] }: Part) => form.length;
   for (;;) {
     yield groups.reduceRight((rest, { start, end, forms }) => rest.slice(0, start) + forms[0] + rest.slice(end), text);
     const [longest] = groups.filter(({ forms }) => forms.length > 1).sort((a, b) => lengthOf(b) - lengthOf(a));
@@ -30,14 +68,18 @@ export function* shorterForms(text: string): Generator<string> {
 }
 
 /** Returns the longest of the shorter forms that fits, if any does. */
-export function formThatFits(text: string, fits: (form: string) => boolean): string | undefined {
-  for (const form of shorterForms(text)) if (fits(form)) return form;
+export function formThatFits(
+  text: string,
+  fits: (form: string) => boolean,
+  strings?: readonly StringInText[],
+): string | undefined {
+  for (const form of shorterForms(text, strings)) if (fits(form)) return form;
   return undefined;
 }
 
 /** Returns the longest form that fits. If none does, the shortest one loses its last fields, or else its last words. */
-export function shortened(text: string, fits: (form: string) => boolean): string {
-  return formThatFits(text, fits) ?? withoutEnd([...shorterForms(text)].at(-1) ?? text, fits);
+export function shortened(text: string, fits: (form: string) => boolean, strings?: readonly StringInText[]): string {
+  return formThatFits(text, fits, strings) ?? withoutEnd([...shorterForms(text, strings)].at(-1) ?? text, fits);
 }
 
 /** The places at which a text may end: after a field, before a word, and anywhere but in a number. */
@@ -57,6 +99,22 @@ export function withoutEnd(text: string, fits: (form: string) => boolean): strin
   return "…";
 }
 
+/** Returns the outermost collections and strings, in their order. */
+function partsIn(text: string, strings: readonly StringInText[]): Part[] {
+  const ofStrings: Part[] = [];
+  let masked = text;
+  for (const { text: whole, focus } of strings.toSorted((a, b) => b.text.length - a.text.length))
+    for (let start = masked.indexOf(whole); start >= 0; start = masked.indexOf(whole, start + whole.length)) {
+      const end = start + whole.length;
+      const shorter = STRING_LENGTHS.map((length) => partAround(whole, focus, length));
+      ofStrings.push({ start, end, forms: [...new Set([whole, ...shorter])] });
+      masked = masked.slice(0, start) + "\0".repeat(whole.length) + masked.slice(end);
+    }
+  const groups = groupsIn(masked, text).map((group) => ({ ...group, forms: formsOf(text, group) }));
+  const isOutermost = (part: Part) => !groups.some(({ start, end }) => start < part.start && part.end < end);
+  return [...groups, ...ofStrings.filter(isOutermost)].sort((a, b) => a.start - b.start);
+}
+
 function formsOf(text: string, { start, end, items }: Group): string[] {
   const whole = text.slice(start, end);
   const [open, close] = [whole[0], whole.at(-1)];
@@ -69,12 +127,15 @@ function formsOf(text: string, { start, end, items }: Group): string[] {
   return [whole, ...forms.reverse().filter(({ length }) => length < whole.length)];
 }
 
-/** Returns the outermost groups. Brackets that directly follow a name are an index, as in `votes[0]`. */
-function groupsIn(text: string): Group[] {
+/**
+ * Returns the outermost groups. Brackets that directly follow a name are an index, as in `votes[0]`. `masked` is the
+ * text without the characters of its strings.
+ */
+function groupsIn(masked: string, text: string): Group[] {
   const groups: Group[] = [];
   let depth = 0;
   let cuts: number[] = [];
-  for (const { 0: sign, index } of text.matchAll(/[[({})\]]|, /g)) {
+  for (const { 0: sign, index } of masked.matchAll(/[[({})\]]|, /g)) {
     if ("[({".includes(sign)) {
       if (depth++ === 0) cuts = [index];
     } else if (sign === ", ") {

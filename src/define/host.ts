@@ -2,7 +2,7 @@
  * What a node may learn about the engine that runs it, and offer to that engine. Only nodes that keep something outside
  * their state need this (src/objects/). The symbols are registered, because a model may import its own copy of Synod.
  */
-import type { SynodError } from "../errors.ts";
+import { SynodError } from "../errors.ts";
 import type { Value } from "../values/value.ts";
 import type { Address, Event, Message } from "./event.ts";
 
@@ -12,6 +12,8 @@ export interface Scope {
   source?: Scope;
   /** An engine may catch this error and go on, but no later result can be trusted. */
   failure?: SynodError;
+  /** Set during the steps of a system with real objects (src/trace/real-objects.ts). */
+  hasRealObjects?: boolean;
 }
 
 /** The key of the `Host` in a handler's context. */
@@ -93,3 +95,16 @@ export function assumedViewsOf({ confirmation }: Confirming): ObjectAssumptions 
   const { roles, faked } = confirmation;
   return { assumedViews: roles, ...(faked.clock.length + faked.random.length > 0 && { faked }) };
 }
+
+/** In a system with real objects, the field of a node's state that identifies all of its inputs. */
+export const HISTORY = "(history)";
+
+/** The error for a `view` that changes its object. */
+export interface ChangedByView extends SynodError {
+  readonly node: Address;
+  /** The values of `HISTORY` after each of the inputs that have shown it. */
+  readonly histories: readonly string[];
+}
+
+export const isChangedByView = (thrown: unknown): thrown is ChangedByView =>
+  thrown instanceof SynodError && "histories" in thrown;

@@ -4,6 +4,7 @@
  * the difference appears only later and under a different call order.
  */
 
+import { type Culprit, findImpureFunction } from "../actors/impure-function.ts";
 import { sameEffects, shownEffects } from "../define/same-effects.ts";
 import type { Effect, Group, System } from "../define/system.ts";
 import type { SynodError } from "../errors.ts";
@@ -54,8 +55,14 @@ export class FinalAudit {
 
   /** Records a group's steps for the given values. */
   noteSteps(group: number, values: readonly Value[], effects: readonly Effect[]): void {
-    const isSame = ({ groups }: System<unknown>) => sameEffects(groups[group]?.expand(values) ?? [], effects);
-    this.note({ isSame, diagnose: () => impurityOfGroup(this.system, group, values) });
+    let repeated = effects;
+    const isSame = ({ groups }: System<unknown>) => {
+      repeated = groups[group]?.expand(values) ?? [];
+      return sameEffects(repeated, effects);
+    };
+    const diagnose = () =>
+      impurityOfGroup(this.system, group, values, findImpureFunction(this.system, group, values, [effects, repeated]));
+    this.note({ isSame, diagnose });
   }
 
   /** Runs the skipped audits of a complete search, if it is small. */
@@ -85,12 +92,17 @@ export class FinalAudit {
   }
 }
 
-function impurityOfGroup(system: System<unknown>, group: number, values: readonly Value[]): SynodError {
-  const { name: what, reads } = system.groups[group] as Group;
+function impurityOfGroup(
+  system: System<unknown>,
+  group: number,
+  values: readonly Value[],
+  culprit: Culprit,
+): SynodError {
+  const { reads } = system.groups[group] as Group;
   const names = system.components.map(({ name }) => name);
   const read = reads.map((component) => names[component] as string);
   return impurityOf({
-    what,
+    ...culprit,
     state: Object.fromEntries(read.map((name, at) => [name, values[at]])),
     run: (state) => (system.fresh("trusting").groups[group] as Group).expand(read.map((name) => state[name])),
     differenceBetween: (one, other) => (sameEffects(one, other) ? undefined : "it leads to another state"),

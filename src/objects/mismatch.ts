@@ -1,8 +1,9 @@
 /** Finds out why two objects that should be alike are not. */
 import { printable } from "../base/printable.ts";
 import type { SynodError } from "../errors.ts";
+import { requireReadOnlyView } from "./changing-view.ts";
 import { extended, type History, type Input, inputsOf } from "./history.ts";
-import { type Behaviour, changedByView, fieldDifference, incompleteView, nameOfCause, stepsText } from "./messages.ts";
+import { type Behaviour, fieldDifference, incompleteView, nameOfCause, stepsText } from "./messages.ts";
 import { notDeterministic, requireRepeatable } from "./nondeterminism.ts";
 import { builtAfresh } from "./pool.ts";
 import { digestOfResult, keyOf, resultOf } from "./result.ts";
@@ -21,27 +22,30 @@ export function requireView(stepper: Stepper, history: History, live: Live, key:
   const state = stepper.stateOf(live);
   if (keyOf(state) === key) return live;
   requireRepeatable(stepper, history);
+  requireReadOnlyView(stepper, history);
   const viewed = stepper.stateOf(builtAfresh(stepper, history, (each) => stepper.stateOf(each)));
   const difference = fieldDifference(viewed, state);
   const problem = `${stepsText(history)}, ${difference ?? "its state is not what it was the first time"}`;
-  throw keyOf(viewed) === key ? changedByView(stepper, problem) : notDeterministic(stepper, problem);
+  throw notDeterministic(stepper, problem);
 }
 
 /** Repeats both steps on new objects, so that the view is blamed only if the histories alone make the difference. */
 export function mismatchOf(stepper: Stepper, input: Input, one: History, other: History): SynodError {
   function trialOf(history: History): Trial {
     const before = builtAfresh(stepper, history);
-    const view = keyOf(stepper.stateOf(before));
+    const view = stepper.stateOf(before);
     const step = stepper.take(before, input.cause, { chose: input.chose, notesOutputs: true });
     const result = resultOf(stepper, step);
     stepper.dispose(step.after);
     const digest = digestOfResult(stepper, result, result.state && keyOf(result.state));
-    return { history, result, digest: `${view} ${digest}` };
+    return { history, view, result, digest: `${keyOf(view)} ${digest}` };
   }
 
   for (const history of [one, other]) requireRepeatable(stepper, extended(history, input));
   const [first, second] = [trialOf(one), trialOf(other)];
   const isRepeatable = [first, second].every(({ history, digest }) => trialOf(history).digest === digest);
+  if (first.digest === second.digest)
+    for (const history of [one, other]) requireReadOnlyView(stepper, extended(history, input));
   if (!isRepeatable || first.digest === second.digest)
     return notDeterministic(stepper, `${printable(nameOfCause(input.cause))} has another result on a new object`);
   return incompleteView(stepper, input, shortened(first, trialOf), shortened(second, trialOf));

@@ -14,7 +14,9 @@ import { requireKind, sameValue, type Value } from "../values/value.ts";
 import { type AnyObjectNode, type ObjectNodeDefinition, SAVED } from "./definition.ts";
 import { fakesOf, fieldsOfFakes, validateFakes } from "./fakes.ts";
 import { type Cause, loadingFrom } from "./history.ts";
+import { stepOfRealObject } from "./real-step.ts";
 import { type EngineContext, Stepper } from "./stepper.ts";
+import { withFunctionNamed } from "./thrown.ts";
 import { Views } from "./views.ts";
 
 const DEFINITION: Fields = {
@@ -37,6 +39,8 @@ const DEFINITION: Fields = {
 /**
  * Defines a node around an object of any class, such as the document of a library. Properties and traces see its
  * `view`. Give the types as arguments, or annotate the context of `create`, from which the rest is inferred.
+ * TypeScript infers nothing for a function within a spread, as in `actions: { ...(resets && { reset }) }`, and then
+ * loses the types everywhere. Annotate all parameters of such a function, or give the type arguments.
  *
  * Synod builds an object again from its inputs whenever it needs an earlier state, so the object must be deterministic.
  * Two objects with equal views must behave alike. Synod compares some of them, and throws SYN042 if they do not.
@@ -51,8 +55,9 @@ const DEFINITION: Fields = {
  */
 export function defineObjectNode<
   Held extends object,
-  View extends object,
-  M extends Message,
+  // TypeScript checks an annotated guard before it has inferred the view. Any guard accepts this default.
+  View extends object = never,
+  M extends Message = Message,
   Recorded = unknown,
   Saved = unknown,
 >(
@@ -87,15 +92,21 @@ function nodeAround(definition: AnyObjectNode) {
   // A test may call a handler with a context of its own.
   const withoutSystem: Scope = {};
 
-  function step(self: State, cause: Cause, context: EngineContext): void {
+  function stateAfter(before: State, cause: Cause, context: EngineContext): object {
     const { scope = withoutSystem, currentRun, isTrusting }: Host = Reflect.get(context, HOST) ?? {};
     const views = tableOf(definition, scope, context);
+    try {
+      if (scope.hasRealObjects) return stepOfRealObject(views, before, cause, context);
+      if (currentRun) return views.stepInRun(currentRun(), before, cause, context);
+      return views.step(before, cause, context, { compares: !isTrusting });
+    } catch (thrown) {
+      throw withFunctionNamed(thrown, context.self, cause);
+    }
+  }
+
+  function step(self: State, cause: Cause, context: EngineContext): void {
     const before = isDraft(self) ? (original(self) as State) : self;
-    const after = (
-      currentRun
-        ? views.stepInRun(currentRun(), before, cause, context)
-        : views.step(before, cause, context, { compares: !isTrusting })
-    ) as State;
+    const after = stateAfter(before, cause, context) as State;
     for (const field of Object.keys(before)) if (!Object.hasOwn(after, field)) delete self[field];
     for (const field of Object.keys(after)) if (!sameValue(before[field], after[field])) self[field] = after[field];
   }

@@ -4,6 +4,7 @@ import { hash } from "node:crypto";
 import { sortSends } from "../define/network.ts";
 import { reasonOf, SynodError } from "../errors.ts";
 import { canonicalText } from "../values/value.ts";
+import { type History, type Input, inputsOf, isCreation, textOfInput } from "./history.ts";
 import type { Step, Stepper } from "./stepper.ts";
 
 /** A step, with the state that it has left unless it has thrown. */
@@ -25,6 +26,17 @@ export function resultOf(stepper: Stepper, { after, ...step }: Step): Result {
 const digestOf = (text: string): string => hash("sha256", text, "base64");
 
 export const keyOf = (state: object): string => digestOf(canonicalText(state));
+
+/** Returns the key of a history, given that of the one before it. */
+export const keyAfter = (before: string | undefined, input: Input): string =>
+  digestOf(`${isCreation(input.cause) ? "" : (before ?? "")} ${textOfInput(input)}`);
+
+/** Returns the keys of a history after each of its inputs. */
+export function keysOf(history: History): string[] {
+  const keys: string[] = [];
+  for (const input of inputsOf(history)) keys.push(keyAfter(keys.at(-1), input));
+  return keys;
+}
 
 /** `key` is that of the state. The digest depends on the order of the messages only as far as the system does. */
 export function digestOfResult(stepper: Stepper, { outputs, thrown }: Result, key: string | undefined): string {

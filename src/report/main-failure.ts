@@ -46,7 +46,7 @@ function exceptionsOf(outcomes: readonly Broken[]) {
   const traced = outcomes
     .flatMap(({ exception, ...outcome }) => (exception ? [{ ...outcome, exception }] : []))
     .sort((a, b) => a.exception.steps.length - b.exception.steps.length);
-  return groupedBy(traced, ({ error }) => `${error.code} ${error.thrownAt ?? error.message}`);
+  return groupedBy(traced, ({ error }) => `${error.code} ${error.thrownInPackage} ${error.thrownAt ?? error.message}`);
 }
 
 export function exceptionTexts(outcomes: readonly Broken[], layout: Layout): string[] {

@@ -35,6 +35,8 @@ export interface ErrorData {
   readonly details?: readonly string[];
   /** The source location of an exception in model code, such as `models/log.ts:12:9`. */
   readonly thrownAt?: string | undefined;
+  /** The same for its innermost frame, if that is in a package. */
+  readonly thrownInPackage?: string | undefined;
   /** The property that threw the exception, if any. */
   readonly property?: string | undefined;
   /** The initial state of the run that led to the exception, if the model has several. */
@@ -234,8 +236,19 @@ export function errorData(thrown: unknown, folder = process.cwd()): ErrorData {
   const { code, message, hint, details } = thrown;
   const known = { code, message, hint, ...(details && { details }) };
   if (!(thrown instanceof ModelError)) return known;
-  const { thrownAt, property, start, steps } = thrown.run;
-  return { ...known, thrownAt: placeIn(thrownAt, folder), property, start, steps: steps.length };
+  const { property, start, steps } = thrown.run;
+  return { ...known, ...placesOf(thrown.run, folder), property, start, steps: steps.length };
+}
+
+/** Formats where an exception was thrown. */
+export function placesOf(
+  { thrownAt, thrownInPackage }: ExceptionRun,
+  folder: string,
+): Record<"thrownAt" | "thrownInPackage", string | undefined> {
+  return {
+    thrownAt: placeIn(thrownAt, folder),
+    thrownInPackage: thrownInPackage && placeIn([thrownInPackage], folder),
+  };
 }
 
 /** Formats the innermost call site as `file:line:column`. */

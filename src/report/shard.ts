@@ -154,7 +154,7 @@ export function readShard(path: string, folder: string): ShardFile | MutantsShar
 function moved(key: string, value: unknown, move: (file: string) => string): unknown {
   const movedSite = (site: unknown) =>
     isObject(site) && typeof site.file === "string" ? { ...site, file: move(site.file) } : site;
-  if (key === "calledAt") return movedSite(value);
+  if (key === "calledAt" || key === "thrownInPackage") return movedSite(value);
   return ["definedAt", "thrownAt"].includes(key) && Array.isArray(value) ? value.map(movedSite) : value;
 }
 

@@ -10,6 +10,7 @@ import { withFinalProperties } from "../define/property-list.ts";
 import {
   type ExceptionRun,
   ModelError,
+  propertyOf,
   type Shrinking,
   type Subject,
   subjectOf,
@@ -17,7 +18,7 @@ import {
   withTrace,
 } from "../trace/exception.ts";
 import type { Events } from "../trace/retrace.ts";
-import { asViolation, identityOf, NOTHING_THROWS } from "../trace/throwing.ts";
+import { asViolation, identityOf } from "../trace/throwing.ts";
 import type { Trace } from "../trace/trace-file.ts";
 import { violable } from "./candidates.ts";
 import { shrinkWithParameters } from "./drawn.ts";
@@ -79,9 +80,10 @@ export function shrinkThrowing<State>(
   return shrinkWithParameters(model, run, { ...options, subjectOf: (instance) => subjectIn(instance).model }, skip);
 }
 
-function throwingOf({ property, initial, steps, parameters }: ExceptionRun): Throwing {
-  if (property === undefined) return { property: NOTHING_THROWS, verdict: "step threw", initial, steps, parameters };
-  return { property, verdict: "property threw", initial, steps, parameters };
+function throwingOf(run: ExceptionRun): Throwing {
+  const { initial, steps, parameters } = run;
+  const verdict = run.property === undefined ? "step threw" : "property threw";
+  return { property: propertyOf(run), verdict, initial, steps, parameters };
 }
 
 /**

@@ -5,6 +5,7 @@
 
 import { printable } from "../base/printable.ts";
 import { heartbeat } from "../base/running.ts";
+import { firstDifference, partAround } from "../base/shortened.ts";
 import type { Event } from "../define/event.ts";
 import { isRecord } from "../define/views.ts";
 import { canonicalText, sameValue, type Value } from "../values/value.ts";
@@ -115,8 +116,15 @@ function partsOf(field: string, { before, after }: Pick<Change, "before" | "afte
 /** The maximum length at which an unchanged or a discarded value is still printed in full. */
 const STAYS = 40;
 
+/** Of longer strings only the part that changes is shown, since the end of a long phrase is cut off. */
+const LONGEST_STRING = 100;
+
 function turnText({ before, after }: Pick<Change, "before" | "after">): string {
-  if (before !== after) return distinctTexts(before, after).join(" → ");
+  if (before !== after) {
+    const texts = distinctTexts(before, after);
+    if (typeof before !== "string" || typeof after !== "string") return texts.join(" → ");
+    return texts.map((text) => partAround(text, firstDifference(...texts), LONGEST_STRING)).join(" → ");
+  }
   const text = showValue(after);
   return text.length > STAYS ? "stays" : `stays ${text}`;
 }

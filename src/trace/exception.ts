@@ -4,10 +4,12 @@
  */
 
 import { Abandoned } from "../base/long-work.ts";
-import { authorsOf, type Site } from "../base/site.ts";
+import type { Site } from "../base/site.ts";
+import { authorsOf, packageSiteOf, withLongStacks } from "../base/thrown-at.ts";
 import { cutOffError } from "../define/continuations.ts";
 import { decides, isExempt, isGoal, isTriggered, missingIn, WHOLE } from "../define/evaluate.ts";
 import type { Evidence } from "../define/evidence.ts";
+import { isChangedByView } from "../define/host.ts";
 import { setToIn } from "../define/instances.ts";
 import { type Checkable, propertyNamed } from "../define/model.ts";
 import type { SetTo } from "../define/parameters.ts";
@@ -18,9 +20,19 @@ import { hintOnFreezing } from "../values/frozen-drafts.ts";
 import { describeEvent } from "./describe.ts";
 import { withHistory } from "./history.ts";
 import { choicesIn } from "./interpret.ts";
+import { findChangingView, systemFor, VIEW_ONLY_READS, withRealObjects } from "./real-objects.ts";
 import { evidenceAtEnd, type Replay, type ReplayedStep, replay, type TraceStep } from "./replay.ts";
 import { type Events, type Retraced, retrace } from "./retrace.ts";
-import { asViolation, type Judge, mayHappen, nothingThrows, ownReasonOf, throwing, thrownIn } from "./throwing.ts";
+import {
+  asViolation,
+  type Judge,
+  mayHappen,
+  NOTHING_THROWS,
+  nothingThrows,
+  ownReasonOf,
+  throwing,
+  thrownIn,
+} from "./throwing.ts";
 import type { Trace } from "./trace-file.ts";
 
 /** Identifies the random run that found a failure. */
@@ -45,6 +57,10 @@ export interface ExceptionRun extends SetTo, Pick<Replay, "start" | "steps" | "r
   readonly property?: string | undefined;
   /** The stack frames in the user's code, innermost first. */
   readonly thrownAt: readonly Site[];
+  /** The innermost frame, if that is in a package. */
+  readonly thrownInPackage?: Site;
+  /** Set if the last step throws only in the system of real-objects.ts. */
+  readonly needsRealObjects?: true;
   /** The details of the error, as they are at the end of this run. */
   readonly details?: readonly string[];
   readonly random?: Chance | undefined;
@@ -107,6 +123,8 @@ export function withTrace<State>(model: Checkable<State>, thrown: unknown): unkn
   const cause = isAfter ? thrown.thrown : thrown;
   // It takes two runs to show that, and its hint has both.
   if (thrown.kind === "incompleteView") return cause;
+  const changedByView = traceOfChangingView(model, cause, isAfter ? thrown.after : undefined);
+  if (changedByView !== undefined) return changedByView;
   // Initial states are checked before any run exists.
   const starts = isAfter ? [thrown.after] : model.system.initial.map((_, initial) => ({ initial, steps: [] }));
   const found = starts.flatMap((start) => [...exceptionsAt(model, start)]);
@@ -114,6 +132,27 @@ export function withTrace<State>(model: Checkable<State>, thrown: unknown): unkn
   if (run === undefined) return cause;
   return new ModelError(cause instanceof SynodError ? cause : named(cause, run), run);
 }
+
+/**
+ * Returns the error with a run in which `view` changes an object, if there is one. Any impurity of an object may have
+ * that cause. If it is known to, but the engine's own run does not show it, another run is searched for.
+ */
+function traceOfChangingView<State>(model: Checkable<State>, cause: unknown, given: Start | undefined) {
+  if (!(cause instanceof SynodError) || cause.kind !== "impure" || model.system.confirmation === undefined)
+    return undefined;
+  const real = { ...model, system: withRealObjects(model.system), properties: [] };
+  const errorAfter = (start: Start | undefined) => {
+    const [found] = start === undefined ? [] : exceptionsAt(real, start);
+    if (found === undefined || !isChangedByView(found.failure)) return undefined;
+    return new ModelError(found.failure, { ...found.run, needsRealObjects: true });
+  };
+  if (!isChangedByView(cause)) return errorAfter(given);
+  return errorAfter(given) ?? errorAfter(findChangingView(real.system, cause)) ?? cause;
+}
+
+/** Returns the name under which a run that ends in an exception is saved. */
+export const propertyOf = ({ property, needsRealObjects }: ExceptionRun): string =>
+  property ?? (needsRealObjects ? VIEW_ONLY_READS : NOTHING_THROWS);
 
 type Found = { readonly failure: unknown; readonly run: ExceptionRun };
 
@@ -142,9 +181,11 @@ function* exceptionsAt<State>(model: Checkable<State>, given: Start): Generator<
   if (run === undefined) return;
   const { start, retimed = given.retimed } = run;
   const found = (made: readonly ReplayedStep[], failure: unknown, property?: string): Found => {
-    const thrownAt = authorsOf(failure instanceof SynodError ? (failure.cause ?? failure) : failure);
+    const own = failure instanceof SynodError ? (failure.cause ?? failure) : failure;
+    const thrownInPackage = packageSiteOf(own);
+    const places = { thrownAt: authorsOf(own), ...(thrownInPackage && { thrownInPackage }) };
     const { details } = failure instanceof SynodError ? failure : {};
-    const known = { model: name, ...setToIn(model), thrownAt, ...(details && { details }), property, random };
+    const known = { model: name, ...setToIn(model), ...places, ...(details && { details }), property, random };
     return { failure, run: { ...known, initial, start, steps: made, ...(retimed !== undefined && { retimed }) } };
   };
   const end = thrownIn(run.states.at(-1) ?? []);
@@ -189,8 +230,9 @@ export function subjectOf<State>(
   judge = asViolation,
 ): Subject {
   if (verdict === "step threw") {
-    const property = nothingThrows(judge);
-    return { model: { ...model, system: throwing(model.system), properties: [property] }, property };
+    const property = nothingThrows(name === VIEW_ONLY_READS ? name : NOTHING_THROWS, judge);
+    const system = throwing(systemFor({ property: name, verdict }, model.system));
+    return { model: { ...model, system, properties: [property] }, property };
   }
   const property = propertyNamed(model, name);
   if (verdict !== "property threw") return { model, property };
@@ -283,7 +325,7 @@ function evaluate<State>(property: Property<State>, before: State, after: State)
 
 function thrownBy(run: () => unknown, judge: Judge): Evidence | undefined {
   try {
-    run();
+    withLongStacks(run);
     return undefined;
   } catch (thrown) {
     return judge(thrown);

@@ -152,10 +152,14 @@ function outcomeFor(
   // Different outcomes of the same event are distinguished by their changes.
   const withChanges = (much: "all" | "some" | "more") =>
     matching.filter((each) => matching.length > 1 && changesIn(wanted, each) === much);
+  // An ellipsis ends a prefix, but a part of a string may follow it.
+  const isCut = matching.length > 1 && wanted.includes("…") && !matching.some(({ words }) => wanted.startsWith(words));
+  const withParts = isCut ? matchesByFields(wanted, matching) : [];
   // A prefix match takes precedence, even if the line's fields also occur in another step.
   const [one, ...others] =
-    [withChanges("all"), withChanges("some"), withChanges("more"), matching].find(({ length }) => length > 0) ??
-    matchesByFields(wanted, outcomes).filter(isInLanes);
+    [withParts, withChanges("all"), withChanges("some"), withChanges("more"), matching].find(
+      ({ length }) => length > 0,
+    ) ?? matchesByFields(wanted, outcomes).filter(isInLanes);
   if (one === undefined) {
     const nearestFirst = outcomes.toSorted((a, b) => sharedLength(wanted, b.words) - sharedLength(wanted, a.words));
     const problem = `step ${step} of the scenario is not possible: ${wanted}`;
@@ -263,9 +267,32 @@ function textAfterFields(text: string, event: Event): string | undefined {
   let part: string | undefined = name;
   while (part !== undefined) {
     rest = rest.slice(part.length).replace(/^[,;]? ?/, "");
-    part = longestFirst.find((each) => each !== "" && begins(rest, each));
+    part = longestFirst.find((each) => each !== "" && begins(rest, each)) ?? shortenedStringIn(rest, event);
   }
   return rest;
+}
+
+/** Returns the field at the start of a text, if it has a part of one of the event's strings, as in `json …"b"}`. */
+function shortenedStringIn(text: string, event: Event): string | undefined {
+  const fields = "message" in event ? event.message : event.kind === "action" ? event.args : {};
+  const named = [
+    ...Object.entries(fields),
+    ...(event.chose ?? []).flatMap((each) => [
+      ["chooses", each],
+      ["then", each],
+    ]),
+  ];
+  for (const [name, value] of named) {
+    if (typeof value !== "string" || !text.startsWith(`${name} `)) continue;
+    const [, before = "", rest = ""] = /^(…?)(.*)/.exec(text.slice(`${name} `.length)) ?? [];
+    const whole = plain(value);
+    let length = 0;
+    while (length < rest.length && whole.includes(rest.slice(0, length + 1))) length++;
+    const kept = rest.slice(0, length);
+    if (rest[length] === "…" && (before !== "" || whole.startsWith(kept))) return `${name} ${before}${kept}…`;
+    if (before !== "" && kept !== "" && whole.endsWith(kept)) return `${name} ${before}${kept}`;
+  }
+  return undefined;
 }
 
 /** Matches the remarks on messages, timers and disks that may follow the changes of a step. */

@@ -4,12 +4,14 @@
  */
 
 import { authorIn, type Site } from "../base/site.ts";
+import { ownStackOf, packageFrameOf, withLongStacks } from "../base/thrown-at.ts";
 import { askingFor, type Event, sameEvent } from "../define/event.ts";
 import type { Evidence } from "../define/evidence.ts";
+import { choicesBefore } from "../define/failed-choices.ts";
 import { type Always, always, violation } from "../define/property.ts";
 import type { Asked, Effect, Group, System } from "../define/system.ts";
 import { reasonOf, SynodError } from "../errors.ts";
-import type { Value } from "../values/value.ts";
+import { canonicalText, type Value } from "../values/value.ts";
 import type { Values } from "./interpret.ts";
 
 /** The prefix of component values that represent exceptions. It is random so that no model can produce it. */
@@ -18,7 +20,7 @@ const MARK = `threw ${Math.random()} `;
 const thrown = new Map<Value, unknown>();
 
 function markOf(failure: unknown): Value {
-  const mark = `${MARK}${reasonOf(failure)} ${identityOf(failure)}`;
+  const mark = `${MARK}${reasonOf(failure)} ${identityOf(failure)} ${canonicalText(choicesBefore(failure))}`;
   thrown.set(mark, failure);
   return mark;
 }
@@ -31,7 +33,7 @@ export function thrownIn(values: Values) {
   const mark = values.find((value) => thrown.has(value));
   if (mark === undefined) return undefined;
   const failure = thrown.get(mark);
-  return { failure, reason: ownReasonOf(failure) };
+  return { failure, reason: ownReasonOf(failure), chose: choicesBefore(failure) };
 }
 
 export function ownReasonOf(failure: unknown): string {
@@ -45,8 +47,8 @@ export function ownReasonOf(failure: unknown): string {
  */
 export function identityOf(failure: unknown): string {
   const [kind, own] = failure instanceof SynodError ? [failure.kind, failure.cause ?? failure] : ["", failure];
-  const place = own instanceof Error ? innermostCalls(String(own.stack)) : [];
-  return JSON.stringify([kind, place.length > 0 ? place : reasonOf(own).replace(/\d+/g, "0")]);
+  const place = innermostCalls(ownStackOf(own));
+  return JSON.stringify([kind, packageFrameOf(own), place.length > 0 ? place : reasonOf(own).replace(/\d+/g, "0")]);
 }
 
 /** Returns the innermost consecutive frames of user code. One is not enough, because assertions may share a helper. */
@@ -92,8 +94,8 @@ export const asViolation: Judge = (failure) => violation(reasonOf(failure), { th
 /** The name of the property that a step violates by throwing. */
 export const NOTHING_THROWS = "nothing-throws";
 
-export function nothingThrows(judge: Judge): Always<Aftermath> {
-  return always(NOTHING_THROWS, ({ thrown: found }) => found && judge(found.failure));
+export function nothingThrows(name: string, judge: Judge): Always<Aftermath> {
+  return always(name, ({ thrown: found }) => found && judge(found.failure));
 }
 
 function catching(group: Group): Group {
@@ -109,7 +111,9 @@ function catching(group: Group): Group {
       if (events.length === 0) return [leadingTo(failure, group, { kind: "action", action: group.name, args: {} })];
       return events.flatMap((event): readonly Effect[] => {
         try {
-          return group.expand(values, (other) => sameEvent(other, event)).map(withCatchingUpdates);
+          return withLongStacks(() => group.expand(values, (other) => sameEvent(other, event))).map(
+            withCatchingUpdates,
+          );
         } catch (one) {
           return [leadingTo(one, group, event)];
         }

@@ -1,5 +1,6 @@
 /** The steps of a group about which nothing is known. They are memoised on the values of all that the group reads. */
 
+import { findImpureFunction } from "../actors/impure-function.ts";
 import { callIn, type Event, withoutAlternative } from "../define/event.ts";
 import { sameEffects } from "../define/same-effects.ts";
 import type { Asked, Effect } from "../define/system.ts";
@@ -108,7 +109,8 @@ export class AnyGroup implements GroupSteps, Reader<number> {
     const { audit, system } = this.tables;
     if (!audit?.samples(`${group} ${effects[0]?.action} ${effects.length}`)) return;
     const audited = audit.expand(group, this.values(), asked);
-    if (!sameEffects(audited, effects)) throw differsFromAudit(system.groups[group]!.name);
+    if (!sameEffects(audited, effects))
+      throw differsFromAudit(findImpureFunction(system, group, this.values(), [effects, audited]));
     for (const { updates } of audited)
       for (const [component, { apply }] of updates) withFullAudits(() => apply(this.cells[component]!.value));
   }

@@ -3,6 +3,7 @@
  * draws them or a trace names them. Only a question about all outcomes, as of fairness, runs the handler for all.
  */
 
+import { findImpureFunction } from "../actors/impure-function.ts";
 import { memoised } from "../base/memo.ts";
 import { sameEffects } from "../define/same-effects.ts";
 import { drawnIndex, type Selection } from "../define/selection.ts";
@@ -70,9 +71,9 @@ export class ChoosingStep implements Step {
   }
 
   get outcomes(): readonly Step[] {
-    const { tables, group } = this.source;
+    const { tables, group, values, move } = this.source;
     this.all ??= computedOutcomes(this.source);
-    if (this.all.length === 0) throw differsFromAudit(tables.system.groups[group]!.name);
+    if (this.all.length === 0) throw differsFromAudit(findImpureFunction(tables.system, group, values, move.event));
     return this.all;
   }
 
@@ -115,7 +116,8 @@ function auditSample({ tables, group, move, cells, values }: StepSource, asked: 
   const { audit, system } = tables;
   if (!audit?.samples(`choice in ${move.eventType} ${effects[0]?.updates.length}`)) return;
   const audited = audit.expand(group, values, asked);
-  if (!sameEffects(audited, effects)) throw differsFromAudit(system.groups[group]!.name);
+  if (!sameEffects(audited, effects))
+    throw differsFromAudit(findImpureFunction(system, group, values, [effects, audited]));
   // Observers run only when a step is applied.
   for (const { updates } of audited)
     for (const [component, { apply }] of updates) withFullAudits(() => apply(cells[component]!.value));

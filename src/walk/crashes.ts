@@ -127,7 +127,7 @@ export class Crashes implements GroupSteps, Reader<number> {
     const asked = this.askingWithin(cause);
     const effects = tables.expand(group, values, asked);
     if (audit?.samples(`crash in ${cause?.eventType}`) && !sameEffects(audit.expand(group, values, asked), effects))
-      throw differsFromAudit(name);
+      throw differsFromAudit({ what: name });
     const kind = cause?.event.kind;
     const spends = kind === "timeout" && timeouts !== undefined ? [new Spend(timeouts, tables.interner)] : NOTHING;
     const cost = kind === "deliver" ? [new Receive(this.inbox, cause!)] : spends;

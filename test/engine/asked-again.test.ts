@@ -39,7 +39,7 @@ test("rejects a guard that reads an external variable that another node changes"
   });
   const system = actorSystem({ nodes: { server: [holder, other] }, network: bag({ noop: "leave" }) });
   await expect(check({ name: "lease", parameters: {}, system, properties: [] })).rejects.toThrow(
-    /server 1 is not deterministic: run again/,
+    /server 1: the guard of takeOver is not deterministic: run again/,
   );
 });
 

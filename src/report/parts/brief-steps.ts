@@ -1,13 +1,14 @@
 /** Formats each step on one line, with its event and those of its effects that matter most for the failure. */
 
 import { memoised } from "../../base/memo.ts";
-import { formThatFits, shortened } from "../../base/shortened.ts";
+import { formThatFits, type StringInText, shortened } from "../../base/shortened.ts";
 import type { Event } from "../../define/event.ts";
 import { sentText } from "../../trace/change-text.ts";
 import { eventWords, showValue } from "../../trace/describe.ts";
 import { type Gist, gistOf } from "../../trace/gist.ts";
 import { inLanes } from "../../trace/lanes.ts";
 import type { ReplayedStep } from "../../trace/replay.ts";
+import { stringsOf } from "../../trace/strings.ts";
 import type { Layout } from "./layout.ts";
 import { columnsOf, fitsIn, padded, present, printable, widest, wrapped } from "./layout.ts";
 import { leastRoomFor } from "./source-lines.ts";
@@ -22,15 +23,22 @@ const KEY_LINES = 2;
 /** In fewer columns, a part of an effect says nothing. */
 const LEAST_ROOM = 12;
 
+interface Effects extends Gist {
+  /** The long strings of the step. */
+  readonly strings: readonly StringInText[];
+}
+
 /** Returns the lines of each step. The key steps, which are given by their numbers, may take several. */
 export function briefSteps(steps: readonly Labelled[], keys: readonly number[], layout: Layout): string[][] {
   const constants = constantFieldsOf(steps);
+  const stringsIn = stringsOf(steps.map(({ step }) => step));
   const events = steps.map(({ start, step }) => start + textOf(eventOf(step)) + sentText(step) + GAP);
   const column = widest(events, Math.floor(layout.width * COLUMN_SHARE));
   return steps.map((each) => {
     const { step, number, start, source } = each;
     const { relevant, others } = gistOf(step);
-    const gist = { relevant: relevant.map(escaped), others: others.map(escaped) };
+    const strings = stringsIn(step);
+    const gist = { relevant: relevant.map(escaped), others: others.map(escaped), strings };
     const room = layout.width - leastRoomFor(source) - columnsOf(start);
     const inColumn = column - columnsOf(start + GAP);
     const whole = textOf(eventOf(step)) + sentText(step);
@@ -43,19 +51,23 @@ export function briefSteps(steps: readonly Labelled[], keys: readonly number[], 
     const reserved = first === undefined ? 0 : Math.min(columnsOf(GAP + first), Math.ceil(room * EFFECT_SHARE));
     const isAligned =
       main !== "" && step.sentIn === undefined && fitsIn(inColumn)(textWithout(eventOf(step), constants));
-    const event = padded(isKey ? whole : eventIn(isAligned ? inColumn : room - reserved, step, constants), inColumn);
+    const event = padded(
+      isKey ? whole : eventIn(isAligned ? inColumn : room - reserved, step, constants, strings),
+      inColumn,
+    );
     return [(start + event + GAP + effectsIn(room - columnsOf(event + GAP), gist, layout)).trimEnd()];
   });
 }
 
-function keyLines({ step, start, below }: Labelled, gist: Gist, layout: Layout): string[] {
+function keyLines({ step, start, below }: Labelled, gist: Effects, layout: Layout): string[] {
   const { width, style } = layout;
   const indent = columnsOf(start);
   const sent = sentText(step);
   const lines = "within" in step.shown ? 2 * KEY_LINES : KEY_LINES;
-  const event = shortened(textOf(eventOf(step)), (form) => fitsIn(width - indent, lines)(form + sent)) + sent;
+  const event =
+    shortened(textOf(eventOf(step)), (form) => fitsIn(width - indent, lines)(form + sent), gist.strings) + sent;
   const room = width - below;
-  const relevant = shortened(gist.relevant.join("; "), fitsIn(room, KEY_LINES));
+  const relevant = shortened(gist.relevant.join("; "), fitsIn(room, KEY_LINES), gist.strings);
   const effects = fitsIn(room)(gist.relevant.join("; "))
     ? present(effectsIn(room, gist, layout))
     : wrapped(relevant, room).map(style.cyan);
@@ -66,20 +78,20 @@ function keyLines({ step, start, below }: Labelled, gist: Gist, layout: Layout):
 }
 
 /** The effects that are not relevant only fill up the room that is left. */
-function effectsIn(room: number, { relevant, others }: Gist, { style }: Layout): string {
+function effectsIn(room: number, { relevant, others, strings }: Effects, { style }: Layout): string {
   const all = relevant.join("; ");
-  const main = room >= LEAST_ROOM || (all !== "" && fitsIn(room)(all)) ? shortened(all, fitsIn(room)) : "";
+  const main = room >= LEAST_ROOM || (all !== "" && fitsIn(room)(all)) ? shortened(all, fitsIn(room), strings) : "";
   let rest = "";
   for (const other of main === all ? others : []) {
     const known = main + rest;
-    if (known === "") rest = formThatFits(other, fitsIn(room)) ?? "";
+    if (known === "") rest = formThatFits(other, fitsIn(room), strings) ?? "";
     else if (fitsIn(room)(`${known}; ${other}`)) rest += `; ${other}`;
   }
   return (main && style.cyan(main)) + (rest && style.dim(rest));
 }
 
 /** Shortens the arrays of a message before it omits any field. The fields that never vary go first. */
-function eventIn(room: number, step: ReplayedStep, constants: readonly string[]): string {
+function eventIn(room: number, step: ReplayedStep, constants: readonly string[], strings: Effects["strings"]): string {
   const event = eventOf(step);
   const whole = textOf(event);
   if (fitsIn(room)(whole + sentText(step))) return whole + sentText(step);
@@ -89,10 +101,10 @@ function eventIn(room: number, step: ReplayedStep, constants: readonly string[])
     .sort((a, b) => rankOf(a) - rankOf(b))
     .map(([name]) => name);
   for (let omitted = 0; omitted <= order.length; omitted++) {
-    const form = formThatFits(textWithout(event, order.slice(0, omitted)), fitsIn(room));
+    const form = formThatFits(textWithout(event, order.slice(0, omitted)), fitsIn(room), strings);
     if (form !== undefined) return form;
   }
-  return shortened(whole, fitsIn(room));
+  return shortened(whole, fitsIn(room), strings);
 }
 
 function textWithout(event: Event, omitted: readonly string[]): string {

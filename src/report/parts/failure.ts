@@ -12,7 +12,7 @@ import type { Trace } from "../../trace/trace-file.ts";
 import { type Failure, guidedText, reducedText, shortestText, stagesText, statesText, zonesText } from "../account.ts";
 import { foundText } from "../external.ts";
 import type { Explanation } from "../page/picture.ts";
-import { type Exception, type Found, isOfRuns, placeIn, type Result, type ShrunkFailure } from "../run.ts";
+import { type Exception, type Found, isOfRuns, placesOf, type Result, type ShrunkFailure } from "../run.ts";
 import { indented, type Layout, PAGE, present, printable, wrapped } from "./layout.ts";
 import { briefSettings, commandLines, lengthText, type TraceView, traceText } from "./trace-text.ts";
 
@@ -177,7 +177,7 @@ export function exceptionText(
   options: Layout = PAGE,
   more: Pick<TraceView, "notes" | "commands" | "explanation"> = {},
 ): string {
-  const { property, steps, random, shrinking, replay, picture, original, thrownAt, folder = process.cwd() } = exception;
+  const { property, steps, random, shrinking, replay, picture, original, folder = process.cwd() } = exception;
   const { subject, verb } = wordsOf(property === undefined ? "step threw" : "property threw", property);
   const view: TraceView = {
     ...exception,
@@ -189,7 +189,7 @@ export function exceptionText(
     ).join(", "),
     evidence: { message },
     explanation: more.explanation ?? exception.explanation,
-    thrownAt: placeIn(thrownAt, folder),
+    ...placesOf(exception, folder),
     context: present(
       random && chanceText(random, options),
       shrinking && certaintyOf(shrinking),

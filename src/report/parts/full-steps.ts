@@ -1,9 +1,10 @@
 /** Formats steps with all their changes, on as many lines as that takes. */
 
-import { formThatFits } from "../../base/shortened.ts";
+import { formThatFits, type StringInText } from "../../base/shortened.ts";
 import { outcomeTexts, sentText } from "../../trace/change-text.ts";
 import { eventWords } from "../../trace/describe.ts";
 import { inLanes } from "../../trace/lanes.ts";
+import { stringsOf } from "../../trace/strings.ts";
 import type { Layout } from "./layout.ts";
 import { columnsOf, flowed, padded, printable, widest, wrapped } from "./layout.ts";
 import { leastRoomFor } from "./source-lines.ts";
@@ -28,17 +29,18 @@ interface Row extends Labelled {
 
 /** Returns the lines of each step. */
 export function fullSteps(steps: readonly Labelled[], layout: Layout): string[][] {
-  const rows = steps.map((each) => rowOf(each, layout));
+  const strings = stringsOf(steps.map(({ step }) => step));
+  const rows = steps.map((each) => rowOf(each, layout, strings(each.step)));
   const column = columnFor(rows, layout);
   return rows.map((row) => linesOf(row, column, layout));
 }
 
-function rowOf(labelled: Labelled, layout: Layout): Row {
+function rowOf(labelled: Labelled, layout: Layout, strings: readonly StringInText[]): Row {
   const { step } = labelled;
   const { what, details } = eventWords(inLanes(step.shown, step.lanes));
   const most = layout.verbose ? VERBOSE_EVENT : "within" in step.shown ? 2 * EVENT : EVENT;
   const whole = printable(`${what} ${details}`.trim(), Number.POSITIVE_INFINITY);
-  const event = formThatFits(whole, ({ length }) => length <= most) ?? printable(whole, most);
+  const event = formThatFits(whole, ({ length }) => length <= most, strings) ?? printable(whole, most);
   const abstract = step.history?.abstract ?? [];
   return { ...labelled, what: event + sentText(step), changes: outcomeTexts(step, layout), abstract };
 }

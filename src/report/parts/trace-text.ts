@@ -45,6 +45,7 @@ export interface TraceView extends Pick<Replay, "start" | "steps" | "loop" | "re
   readonly explanation?: Explanation | undefined;
   /** The source location of an exception. */
   readonly thrownAt?: string | undefined;
+  readonly thrownInPackage?: string | undefined;
   /** The details of an error. */
   readonly details?: readonly string[];
   /** How the run was found, and with which parameters. */
@@ -98,7 +99,7 @@ function runLines(view: TraceView, layout: Layout, abridgement?: Abridgement): s
 
 function closingLines(view: TraceView, layout: Layout): string[] {
   const { style, width, verbose } = layout;
-  const { evidence, explanation, thrownAt, details = [], retimed, notes = [], commands = {} } = view;
+  const { evidence, explanation, thrownAt, thrownInPackage, details = [], retimed, notes = [], commands = {} } = view;
   const { cause, inRevision = "" } = explanation ?? {};
   const place = propertyPlaceText(explanation);
   const earlier = breakTexts(breaksIn(view, layout))
@@ -108,7 +109,9 @@ function closingLines(view: TraceView, layout: Layout): string[] {
     ...indented([printable(evidence?.message ?? "", 600)], width, style.bold),
     ...details.flatMap((text) => hanging(printable(text, 400), width)),
     // Keep the location on one line so that terminals can turn it into a link.
-    ...(thrownAt === undefined ? [] : [`    thrown at ${printable(thrownAt)}`]),
+    ...present(thrownInPackage, thrownAt).map(
+      (site, at) => `    ${at === 0 ? "thrown at" : "called from"} ${printable(site)}`,
+    ),
     ...(place === "" ? [] : [style.dim(`    property: ${place}`)]),
     ...earlier.flatMap((text) => hanging(verbose ? text : fitted(text, 2 * (width - 12)), width)),
     ...(cause === undefined ? [] : causeTexts(cause, layout).flatMap((text) => hanging(text, width))),

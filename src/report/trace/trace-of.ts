@@ -2,8 +2,7 @@
 
 import type { Counterexample } from "../../analysis/result.ts";
 import { quoted, withText } from "../../base/shell.ts";
-import type { ExceptionRun } from "../../trace/exception.ts";
-import { NOTHING_THROWS } from "../../trace/throwing.ts";
+import { type ExceptionRun, propertyOf } from "../../trace/exception.ts";
 import { type Files, fileName, savedSteps, type Trace, versionOf } from "../../trace/trace-file.ts";
 import { writable } from "../json.ts";
 import { type ErrorData, type Result, TOOL } from "../run.ts";
@@ -39,7 +38,8 @@ export function traceOf(
 }
 
 export function exceptionTraceOf(name: string, error: ErrorData, run: ExceptionRun, origin: TraceOrigin = {}): Trace {
-  const { parameters, property = NOTHING_THROWS, random } = run;
+  const { parameters, random } = run;
+  const property = propertyOf(run);
   const evidence = { message: error.message, details: { code: error.code } };
   const verdict = run.property === undefined ? "step threw" : "property threw";
   return { ...traceOf({ name, parameters }, { ...run, property, evidence }, { ...origin, random }), verdict };

@@ -69,7 +69,8 @@ export const notDeterministic = (what: string, how: string): SynodError => error
 
 const ON_EQUAL_STATE = "run again on an equal state, it returns a different result";
 
-export const differsFromAudit = (what: string): SynodError => notDeterministic(what, ON_EQUAL_STATE);
+export const differsFromAudit = (call: Pick<Repeatable<never>, "what" | "definedAt">): SynodError =>
+  errorOf(call, ON_EQUAL_STATE, HINTS.outside, []);
 
 function errorOf({ what, definedAt }: Described<never>, how: string, hint: string, details: readonly string[]) {
   const place = authoredPlaceOf(definedAt);

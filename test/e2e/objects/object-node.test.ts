@@ -430,9 +430,10 @@ describe("a mistake in an object node", () => {
     const keeps = step("keeps", (before, after) =>
       after.nodes.counter[0].count < before.nodes.counter[0].count ? violation("it is lost") : undefined,
     );
-    await expect(check(counterModel(changes, { faults: { restart: 1 } }, keeps))).rejects.toThrow(
-      "`view` or `save` changes the object of counter 0: after add, saved is 0, and then 1",
-    );
+    await expect(check(counterModel(changes, { faults: { restart: 1 } }, keeps))).rejects.toMatchObject({
+      message: expect.stringContaining("`view` or `save` changes the object of counter 0"),
+      details: ["if it is called after every step, add leaves saved = 0", "if it is not, add leaves saved = 1"],
+    });
   });
 
   test("is refused: an extension", () => {

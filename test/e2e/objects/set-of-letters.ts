@@ -66,6 +66,15 @@ function peer(savesAll: boolean) {
   });
 }
 
+// An annotated guard, in an action that needs no inferred types, does not lose the view.
+defineObjectNode({
+  name: "annotated",
+  create: (context: ObjectContext<Message>) => open(context),
+  view: (letters) => ({ text: String(letters) }),
+  actions: { add: { enabled: (view: { text: string }) => view.text === "", run: (self: Letters) => self.add("a") } },
+  on: { letters: (self, { letters }) => self.merge(letters) },
+});
+
 type State = { nodes: { peer: readonly { text: string }[] } };
 
 const converges = recovers<State>("converges", ({ nodes }) => nodes.peer[0]?.text === nodes.peer[1]?.text);

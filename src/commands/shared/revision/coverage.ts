@@ -102,6 +102,8 @@ function functionsRun({ code, tokens }: Script, functions: readonly Profiler.Fun
     const [{ startOffset, endOffset, count }] = ranges as [Profiler.CoverageRange];
     // A bundler numbers the names that several files use.
     const name = nameGivenAt(code, startOffset, endOffset) ?? functionName.replace(/\$\d+$/, "");
+    // V8 has functions of its own for the fields of a class.
+    if (/^<\w+_initializer>$/.test(name)) continue;
     if (count === 0 || (name === "" && endOffset <= coveredUntil)) continue;
     const own = tokens.filter(({ offset }) => startOffset <= offset && offset < endOffset);
     const [first] = own;

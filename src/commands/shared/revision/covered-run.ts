@@ -9,6 +9,7 @@ import type { System } from "../../../define/system.ts";
 import { endsOf, stalledRun, withoutFaults } from "../../../report/later-steps.ts";
 import type { Executed } from "../../../report/page/code.ts";
 import { type Course, type Enabled, startOf, stepsWith, type Values } from "../../../trace/interpret.ts";
+import { systemFor } from "../../../trace/real-objects.ts";
 import { evidenceAtEnd } from "../../../trace/replay.ts";
 import { flightsOf } from "../../../trace/sent.ts";
 import type { Trace } from "../../../trace/trace-file.ts";
@@ -38,7 +39,7 @@ export async function coverRun(
 ): Promise<CoveredRun & { readonly stalled: readonly Attempted[] | undefined }> {
   await coverage.reset();
   const model = build();
-  let system = model.system.fresh("uncached");
+  let system = systemFor({ property: name, verdict }, model.system).fresh("uncached");
   const states = [startOf(system, initial)];
   const executed = [await coverage.take("setup")];
   const isCovered = (step: number) => step === 0 || step > steps.length - LAST_STEPS || wanted.includes(step);

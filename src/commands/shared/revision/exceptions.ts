@@ -5,6 +5,7 @@ import { outcomesOf } from "../../../report/correction.ts";
 import { missingFromSystem } from "../../../saved/renamed.ts";
 import { subjectOf } from "../../../trace/exception.ts";
 import { startOf, stepsWith, type Values } from "../../../trace/interpret.ts";
+import { systemFor } from "../../../trace/real-objects.ts";
 import { replay } from "../../../trace/replay.ts";
 import { reproduces } from "../../../trace/reproduces.ts";
 import { mayHappen, throwing, thrownIn } from "../../../trace/throwing.ts";
@@ -20,7 +21,7 @@ export type Fate = "does not throw" | "is not possible";
  * the first. Throws if the run has an exception there too, or if the two cannot be compared.
  */
 export function compareException(model: Checkable, sound: Checkable, trace: FailedRun) {
-  const [system, earlier] = [throwing(model.system), throwing(sound.system)];
+  const [system, earlier] = [throwing(systemFor(trace, model.system)), throwing(systemFor(trace, sound.system))];
   const namesIn = ({ components }: System<unknown>) => components.map(({ name }) => name).join();
   if (namesIn(system) !== namesIn(earlier)) throw new Error("it has different nodes or variables");
   const fate = fateIn(earlier, trace);

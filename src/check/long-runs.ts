@@ -1,0 +1,58 @@
+/**
+ * A search compares only short histories of an object, so it misses what a view omits if that shows late, such as a
+ * counter that wraps around. A few long random runs through the states that it has found are therefore given to real
+ * objects. They can only end the check with an error, and are not part of its counts.
+ */
+import { type Findings, violatedIn } from "../analysis/findings.ts";
+import { memoised } from "../base/memo.ts";
+import { triaged, warningsIn } from "../define/accepted-warnings.ts";
+import type { Checkable } from "../define/model.ts";
+import { SynodError } from "../errors.ts";
+import { ThrownAfter } from "../trace/exception.ts";
+import { choicesIn, startOf } from "../trace/interpret.ts";
+import { confirmRun, type TraceStep } from "../trace/replay.ts";
+import { canonicalText } from "../values/value.ts";
+import { Random } from "../walk/random.ts";
+import type { CheckContext } from "./context.ts";
+import { SEED } from "./random-runs.ts";
+
+/** The limits on the runs, the steps of one, the steps of all, and the successors that are computed to choose them. */
+const MOST = { runs: 8, length: 1200, steps: 2400, successors: 2000 };
+
+export function confirmLongRuns<State>(model: Checkable<State>, findings: Findings, context: CheckContext): void {
+  if (model.system.confirmation === undefined || findings.stoppedBy !== undefined) return;
+  // A run from an initial state may leave the part that a staged search has covered.
+  if (model.stages !== undefined || violatedIn(findings).length > 0) return;
+  const system = model.system.fresh("trusting");
+  const random = new Random(SEED);
+  const enabled = new Map<string, ReturnType<typeof choicesIn>>();
+  const spent = { steps: 0, successors: 0 };
+  const mayGoOn = () => spent.steps < MOST.steps && spent.successors < MOST.successors && !context.deadline();
+  for (let runs = 0; runs < MOST.runs && mayGoOn(); runs++) {
+    const initial = random.below(system.initial.length);
+    const steps: TraceStep[] = [];
+    try {
+      for (let values = startOf(system, initial); steps.length < MOST.length && mayGoOn(); spent.steps++) {
+        const all = memoised(enabled, canonicalText(values), () => {
+          const found = choicesIn(system, values);
+          spent.successors += found.length;
+          return found;
+        });
+        if (all.length === 0) break;
+        const { event, choice, after } = random.pick(all);
+        steps.push({ event, choice });
+        values = after;
+      }
+      confirmRun(system, { initial, steps });
+    } catch (thrown) {
+      throw new ThrownAfter(withOversights(thrown, model), { initial, steps, mayHaveDetours: true });
+    }
+  }
+}
+
+/** The error takes the place of a finished result, which would have had the warnings about the definition. */
+function withOversights<State>(thrown: unknown, { system, acceptWarnings }: Checkable<State>): unknown {
+  if (!(thrown instanceof SynodError) || thrown.kind !== "incompleteView") return thrown;
+  const warnings = warningsIn(triaged(system.oversights ?? [], acceptWarnings)).map((each) => `warning: ${each}`);
+  return new SynodError(thrown.kind, thrown.message, { hint: [thrown.hint, ...warnings].join("\n") });
+}
