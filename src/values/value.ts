@@ -68,7 +68,7 @@ export function into(path: Path, key: string | number): Path {
 
 const PLAIN_DATA = "Use null, booleans, finite numbers, strings, arrays, plain objects, Map, Set or Uint8Array.";
 const FOR_BINARY_DATA = "Use a Uint8Array or a Buffer for binary data, or an array for other numbers.";
-const FOR_CLASSES =
+export const FOR_CLASSES =
   "To keep an instance of a class in a node, use defineObjectNode: see node_modules/synod/docs/guides/libraries.md";
 
 function notAValue(what: string, path: Path, hint = PLAIN_DATA): SynodError {

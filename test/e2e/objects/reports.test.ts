@@ -72,6 +72,21 @@ describe("a step that throws", () => {
     expect(reportOf(error)).toMatch(/thrown at \S*deep\.cjs:2:\d+\n {4}called from \S*reports\.test\.ts:\d+/);
   });
 
+  test("has a trace if it chooses from no options", async () => {
+    const run = (self, { choose }) =>
+      Object.assign(self, { count: choose([1, 2].filter((each) => each > self.count)) });
+    const error = await errorOf(check(modelWith([objectNode({ actions: { raise: { run } } })])));
+    expect(error.hint).toContain("Return from the handler");
+    expect(error.run.steps).toHaveLength(2);
+  });
+
+  test("is not told to use an object node for an instance in a view", async () => {
+    class Row {}
+    const view = ({ count }) => ({ row: count > 0 ? new Row() : null });
+    const { hint } = await errorOf(check(modelWith([objectNode({ actions: { edit }, view })])));
+    expect(hint).toContain("Convert the instance");
+  });
+
   const refuse = () => JSON.parse("{");
   const edit = { run: (self) => void Object.assign(self, { count: 1 }) };
 
