@@ -2,7 +2,7 @@
 
 import { actorSystem, bag, defineModel, defineObjectNode, type Model } from "synod";
 import { isObject } from "../shared/options.ts";
-import { createJob, listOmissions } from "./job.ts";
+import { createJob, listOmissions, searchLimitOf } from "./job.ts";
 import { type CrdtModelOptions, STEPS, validateOptions } from "./options.ts";
 import { type CrdtParameters, type CrdtValues, crdtParameters } from "./parameters.ts";
 import { createProperties, type RecordedReading, readings } from "./readings.ts";
@@ -55,7 +55,9 @@ function build(options: CrdtModelOptions, values: CrdtValues) {
     system,
     properties: createProperties(),
     leavesOut: listOmissions(options, values),
+    idle: options.idle ?? [],
     acceptWarnings: options.acceptWarnings,
+    searchLimit: searchLimitOf(values),
   };
 }
 

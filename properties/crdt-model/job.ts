@@ -24,7 +24,9 @@ function createUsualJob({
     name: "drawn",
     about: "Drawn sizes and faults.",
     runs: 100,
-    exercises: Object.keys(edits).map((name) => `replica: ${name}`),
+    exercises: Object.keys(edits)
+      .map((name) => `replica: ${name}`)
+      .filter((action) => !idle?.includes(action)),
     where: ({ lazy, replicas }: CrdtValues) => lazy <= replicas,
     draw: {
       replicas: [2, 2, 3, 3, 3, 4],
@@ -59,4 +61,12 @@ export function listOmissions({ save, merge, receive, order }: CrdtModelOptions,
     (merge === undefined || snapshots === 0) && "snapshots",
     lazy === 0 && "several changes between two reads",
   ].filter((each) => each !== false);
+}
+
+const ON_LARGE_SEARCH =
+  "let the edits choose among fewer options, or skip this search with configurations: [{ name, about, full: true }]";
+
+/** The searches of the job take seconds, unless the edits have many options. An enlarged one is meant to take long. */
+export function searchLimitOf({ replicas, edits, passive }: CrdtValues) {
+  return replicas === 2 && (replicas - passive) * edits <= 2 ? { seconds: 20, advice: ON_LARGE_SEARCH } : undefined;
 }

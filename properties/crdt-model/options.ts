@@ -64,6 +64,8 @@ export interface CrdtModelOptions<Doc = unknown, Update = unknown, Saved = unkno
   readonly exactlyOnce?: boolean;
   /** Further configurations. One that has the name of a part of the job changes that part instead. */
   readonly configurations?: readonly Configuration<CrdtParameters>[];
+  /** The edits that no run needs to make, as in `["replica: undo"]`. */
+  readonly idle?: readonly string[];
   /** Warnings that are harmless in this model, each with the reason. */
   readonly acceptWarnings?: Readonly<Record<string, string>>;
 }
@@ -91,6 +93,7 @@ const KINDS: Readonly<Record<keyof CrdtModelOptions, Kind>> = {
   order: ['"any", "fifo" or "causal"', (value) => ORDERS.some((order) => order === value)],
   exactlyOnce: ["true or false", (value) => typeof value === "boolean"],
   configurations: ["an array of configurations", (value) => Array.isArray(value) && value.every(isConfiguration)],
+  idle: ["an array", Array.isArray],
   acceptWarnings: ["an object", isObject],
 };
 const REQUIRED = ["name", "open", "edits", "read"];

@@ -248,13 +248,23 @@ describe("the command", () => {
             list.splice(at, 0, fresh);
             send({ at, letter: fresh });
           },
-          never: (list, { choose }) => choose([]),
         },
         exactlyOnce: true,
         receive: (list, { at, letter }) => list.splice(at, 0, letter),
         read: (list) => list.join(""),
       });`;
-  const project = new Scratch({ "list.ts": list });
+  const set = `
+      import { crdtModel } from "synod/properties";
+      const options = {
+        open: () => new Set(),
+        edits: { add: (set, { fresh, send }) => set.add(fresh) && send(fresh), never: (_, { choose }) => choose([]) },
+        receive: (set, letter) => set.add(letter),
+        read: (set) => set,
+        configurations: [{ name: "drawn", about: "One batch.", runs: 1 }],
+      };
+      export const unaware = crdtModel({ name: "unaware", ...options });
+      export const aware = crdtModel({ name: "aware", ...options, idle: ["replica: never"] });`;
+  const project = new Scratch({ "list.ts": list, "set.ts": set });
   afterAll(() => project.remove());
 
   test("shows edits, choices and values, and nothing of the machinery", async () => {
@@ -272,10 +282,9 @@ describe("the command", () => {
     expect(text).not.toMatch(/payload|version|inputs|observed|records/);
   });
 
-  test("does not pass if an edit never applies", async () => {
-    const command = "simulate list.ts/drawn --set replicas=2 --set passive=1 --set edits=1 --runs 2 --seed 1";
-    const { code, text } = await project.synod(...command.split(" "));
-    expect(code).not.toBe(0);
-    expect(text).toContain("replica: never");
+  test("does not pass if an edit never applies, unless it is declared idle", async () => {
+    const { code, text } = await project.synod("check", "set.ts/unaware", "--seed", "1");
+    expect({ code, text }).toEqual({ code: 3, text: expect.stringContaining("never enabled: replica: never") });
+    expect(await project.synod("check", "set.ts/aware", "--seed", "1", "--strict")).toMatchObject({ code: 0 });
   });
 });

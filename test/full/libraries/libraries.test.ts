@@ -69,7 +69,7 @@ describe("the divergence of @codemirror/collab 6.1.1", () => {
   test.each([1, 2, 3])("is found with seed %i", (seed) => expectResult(`${simulate} --seed ${seed}`, 1, /✗ same-doc/));
 
   test("occurs without Synod", () => {
-    const output = execFileSync(process.execPath, [join(import.meta.dirname, "codemirror-diverges.mjs")]);
+    const output = execFileSync(process.execPath, [join(import.meta.dirname, "without-synod/codemirror.mjs")]);
     expect(String(output)).toBe("server XV, client VX, unconfirmed 0\n");
   });
 });

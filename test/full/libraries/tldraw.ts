@@ -30,13 +30,17 @@ function fail(reason: string): never {
 function openClient({ send }) {
   const self = { inputs: "", connection: 0, edits: 0, typed: contentOf(FIRST) };
   const store = new Store({ schema, props: {} });
+  const listenAs = (name) => (listener) => {
+    self[name] = listener;
+    return () => {};
+  };
   const socket = {
     connectionStatus: "online",
     sendMessage(message) {
       send("server 0", { type: "up", connection: self.connection, what: message.type, json: JSON.stringify(message) });
     },
-    onReceiveMessage: (receive) => Object.assign(self, { receive }) && (() => {}),
-    onStatusChange: (notify) => Object.assign(self, { notify }) && (() => {}),
+    onReceiveMessage: listenAs("receive"),
+    onStatusChange: listenAs("notify"),
     restart: () => fail("the client resets its connection"),
   };
   const client = new TLSyncClient({ store, socket, presence: atom("presence", null), onLoad() {}, onSyncError: fail });
