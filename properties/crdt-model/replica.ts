@@ -1,4 +1,4 @@
-/** One replica of a CRDT: the library's document, the updates that it has had, and the calls of the user's functions. */
+/** One replica of a CRDT: its document, the updates that it has had, and the calls of the user's functions. */
 
 import { hash } from "node:crypto";
 import { types } from "node:util";
