@@ -1,7 +1,7 @@
 /** Installs the packages of this directory's package.json. They are large, and only a few tests need them. */
 import { execFileSync } from "node:child_process";
 import { copyFileSync, existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 
 const LIBRARIES = import.meta.dirname;
 const MANIFESTS = ["package.json", "package-lock.json"];
@@ -28,5 +28,6 @@ function install(folder: string, selection = "--include=dev"): void {
   const options = ["--ignore-scripts", "--prefer-offline", "--no-audit", "--no-fund", "--loglevel=error"];
   execFileSync("npm", ["ci", selection, ...options], { cwd: folder });
   // As a dependency, Synod would bring its version and its own dependencies into the lock file.
-  symlinkSync(join(LIBRARIES, "../../.."), join(folder, "node_modules/synod"));
+  const modules = join(folder, "node_modules");
+  symlinkSync(relative(modules, join(LIBRARIES, "../../..")), join(modules, "synod"));
 }
