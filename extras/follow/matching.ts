@@ -12,7 +12,10 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** Whether a description is compared field by field. Arrays, Maps, Sets and bytes are compared as a whole. */
 export function isPartial(description: unknown): description is Fields {
-  return isObject(description) && ![Map, Set, Uint8Array].some((whole) => description instanceof whole);
+  return (
+    isObject(description) &&
+    !(description instanceof Map || description instanceof Set || ArrayBuffer.isView(description))
+  );
 }
 
 /** Compiles a partial description into a predicate, since the same description is matched against many events. */

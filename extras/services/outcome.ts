@@ -1,4 +1,5 @@
 /** How a call ends, and the plain data that handlers and flows exchange. */
+import { types } from "node:util";
 import { SynodError } from "synod";
 
 /** A request. Its type names the handler or flow that receives it. */
@@ -50,7 +51,7 @@ export function copied<T>(value: T): T;
 export function copied(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map((each) => copied(each));
-  if (value instanceof Uint8Array) return Buffer.isBuffer(value) ? Buffer.from(value) : value.slice();
+  if (types.isUint8Array(value)) return Buffer.isBuffer(value) ? Buffer.from(value) : value.slice();
   if (value instanceof Set) return new Set([...value].map((each) => copied(each)));
   if (value instanceof Map) return new Map([...value].map(([key, item]) => [copied(key), copied(item)]));
   return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, copied(item)]));

@@ -13,7 +13,7 @@ import type { Identity } from "./actors.ts";
 export type HandlerContext = Delivery & Environment & Peers & Exchanging & { readonly [HOST]: Host };
 
 /** Receives what a handler does. */
-export interface Effects extends Pick<Host, "currentRun"> {
+export interface Effects extends Pick<Host, "currentRun" | "asSent"> {
   /** Names the node and the event. */
   what(): string;
   /** Returns a message or event in its stored form, which later changes to the original do not affect. */
@@ -33,7 +33,7 @@ export interface Effects extends Pick<Host, "currentRun"> {
  */
 export function handlerContext(identity: Identity, from: Address, effects: Effects): HandlerContext {
   const { address, index, addressesOf, scope, isUnordered, isTrusting } = identity;
-  const { environment } = effects;
+  const { environment, currentRun, asSent } = effects;
   const peers = (role: string) => addressesOf(role).filter((each) => each !== address);
 
   function sendAll(called: string, addresses: Iterable<Address>, message: Message, extra: unknown): void {
@@ -44,7 +44,7 @@ export function handlerContext(identity: Identity, from: Address, effects: Effec
 
   return {
     [EXCHANGED]: effects.listExchanged,
-    [HOST]: { scope, isUnordered, isTrusting, currentRun: effects.currentRun },
+    [HOST]: { scope, isUnordered, isTrusting, currentRun, asSent },
     from,
     self: address,
     index,

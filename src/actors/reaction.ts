@@ -6,6 +6,7 @@
 import { type Draft, enableMapSet, Immer } from "immer";
 import { handlerWarning } from "../base/warning.ts";
 import type { Address, Answer, Message } from "../define/event.ts";
+import { CONFIRM } from "../define/host.ts";
 import { type Envelope, sortSends } from "../define/network.ts";
 import type { Delivery } from "../define/node.ts";
 import { printable } from "../define/shown.ts";
@@ -16,9 +17,16 @@ import { freeze } from "../values/purity/freeze.ts";
 import type { Handler } from "../values/purity/handler-calls.ts";
 import { PlainAudit } from "../values/purity/plain-audit.ts";
 import type { PlainCopy } from "../values/purity/plain-copy.ts";
-import { holdsBytes, type Originals, withPrivateBytes, withSnapshots } from "../values/purity/private-bytes.ts";
+import {
+  holdsBytes,
+  isRestored,
+  type Originals,
+  withPrivateBytes,
+  withSnapshots,
+} from "../values/purity/private-bytes.ts";
 import { isAsyncNothing, type Returned, returnedBy, stateLeft } from "../values/purity/returned.ts";
 import { asWritten, toStoredForm } from "../values/purity/sent-forms.ts";
+import type { AsSent } from "../values/purity/sent-views.ts";
 import { changed, isTrusted } from "../values/purity/trusted.ts";
 import { isObject, pathFrom, requireValue, sameValue, type Value } from "../values/value.ts";
 import type { AnyNode, Identity } from "./actors.ts";
@@ -86,7 +94,7 @@ type Beginning = "start" | "restart" | "replace";
 export function deliveryTo(node: Address, { on }: AnyNode, { from, message }: Envelope): Stimulus {
   const what = `${node}: ${message.type} from ${from}`;
   const runWith = (draft: object, context: Delivery, given: Message) =>
-    on[message.type]?.(draft, withPrivateBytes(given), context);
+    on[message.type]?.(draft, isRestored(given) ? given : withPrivateBytes(given), context);
   const run: Stimulus["run"] = (draft, context) => runWith(draft, context, message);
   const handler = on[message.type];
   return { what, handler, from, heard: message, run, runWith, isTrusted: isTrusted(handler) };
@@ -141,8 +149,9 @@ function reactionOf(
     result: outcome,
     isIdle: reaction.isNoop,
     run,
-    mutate: (copy, message) =>
-      runOnCopy(node, base, copy, { stimulus, answers, message: message as Message | undefined }),
+    mutate: (copy, message, asSent) =>
+      runOnCopy(node, base, copy, { stimulus, answers, message: message as Message | undefined, asSent }),
+    keepsMessages: CONFIRM in node.definition,
     leaves: ({ local }) => [local],
     differenceBetween: (a, b) => differenceBetween(node.identity, a, b),
     shown: (result) => shown(node.identity, result),
@@ -233,13 +242,20 @@ interface Rerun {
   readonly stimulus: Stimulus;
   readonly answers: Answers | undefined;
   readonly message: Message | undefined;
+  readonly asSent: AsSent | undefined;
 }
 
 /** Runs the reducer on a plain copy. The resulting state is not frozen, and its parts keep their identity. */
 function runOnCopy(node: Reacting, base: object, copy: PlainCopy, rerun: Rerun): ReducerResult {
-  const { stimulus, answers, message } = rerun;
+  const { stimulus, answers, message, asSent } = rerun;
   const { what, run, runWith } = stimulus;
-  const { context, outcomeWith, listExchanged } = recorderOf(node.identity, stimulus, answers, () => copy.state);
+  const { context, outcomeWith, listExchanged } = recorderOf(
+    node.identity,
+    stimulus,
+    answers,
+    () => copy.state,
+    asSent,
+  );
   let itself: unknown;
   callUserCode(what, () => {
     itself = message && runWith ? runWith(copy.state, context, message) : run(copy.state, context);
@@ -271,6 +287,7 @@ function recorderOf(
   { what, from, heard, call }: Stimulus,
   answers: Answers | undefined,
   self: () => Value,
+  asSent?: AsSent,
 ) {
   const sent: Sent[] = [];
   const recorded: Value[] = [];
@@ -294,6 +311,7 @@ function recorderOf(
     warn: (warning) => void warnings.push(warning),
     listExchanged,
     environment,
+    asSent,
   });
   if (call !== undefined) {
     const { connection } = call;

@@ -1,9 +1,9 @@
 /**
  * Audits the steps that an undefined field of a message may affect, for code that takes steps without the usual audit:
  * random runs, and a reduction that never delivers some messages. The sample of random runs is far too thin to contain
- * both the sending and the delivery of a rare message.
+ * both the sending and the delivery of a rare message. The same goes for bytes that were sent as a view.
  *
- * It has its own copies of the nodes and reports nothing else, so it cannot affect the runs or the warnings.
+ * It has its own copies of the nodes and reports nothing else, so it cannot affect the runs or other warnings.
  */
 
 import { memoised } from "../base/memo.ts";
@@ -12,6 +12,7 @@ import type { Event } from "../define/event.ts";
 import type { StepAudit } from "../define/step-audit.ts";
 import { selecting } from "../define/system.ts";
 import { SynodError } from "../errors.ts";
+import { isAboutMemory } from "../values/purity/memory.ts";
 import { isAboutUndefinedField, MessageAudit } from "../values/purity/message-audit.ts";
 import { type Rate, Sampler, SkippedAudits, withFullAudits } from "../values/purity/sampling.ts";
 import type { SentForms } from "../values/purity/sent-forms.ts";
@@ -84,6 +85,8 @@ export class UndefinedFieldAudit implements StepAudit {
     const reached = statesAfter(steps, local, event);
     const places = steps.audit?.placesFromMessages ?? 0;
     this.stored[node] = Math.max(this.stored[node] ?? 0, Math.min(places, MOST_RESTARTS));
+    for (const warning of steps.shared.findings.warnings.values())
+      if (isAboutMemory(warning)) this.shared.findings.warnings.add(warning);
     // A guard that wrongly stays false leads to no step that could be audited.
     if (places > 0)
       for (const state of reached) for (const step of steps.ownSteps) steps.isEnabled(asStored(state), step);

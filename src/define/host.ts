@@ -3,6 +3,7 @@
  * their state need this (src/objects/). The symbols are registered, because a model may import its own copy of Synod.
  */
 import { SynodError } from "../errors.ts";
+import type { AsSent } from "../values/purity/sent-views.ts";
 import type { Value } from "../values/value.ts";
 import type { Address, Event, Message } from "./event.ts";
 
@@ -27,6 +28,8 @@ export interface Host {
   readonly currentRun?: (() => object) | undefined;
   /** Set if the engine skips all audits, because a replay will confirm whatever it finds. */
   readonly isTrusting?: boolean | undefined;
+  /** Set if the step is only repeated for the audit of bytes. All the node's messages so far must pass through it. */
+  readonly asSent?: AsSent | undefined;
 }
 
 /** The key of the `Confirmation` in a node's definition. */

@@ -3,6 +3,7 @@
  * a state holds snapshots, whose content is remembered. purity/private-bytes.ts keeps handlers away from those.
  */
 import { hashOfText } from "../base/hash.ts";
+import { memoised } from "../base/memo.ts";
 
 /** The page imports types that lead here, and is compiled without those of Node. It never meets any bytes. */
 declare const Buffer: {
@@ -33,14 +34,22 @@ export const watchedBytes = registry.watched;
 /** Returns whether this thread has met any bytes. */
 export const areBytesInUse = (): boolean => registry.areInUse;
 
-/** Returns whether a value is a Uint8Array or a Buffer, and notes that bytes are in use. Subclasses are not values. */
+/**
+ * Returns whether a value is a Uint8Array of any realm or a Buffer, and notes that bytes are in use. Subclasses are not
+ * values.
+ */
 export function isBytes(value: unknown): value is Uint8Array {
   if (!ArrayBuffer.isView(value)) return false;
   const prototype = Object.getPrototypeOf(value);
-  if (prototype !== Uint8Array.prototype && prototype !== Buffer.prototype) return false;
+  if (prototype !== Uint8Array.prototype && prototype !== Buffer.prototype && !isOfOtherRealm(value)) return false;
   registry.areInUse = true;
   return true;
 }
+
+/** Under jsdom, even `TextEncoder` is of another realm. Only a built-in prototype has its own `BYTES_PER_ELEMENT`. */
+const isOfOtherRealm = (view: ArrayBufferView): boolean =>
+  Reflect.get(view, Symbol.toStringTag) === "Uint8Array" &&
+  Object.hasOwn(Object.getPrototypeOf(view), "BYTES_PER_ELEMENT");
 
 /** Returns a copy of the same class. It has memory of its own, whereas `Buffer.from` would cut it from a pool. */
 export function copyOfBytes(bytes: Uint8Array): Uint8Array {
@@ -75,7 +84,30 @@ export function snapshotOfBytes(bytes: Uint8Array): Uint8Array {
 function newSnapshot(bytes: Uint8Array): Uint8Array {
   const snapshot = copyOfBytes(bytes);
   registry.snapshots.set(snapshot, presentText(snapshot));
+  origins.set(snapshot, extentOf(bytes));
   return snapshot;
+}
+
+/** Where bytes lie in their buffer, which has the number `memory` and the length `size`. */
+export interface Extent {
+  readonly memory: number;
+  readonly size: number;
+  readonly start: number;
+  readonly end: number;
+}
+
+/** Buffers are numbered, so that a snapshot does not keep one alive. */
+const memories = new WeakMap<object, number>();
+let lastMemory = 0;
+const origins = new WeakMap<object, Extent>();
+
+/** For a snapshot, returns the extent of the bytes that it was taken from. Equal snapshots may differ in this. */
+export function extentOf(bytes: Uint8Array): Extent {
+  const origin = origins.get(bytes);
+  if (origin !== undefined) return origin;
+  const { buffer, byteOffset, length } = bytes;
+  const memory = memoised(memories, buffer, () => ++lastMemory);
+  return { memory, size: buffer.byteLength, start: byteOffset, end: byteOffset + length };
 }
 
 /** Undoes any change to a snapshot, and returns whether there was one. */

@@ -45,7 +45,7 @@ function shapeOfObject(value: object, path: Path): Shape {
   if (isBytes(value)) return "bytes";
   const name = value.constructor?.name ?? "a class";
   if (isDraft(value)) throw notAValue(`an instance of ${name}`, path, FROZEN_DRAFT);
-  if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer)
+  if (ArrayBuffer.isView(value) || Reflect.get(value, Symbol.toStringTag) === "ArrayBuffer")
     throw notAValue(`an instance of ${name}`, path, FOR_BINARY_DATA);
   const isBuiltIn = name in globalThis && Reflect.get(globalThis, name) === value.constructor;
   throw notAValue(`an instance of ${name}`, path, isBuiltIn ? PLAIN_DATA : `${PLAIN_DATA} ${FOR_CLASSES}`);

@@ -1,4 +1,5 @@
 /** The history of a flow, and its encoding as a string. */
+import { types } from "node:util";
 import { canonicalText } from "synod";
 import type { Settlement } from "../outcome.ts";
 
@@ -29,7 +30,7 @@ function tagged(value: unknown): unknown {
   if (typeof value === "bigint") return ["bigint", String(value)];
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return [0, ...Array.from(value, tagged)];
-  if (value instanceof Uint8Array) return [Buffer.isBuffer(value) ? "buffer" : "bytes", ...value];
+  if (types.isUint8Array(value)) return [Buffer.isBuffer(value) ? "buffer" : "bytes", ...value];
   if (value instanceof Set) return ["set", ...sorted(value).map(tagged)];
   if (value instanceof Map) return ["map", ...sorted(value).map(tagged)];
   const fields = Object.entries(value).filter(([, field]) => field !== undefined);
@@ -71,7 +72,7 @@ export function reversed<T>(value: T): T;
 export function reversed(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map((each) => reversed(each));
-  if (value instanceof Uint8Array) return Buffer.isBuffer(value) ? Buffer.from(value) : value.slice();
+  if (types.isUint8Array(value)) return Buffer.isBuffer(value) ? Buffer.from(value) : value.slice();
   if (value instanceof Set) return new Set(reversed([...value]).reverse());
   if (value instanceof Map) return new Map(reversed([...value]).reverse());
   return Object.fromEntries(reversed(Object.entries(value)).reverse());

@@ -5,6 +5,7 @@
  */
 import { SynodError } from "../../errors.ts";
 import { canonicalText } from "../value.ts";
+import { holdsBytes } from "./private-bytes.ts";
 import { asWritten, type SentForm, type SentForms, type Transfer } from "./sent-forms.ts";
 
 /** The deliveries of one message, and the locations of the undefined fields that all of them have had. */
@@ -27,10 +28,10 @@ export class MessageAudit {
     this.forms = forms;
   }
 
-  /** Records the undefined fields of the messages that a function has sent. */
+  /** Records the undefined fields and the views of the messages that a function has sent. */
   noteSent(by: string, from: string, sent: readonly Omit<Transfer, "from">[]): void {
     for (const { to, message } of sent) {
-      const written = asWritten(message);
+      const written = asWritten(message) ?? (holdsBytes(message) ? message : undefined);
       const form = written && this.forms.note(by, { from, to, message }, written);
       if (form !== undefined && this.kept > 0) this.reopen({ from, to, message }, form);
     }

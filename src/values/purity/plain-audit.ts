@@ -3,17 +3,19 @@
  * interned values, but they must behave as they would on plain data. Each is therefore run a second time on a plain
  * copy, with the traits lost in storage restored, and with the shifted clocks and reordered entries of the purity
  * audit. If the result differs, further runs isolate the cause. Only a sample of the calls is repeated (sampling.ts).
- * A handler also runs on its message with the undefined fields that the sender wrote (sent-forms.ts).
+ * A handler also runs on its message with the undefined fields and the views that the sender wrote (sent-forms.ts).
  */
 
 import { handlerWarning } from "../../base/warning.ts";
 import { reasonOf, SynodError } from "../../errors.ts";
+import { areBytesInUse } from "../bytes.ts";
 import type { Value } from "../value.ts";
 import { elsewhere } from "./ambient.ts";
 import { requireDeterministic } from "./audit.ts";
 import { type Repeatable, resultLines } from "./diagnosis.ts";
 import { hintOnDraft } from "./drafts.ts";
 import { freeze } from "./freeze.ts";
+import { MEMORY_HINTS } from "./memory.ts";
 import { dependsOnUndefinedField, type MessageAudit } from "./message-audit.ts";
 import {
   hasOrder,
@@ -26,8 +28,10 @@ import {
   UNCHANGED,
 } from "./orders.ts";
 import { messageCopy, PlainCopy } from "./plain-copy.ts";
+import { ReusedMemory } from "./reused-memory.ts";
 import { Sampler, type SkippedAudits } from "./sampling.ts";
 import type { SentForm, Transfer } from "./sent-forms.ts";
+import { type AsSent, SentViewAudit } from "./sent-views.ts";
 import { mayHaveLost, nameOf, namesOf, type Trait, Traits, undefinedFieldsOf } from "./traits.ts";
 import { unstoredIn, unstoredProperty } from "./unstored.ts";
 
@@ -39,7 +43,9 @@ export interface AuditedCall<T> extends Repeatable<T, object> {
   /** Whether the call did nothing or returned false. */
   readonly isIdle: boolean;
   /** For functions that mutate their state: runs without a draft, and on a copy of the message if one is given. */
-  mutate?(copy: PlainCopy, message: object | undefined): T;
+  mutate?(copy: PlainCopy, message: object | undefined, asSent?: AsSent): T;
+  /** Whether the node keeps its messages outside its state. It then takes them from `asSent`, if that is given. */
+  readonly keepsMessages?: boolean;
   readonly received?: Transfer | undefined;
   /** For handlers: the node, and the messages that a result sends. */
   readonly sender?: { readonly address: string; sentIn(result: T): readonly Omit<Transfer, "from">[] };
@@ -69,9 +75,15 @@ const THOROUGH_CALLS = 8;
 
 /** Each node has its own audit, and a transition system has a single one. */
 export class PlainAudit {
-  private readonly traits = new Traits((by, property) =>
-    this.warn(handlerWarning("unstored-property", by, `${by} leaves ${unstoredProperty(property)}`)),
+  private readonly traits = new Traits(
+    (by, property) => this.warn(handlerWarning("unstored-property", by, `${by} leaves ${unstoredProperty(property)}`)),
+    (by, place, view) => {
+      this.reused ??= new ReusedMemory();
+      this.reused.note(by, place, view);
+    },
   );
+  private reused: ReusedMemory | undefined;
+  private readonly sentViews: SentViewAudit | undefined;
   private readonly warn: (warning: string) => void;
   /** Most calls are idle. They are counted apart, or a function's first audits could be over before it ever acts. */
   private readonly samplers = { idle: new Sampler<object | string>(), active: new Sampler<object | string>() };
@@ -97,6 +109,7 @@ export class PlainAudit {
     this.warn = warn;
     this.skipped = skipped;
     this.messages = messages;
+    this.sentViews = messages && new SentViewAudit(messages.forms, warn);
   }
 
   /** The number of locations in which the state has had an undefined field of a message. */
@@ -176,7 +189,18 @@ export class PlainAudit {
     if (copy.hasEqualCollections) difference ??= compareIn(MIXED).difference;
     if (difference !== undefined) this.explain(call, difference);
     else if (copy.restored.some(hidesOrder)) this.compareWithoutConstants(call);
-    for (const form of this.formsOf(call)) this.compareWithForm(call, form);
+    for (const form of this.formsOf(call)) if (form.hasUndefinedFields) this.compareWithForm(call, form);
+    if (areBytesInUse()) this.compareWithSentViews(call);
+  }
+
+  private compareWithSentViews<T>(call: AuditedCall<T>): void {
+    const { what, sender, received, keepsMessages = false } = call;
+    if (sender === undefined) return;
+    const differsWith = (asSent: AsSent) => {
+      const message = keepsMessages ? undefined : received && freeze(asSent(received.from, received.message), true);
+      return this.compare(call, this.copyOf(call.state, UNCHANGED, []), message, asSent).difference !== undefined;
+    };
+    this.sentViews?.audit({ what, address: sender.address, received, keepsMessages, differsWith });
   }
 
   /** Runs a handler on its message as it was written, and throws SYN013 if the undefined fields change the result. */
@@ -243,13 +267,15 @@ export class PlainAudit {
   }
 
   /** Runs the function on a copy and records the traits of the resulting state and of the messages that it sends. */
-  private compare<T>(call: AuditedCall<T>, copy: PlainCopy, message?: object): Comparison {
+  private compare<T>(call: AuditedCall<T>, copy: PlainCopy, message?: object, asSent?: AsSent): Comparison {
     const { what, result, mutate, leaves } = call;
     const { restored } = copy;
     if (mutate === undefined) freeze(copy.state, true);
-    const run = () => (mutate === undefined ? call.run(copy.state) : mutate(copy, message));
+    const run = () => (mutate === undefined ? call.run(copy.state) : mutate(copy, message, asSent));
+    const findOverwritten = mutate && this.reused?.prepare(what, copy.state);
     try {
       const { result: plain, size } = largestIteratedBy(() => elsewhere(run));
+      for (const warning of findOverwritten?.(leaves?.(plain)[0]) ?? []) this.warn(warning);
       const difference = call.differenceBetween(result, plain);
       const seesStoredInput = call.hasOtherInput || (call.received !== undefined && message === undefined);
       const reruns = seesStoredInput ? [] : (leaves?.(result) ?? []);
@@ -281,7 +307,10 @@ export class PlainAudit {
     });
     // The difference may only appear with several traits combined.
     if (culprits.length === 0) culprits.push(...whole.restored.map((trait) => ({ trait, comparison: whole })));
-    for (const { trait, comparison } of culprits) this.blameTrait(call, trait, comparison);
+    // Restoring an overlap also gives one of the views an offset, which may be all that matters.
+    const isOffsetToBlame = culprits.some(({ trait, comparison }) => trait.kind === "offset" && comparison !== whole);
+    for (const { trait, comparison } of culprits)
+      if (trait.kind !== "overlap" || !isOffsetToBlame) this.blameTrait(call, trait, comparison);
   }
 
   /** Reports a function that can distinguish a draft or an interned value from plain data. */
@@ -338,6 +367,19 @@ export class PlainAudit {
             what,
             `${sentence}, but a state stores two copies; keep an id or a copy in one of them`,
           ),
+        );
+      }
+      case "overlap": {
+        const places = [nameOf(trait.other), place].sort().join(" and ");
+        const sentence = `${trait.by} leaves views of the same memory in ${places}, and ${what} depends on that`;
+        return this.warn(
+          handlerWarning("shared-object", what, `${sentence}, but a state stores two copies; ${MEMORY_HINTS.overlap}`),
+        );
+      }
+      case "offset": {
+        const sentence = `${trait.by} leaves a view of a larger buffer in ${place}, and ${what} depends on that`;
+        return this.warn(
+          handlerWarning("byte-offset", what, `${sentence}, but a state stores a copy; ${MEMORY_HINTS.offset}`),
         );
       }
       case "constant": {

@@ -17,6 +17,7 @@ import {
   UNCHANGED,
   watched,
 } from "./orders.ts";
+import { RestoredViews } from "./restored-views.ts";
 import { hasGapsBelow, keyFor, keyForMapKey, partnerOf, type StatePath, type Trait } from "./traits.ts";
 
 export class PlainCopy {
@@ -33,10 +34,13 @@ export class PlainCopy {
   private readonly order: Order;
   private readonly isWanted: (trait: Trait) => boolean;
   private readonly made = new Map<StatePath, { readonly original: object; readonly copy: object }>();
+  private readonly stored: object;
+  private views: RestoredViews | undefined;
 
   constructor(state: object, order: Order, root: StatePath, isWanted: (trait: Trait) => boolean) {
     this.order = order;
     this.isWanted = isWanted;
+    this.stored = state;
     this.state = this.copy(state, root) as object;
   }
 
@@ -52,6 +56,7 @@ export class PlainCopy {
   /** Returns an object that an ordinary program might share between this location and another. */
   private knownObject(value: object, place: StatePath): object | undefined {
     for (const trait of place.traits) {
+      if (trait.kind === "overlap") continue;
       // An equal value with a hole or undefined field is a different object, and using the constant would hide that.
       if (trait.kind === "constant" && hasGapsBelow(place)) continue;
       const partner = partnerOf(trait, place);
@@ -83,7 +88,7 @@ export class PlainCopy {
   }
 
   private collection(value: object, place: StatePath | undefined): object {
-    if (isBytes(value)) return copyOfBytes(value);
+    if (isBytes(value)) return this.bytes(value, place);
     const part = (item: Value, key: Value) => this.copy(item, place?.children.get(keyFor(key)));
     if (value instanceof Set)
       return watched(
@@ -94,6 +99,12 @@ export class PlainCopy {
     const copyOfKey = (key: Value) =>
       typeof key === "object" ? this.copy(key, place?.children.get(keyForMapKey(key))) : key;
     return watched(new Map(entries.map(([key, item]) => [copyOfKey(key), part(item, key)])));
+  }
+
+  private bytes(bytes: Uint8Array, place: StatePath | undefined): Uint8Array {
+    if (place === undefined || place.traits.length === 0) return copyOfBytes(bytes);
+    this.views ??= new RestoredViews(this.stored, this.isWanted, this.restored);
+    return this.views.copy(bytes, place);
   }
 
   private object(fields: Readonly<Record<string, Value>>, place: StatePath | undefined): object {

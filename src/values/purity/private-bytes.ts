@@ -45,6 +45,16 @@ function partsOf(value: object): readonly Value[] {
 
 export const holdsBytes = (value: Value): boolean => areBytesInUse() && contentOf(value) !== 0;
 
+const restoredMessages = new WeakSet<object>();
+
+/** Marks a new copy of a message whose bytes the audit has laid out as views. Copying it again would undo that. */
+export function markAsRestored<M extends object>(message: M): M {
+  restoredMessages.add(message);
+  return message;
+}
+
+export const isRestored = (message: object): boolean => areBytesInUse() && restoredMessages.has(message);
+
 /** Maps the parts of a private copy to the stored ones that they were made from. */
 export type Originals = Map<object, object>;
 

@@ -1,15 +1,16 @@
 /**
  * A trait is a feature of plain JavaScript data that a stored state does not preserve. States are stored by value, so
- * array holes, undefined fields and object identity are lost between steps. This module records where model functions
- * have produced such traits, so that the audit can restore them (plain-copy.ts).
+ * array holes, undefined fields, object identity and the memory around bytes are lost between steps. This module
+ * records where model functions have produced such traits, so that the audit can restore them (plain-copy.ts).
  *
  * It tracks locations, not runs. The audit can therefore report a hole or an alias in a state that has the same values
  * at those locations, even if that state was reached by another path or now holds a fresh copy.
  */
 
 import { memoised } from "../../base/memo.ts";
-import { isBytes } from "../bytes.ts";
+import { isBytes, isSnapshot } from "../bytes.ts";
 import { canonicalText, deepCopy, sameValue, type Value } from "../value.ts";
+import { findOverlaps, type Margins, marginsOf, shareMemory } from "./memory.ts";
 import { largestCollectionIn } from "./orders.ts";
 import { holdsBytes } from "./private-bytes.ts";
 
@@ -25,6 +26,10 @@ type Detail =
   | { readonly kind: "hole" | "undefined field" }
   /** The same object also appears at another location. */
   | { readonly kind: "shared"; readonly other: StatePath }
+  /** Bytes that are a view of a larger buffer. */
+  | { readonly kind: "offset"; readonly margins: Margins }
+  /** Bytes that share memory with those at another location, and start `shift` bytes after them. */
+  | { readonly kind: "overlap"; readonly other: StatePath; readonly shift: number }
   /** An object that outlives a step, such as a module-level constant. */
   | { readonly kind: "constant"; readonly constant: object };
 
@@ -34,6 +39,8 @@ export type Trait = Detail & { readonly place: StatePath; readonly by: string };
 /** Limits on the number of locations tracked per node or transition system, and of constants tracked per location. */
 const MOST_PLACES = 4096;
 const MOST_CONSTANTS = 4;
+/** The limit on the ways in which the bytes at one location are known to overlap with others. */
+const MOST_OVERLAPS = 64;
 
 /** A path into a state. Most routes never need to become a `StatePath`. */
 interface Route {
@@ -48,10 +55,15 @@ export class Traits {
   /** Maps each constant that a step has stored in the state to the function that stored it. */
   readonly assigned = new WeakMap<object, string>();
   private readonly onUnstored: (by: string, property: string) => void;
+  private readonly onReused: ((by: string, place: StatePath, view: Uint8Array) => void) | undefined;
 
-  /** `onUnstored` is called for named properties on Maps, Sets and arrays, which a draft drops immediately. */
-  constructor(onUnstored: (by: string, property: string) => void) {
+  /**
+   * `onUnstored` is called for named properties on Maps, Sets and arrays, which a draft drops immediately, and
+   * `onReused` for views of memory that outlives the step.
+   */
+  constructor(onUnstored: (by: string, property: string) => void, onReused?: Traits["onReused"]) {
     this.onUnstored = onUnstored;
+    this.onReused = onReused;
   }
 
   /**
@@ -66,8 +78,16 @@ export class Traits {
       if (place === undefined || !isNewAt(place, detail)) return;
       const trait = { ...detail, place, by };
       place.traits.push(trait);
-      if (detail.kind === "shared") detail.other.traits.push(trait);
+      if ("other" in detail) detail.other.traits.push(trait);
       found.push(trait);
+    };
+    const views: { readonly bytes: Uint8Array; readonly route: Route | undefined }[] = [];
+    const visitBytes = (bytes: Uint8Array, other: Value, route: Route | undefined) => {
+      if (!seen.has(bytes)) views.push({ bytes, route });
+      const margins = marginsOf(bytes);
+      if (margins !== undefined) add(route, { kind: "offset", margins });
+      const place = isBytes(other) && !isSnapshot(bytes) && shareMemory(bytes, other) && this.placeOf(route);
+      if (place) this.onReused?.(by, place, bytes);
     };
     const visit = (value: object, other: Value, route: Route | undefined) => {
       if (value === other) this.constants.add(value);
@@ -79,6 +99,7 @@ export class Traits {
       // contain bytes, which the audit would let a handler change for good.
       if (route !== undefined && this.constants.has(value) && largestCollectionIn(value) < 2 && !holdsBytes(value))
         add(route, { kind: "constant", constant: value });
+      if (isBytes(value)) visitBytes(value, other, route);
       if (seen.has(value)) {
         const first = this.placeOf(seen.get(value));
         if (first !== undefined) add(route, { kind: "shared", other: first });
@@ -93,6 +114,10 @@ export class Traits {
       });
     };
     if (typeof state === "object" && state !== null) visit(state, rerun, undefined);
+    for (const { first, second, shift } of findOverlaps(views)) {
+      const other = this.placeOf(first.route);
+      if (other !== undefined) add(second.route, { kind: "overlap", other, shift });
+    }
     return found;
   }
 
@@ -114,14 +139,23 @@ function placeIn(parent: StatePath | undefined, key: Value): StatePath {
 function isNewAt(place: StatePath, detail: Detail): boolean {
   const known = place.traits.filter(({ kind }) => kind === detail.kind);
   if (detail.kind === "shared") return known.every((trait) => partnerOf(trait, place) !== detail.other);
+  if (detail.kind === "offset")
+    return !known.some((trait) => trait.kind === "offset" && sameValue(trait.margins, detail.margins));
+  if (detail.kind === "overlap") {
+    const isKnown = (trait: Trait) =>
+      trait.kind === "overlap" &&
+      partnerOf(trait, place) === detail.other &&
+      (trait.place === place ? trait.shift : -trait.shift) === detail.shift;
+    return known.length < MOST_OVERLAPS && !known.some(isKnown);
+  }
   if (detail.kind !== "constant") return known.length === 0;
   const isSame = (trait: Trait) => trait.kind === "constant" && trait.constant === detail.constant;
   return known.length < MOST_CONSTANTS && !known.some(isSame);
 }
 
-/** Returns the other location of a shared object. */
+/** Returns the other location of a shared object, or of shared memory. */
 export function partnerOf(trait: Trait, place: StatePath): StatePath | undefined {
-  if (trait.kind !== "shared") return undefined;
+  if (!("other" in trait)) return undefined;
   return trait.place === place ? trait.other : trait.place;
 }
 
@@ -164,7 +198,7 @@ function valueAlong(route: Route | undefined, state: Value): Value {
   return route === undefined ? state : partOf(valueAlong(route.up, state), route.key);
 }
 
-function valueAt({ parent, key }: StatePath, state: Value): Value {
+export function valueAt({ parent, key }: StatePath, state: Value): Value {
   return parent === undefined ? state : partOf(valueAt(parent, state), key);
 }
 
@@ -179,6 +213,8 @@ export function hasGapsBelow({ children }: StatePath): boolean {
 export function mayHaveLost(state: Value, trait: Trait): boolean {
   const value = valueAt(trait.place, state);
   if (trait.kind === "constant") return sameValue(value, trait.constant);
+  if (trait.kind === "offset") return isBytes(value);
+  if (trait.kind === "overlap") return isBytes(value) && isBytes(valueAt(trait.other, state));
   if (trait.kind !== "shared") return value === undefined;
   return typeof value === "object" && value !== null && sameValue(value, valueAt(trait.other, state));
 }

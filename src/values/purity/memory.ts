@@ -1,0 +1,92 @@
+/**
+ * Bytes may be a view of a larger buffer, which other views may share. A state stores only their content, so the audit
+ * lays them out again as they were (plain-copy.ts). This module describes such layouts, and builds them.
+ */
+import { type Extent, extentOf } from "../bytes.ts";
+
+/** The numbers of bytes around a view. They are rounded, but keep its alignment. */
+export interface Margins {
+  readonly before: number;
+  readonly after: number;
+}
+
+/** The size of the widest element of a typed array. */
+const ALIGNMENT = 8;
+
+/** Returns undefined for bytes that fill their buffer. */
+export function marginsOf(bytes: Uint8Array): Margins | undefined {
+  const { start, end, size } = extentOf(bytes);
+  if (end - start === size) return undefined;
+  // It is mere chance if a small Buffer is the first or the last of its pool.
+  const isPooled = size === Buffer.poolSize && Buffer.isBuffer(bytes);
+  return {
+    before: start > 0 || isPooled ? ALIGNMENT + (start % ALIGNMENT) : 0,
+    after: end < size || isPooled ? ALIGNMENT : 0,
+  };
+}
+
+const overlap = (a: Extent, b: Extent): boolean =>
+  a.memory === b.memory && Math.max(a.start, b.start) < Math.min(a.end, b.end);
+
+export const shareMemory = (a: Uint8Array, b: Uint8Array): boolean => overlap(extentOf(a), extentOf(b));
+
+/** `second` starts `shift` bytes after `first`. */
+interface Overlap<Item> {
+  readonly first: Item;
+  readonly second: Item;
+  readonly shift: number;
+}
+
+/** Returns just enough pairs to connect all the views that overlap, since there may be quadratically many. */
+export function findOverlaps<Item extends { readonly bytes: Uint8Array }>(items: readonly Item[]): Overlap<Item>[] {
+  const sorted = items
+    .map((item) => ({ item, ...extentOf(item.bytes) }))
+    .sort((a, b) => a.memory - b.memory || a.start - b.start || b.end - a.end);
+  const overlaps: Overlap<Item>[] = [];
+  let furthest: (typeof sorted)[number] | undefined;
+  for (const view of sorted) {
+    if (furthest !== undefined && overlap(furthest, view))
+      overlaps.push({ first: furthest.item, second: view.item, shift: view.start - furthest.start });
+    if (furthest?.memory !== view.memory || view.end > furthest.end) furthest = view;
+  }
+  return overlaps;
+}
+
+/** Bytes that are to become a view. `start` is relative to the other views of the same buffer. */
+export interface PlannedView {
+  readonly bytes: Uint8Array;
+  readonly start: number;
+}
+
+export const endOf = ({ bytes, start }: PlannedView): number => start + bytes.length;
+
+/** Returns whether two views have the same content where they overlap. */
+export function agree(a: PlannedView, b: PlannedView): boolean {
+  for (let at = Math.max(a.start, b.start); at < Math.min(endOf(a), endOf(b)); at++)
+    if (a.bytes[at - a.start] !== b.bytes[at - b.start]) return false;
+  return true;
+}
+
+/** Returns equal views of one new buffer. The first must start first. */
+export function layOut(views: readonly [PlannedView, ...PlannedView[]], { before, after }: Margins): Uint8Array[] {
+  const [first] = views;
+  const memory = new Uint8Array(before + Math.max(...views.map(endOf)) - first.start + after);
+  // Whoever ignores the offset must not read the right bytes by chance.
+  for (let at = 0; at < memory.length; at++) memory[at] = ~(first.bytes[at % first.bytes.length] ?? 0);
+  return views.map(({ bytes, start }) => {
+    const offset = before + start - first.start;
+    memory.set(bytes, offset);
+    return Buffer.isBuffer(bytes)
+      ? Buffer.from(memory.buffer, offset, bytes.length)
+      : memory.subarray(offset, offset + bytes.length);
+  });
+}
+
+/** The hints say what makes the real code right, since a copy in the model alone would hide the bug. */
+export const MEMORY_HINTS = {
+  offset: "wherever the code uses `.buffer`, pass `byteOffset` and `byteLength` too",
+  overlap: "make the code keep a copy, such as Uint8Array.from(bytes), or an offset and a length",
+};
+
+export const isAboutMemory = (warning: string): boolean =>
+  Object.values(MEMORY_HINTS).some((hint) => warning.includes(hint));
