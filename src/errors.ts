@@ -52,6 +52,8 @@ export class SynodError extends Error {
   readonly hint: string | undefined;
   /** Lines with the evidence, such as two results that should have been equal. */
   declare readonly details?: readonly string[];
+  /** The warnings about deferred work, which may be the cause. */
+  declare readonly warnings?: readonly string[];
 
   constructor(
     kind: ErrorKind,
@@ -59,6 +61,7 @@ export class SynodError extends Error {
     options: {
       readonly hint?: string | undefined;
       readonly details?: readonly string[] | undefined;
+      readonly warnings?: readonly string[] | undefined;
       readonly cause?: unknown;
     } = {},
   ) {
@@ -68,6 +71,7 @@ export class SynodError extends Error {
     this.code = CODES[kind];
     this.hint = options.hint;
     if (options.details?.length) this.details = options.details;
+    if (options.warnings?.length) this.warnings = options.warnings;
   }
 
   /**
@@ -86,7 +90,7 @@ export const IMPURE = {
 
 /** Reconstructs an error from its code, message and hint. */
 export function errorFrom(
-  fields: Pick<SynodError, "code" | "message"> & Partial<Pick<SynodError, "hint" | "details">>,
+  fields: Pick<SynodError, "code" | "message"> & Partial<Pick<SynodError, "hint" | "details" | "warnings">>,
 ): Error {
   const kind = (Object.keys(CODES) as ErrorKind[]).find((each) => CODES[each] === fields.code);
   return kind === undefined ? new Error(fields.message) : new SynodError(kind, fields.message, fields);

@@ -1,5 +1,7 @@
 /** Explains the error of a handler that changes an object of its message, perhaps after it has stored that object. */
+
 import type { Message } from "../define/event.ts";
+import { watchSilently } from "../values/deferred/watch.ts";
 import { childrenOf, descendantsOf, isComposite, type Part } from "../values/parts.ts";
 import { elsewhere } from "../values/purity/ambient.ts";
 import { callUserCode } from "../values/purity/call.ts";
@@ -17,7 +19,7 @@ export function hintOnChangedMessage(
   const objects = [...descendantsOf({ path: "message", value: message })].filter(({ value }) => isComposite(value));
   const before = objects.map(childrenOf);
   try {
-    elsewhere(() => callUserCode(message.type, () => run(self, message)));
+    elsewhere(() => callUserCode(message.type, () => watchSilently(() => run(self, message))));
   } catch {
     // The handler may have changed its message before this.
   }

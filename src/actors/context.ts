@@ -6,6 +6,7 @@ import { wrongForm } from "../define/form.ts";
 import { HOST, type Host } from "../define/host.ts";
 import type { Delivery, Environment, Peers } from "../define/node.ts";
 import { SynodError } from "../errors.ts";
+import { isInLateCallback } from "../values/deferred/watch.ts";
 import { EXCHANGED, type Exchanging } from "../values/purity/returned.ts";
 import { isObject, type Value } from "../values/value.ts";
 import type { Identity } from "./actors.ts";
@@ -36,7 +37,17 @@ export function handlerContext(identity: Identity, from: Address, effects: Effec
   const { environment, currentRun, asSent } = effects;
   const peers = (role: string) => addressesOf(role).filter((each) => each !== address);
 
+  /** The effect would go to a step that has ended, or to another one. */
+  function requireStep(): void {
+    if (!isInLateCallback()) return;
+    const error = new SynodError("badDefinition", `${address} uses its context outside its own steps`, {
+      hint: "A handler must finish its work before it returns. Model later work as a message, a timer or an action.",
+    });
+    throw identity.scope?.deferred?.noteFailure(error) ?? error;
+  }
+
   function sendAll(called: string, addresses: Iterable<Address>, message: Message, extra: unknown): void {
+    requireStep();
     if (isObject(extra)) examineExtra(effects, called, extra);
     const kept = effects.keep(message);
     for (const to of addresses) effects.send(to, kept, message);
@@ -56,21 +67,28 @@ export function handlerContext(identity: Identity, from: Address, effects: Effec
       sendAll("multicast", addresses, message, extra);
     },
     record(event, extra?: unknown) {
+      requireStep();
       if (isObject(extra)) warnOfExtra(effects, "record", "call it once for each event");
       effects.record(effects.keep(event));
     },
-    reached: effects.reached,
+    reached(bound) {
+      requireStep();
+      effects.reached(bound);
+    },
     warn: (sentence) => effects.warn(sentence),
     choose(options, extra?: unknown) {
+      requireStep();
       if (Array.isArray(extra)) warnOfExtra(effects, "choose", "write it as in: choose([first, second])");
       return environment.choose(options);
     },
     sync(extra?: unknown) {
+      requireStep();
       if (extra !== undefined)
         warnOfExtra(effects, "sync", "it syncs all durable fields, so give each file its own node");
       environment.sync();
     },
     resetTimer(name, ...extra: readonly unknown[]) {
+      requireStep();
       // Here a number is probably a duration, unless an array follows it.
       if (extra.length === 1) warnOfExtra(effects, "resetTimer", "let the timer's `after` compute the duration");
       environment.resetTimer(name);

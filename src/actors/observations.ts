@@ -5,6 +5,7 @@ import { type DistinctWarnings, handlerWarning } from "../base/warning.ts";
 import type { Address, Message } from "../define/event.ts";
 import type { Activity, Component, Effect, Update } from "../define/system.ts";
 import { SynodError } from "../errors.ts";
+import type { DeferredWork } from "../values/deferred/deferred-work.ts";
 import { elsewhere } from "../values/purity/ambient.ts";
 import { type AuditMode, audited } from "../values/purity/audit.ts";
 import { callUserCode, requireFinished } from "../values/purity/call.ts";
@@ -24,6 +25,7 @@ import type { EnvelopeReads } from "./envelopes.ts";
 const REMEMBERED = 16;
 
 interface Shared {
+  readonly deferred: DeferredWork;
   readonly observers: readonly PlacedObserver[];
   readonly mode: AuditMode;
   readonly envelopes: EnvelopeReads;
@@ -177,7 +179,8 @@ export class Observations {
       const observed: Value = requireFinished(what, observe(watchingBytes(seen), watchingBytes(event)));
       return observed === undefined ? seen : observed;
     };
-    const run = (seen: Value, given = events) => callUserCode(what, () => given.reduce(next, seen));
+    const { deferred } = this.shared;
+    const run = (seen: Value, given = events) => callUserCode(what, () => given.reduce(next, seen), { deferred });
     const runAudited = (seen: Value) => {
       const observed = audited(what, seen, run);
       if (dependsOnOrder(events, observed, (others) => run(seen, others)))

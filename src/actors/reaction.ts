@@ -11,6 +11,7 @@ import { type Envelope, sortSends } from "../define/network.ts";
 import type { Delivery } from "../define/node.ts";
 import { printable } from "../define/shown.ts";
 import { SynodError } from "../errors.ts";
+import type { DeferredWork } from "../values/deferred/deferred-work.ts";
 import { audited } from "../values/purity/audit.ts";
 import { callUserCode } from "../values/purity/call.ts";
 import { freeze } from "../values/purity/freeze.ts";
@@ -204,7 +205,7 @@ function runOnDraft(node: Reacting, base: object, stimulus: Stimulus, answers: A
   };
   const originals: Originals | undefined = holdsBytes(base) ? new Map() : undefined;
   const own = withPrivateBytes(base, originals);
-  const blame = { hint: () => hintOnMutation(node, base, stimulus, answers) };
+  const blame = { hint: () => hintOnMutation(node, base, stimulus, answers), deferred: identity.scope?.deferred };
   const produced = freeze(
     callUserCode(what, () => produce(own, recipe), blame),
     true,
@@ -257,9 +258,10 @@ function runOnCopy(node: Reacting, base: object, copy: PlainCopy, rerun: Rerun):
     asSent,
   );
   let itself: unknown;
-  callUserCode(what, () => {
+  const call = () => {
     itself = message && runWith ? runWith(copy.state, context, message) : run(copy.state, context);
-  });
+  };
+  callUserCode(what, call, { deferred: node.identity.scope?.deferred });
   const mayBeState = isObject(itself) || Array.isArray(itself);
   if (!mayBeState || itself instanceof Promise || copy.parts.includes(itself as object)) return outcomeWith(copy.state);
   const drafted = sameValue(copy.state, base) ? base : copy.state;
@@ -420,11 +422,11 @@ export function reactInFull(
  * Returns a node's initial state. Throws SYN017 if it is not an object, SYN013 if it is not deterministic, and SYN006
  * if it lacks the declared discriminant.
  */
-export function initialStateOf(definition: AnyNode, address: Address, index: number): Value {
+export function initialStateOf(definition: AnyNode, address: Address, index: number, deferred?: DeferredWork): Value {
   const { initial } = definition;
   const what = `${address}: initial`;
   const state = audited(what, undefined, () => {
-    const returned: Value = callUserCode(what, () => initial(index));
+    const returned: Value = callUserCode(what, () => initial(index), { deferred });
     if (typeof returned !== "object" || returned === null)
       throw new SynodError("badReturn", `${what} returns ${returned}, which is not a state`, {
         hint: "Return an object, with parentheses in an arrow function: `() => ({ … })`.",

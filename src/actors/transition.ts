@@ -1,11 +1,13 @@
 /** Steps one node outside a system, for unit tests. The handlers run through `reactInFull`, as they do in a search. */
 
+import { emitDeferredWork } from "../define/deferred-reports.ts";
 import { type Address, type Message, numberOf } from "../define/event.ts";
 import { emitWarnings } from "../define/fields.ts";
 import { requireForm } from "../define/form.ts";
 import { requireKnown } from "../define/names.ts";
 import type { NodeDefinition, Spontaneous } from "../define/node.ts";
 import { SynodError } from "../errors.ts";
+import { DeferredWork } from "../values/deferred/deferred-work.ts";
 import { callUserCode } from "../values/purity/call.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import { PlainAudit } from "../values/purity/plain-audit.ts";
@@ -108,7 +110,10 @@ function loneNode(definition: AnyNode, options: TransitionOptions): LoneNode {
       hint: `Pass the number in the options, as in { roles: { ${role}: 3 } }.`,
     });
   };
-  return { definition, identity: { address, index: numberOf(address), addressesOf } };
+  return {
+    definition,
+    identity: { address, index: numberOf(address), addressesOf, scope: { deferred: new DeferredWork() } },
+  };
 }
 
 /** Returns undefined if the event is a disabled timer or action. */
@@ -173,6 +178,7 @@ function chosenReaction(
     const reaction = reactInFull(node, before, stimulus, audit, { ...way, isExpired });
     if (reaction.requests !== undefined) requireDeclared(stimulus.what, node.definition, reaction.requests);
     emitWarnings(reaction.warnings);
+    emitDeferredWork(node.identity.scope?.deferred);
     reactions.push(reaction);
     return reaction.requests?.choices;
   });

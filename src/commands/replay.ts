@@ -6,6 +6,7 @@
 import { resolve } from "node:path";
 import { withText } from "../base/shell.ts";
 import { cutOffIn } from "../define/continuations.ts";
+import { listOpenWarnings } from "../define/deferred-reports.ts";
 import { setToIn } from "../define/instances.ts";
 import type { Checkable } from "../define/model.ts";
 import { isEvaluable } from "../define/property.ts";
@@ -53,6 +54,10 @@ export async function replayCommand(terminal: Terminal, given: Options): Promise
   });
   try {
     const outcome = outcomeOf(named, options);
+    const { system, acceptWarnings } = named.whole;
+    for (const each of listOpenWarnings(system.deferred, acceptWarnings))
+      terminal.stderr.write(`warning: ${printable(each, 1000)}\n`);
+    await system.deferred?.settle();
     const executions = hasPrinted || options.debug !== undefined ? executionsFor(named, outcome) : [];
     if (options.debug !== undefined) await debugStep(executions, options.debug, terminal);
     const showsSteps = options.isText && ("run" in outcome || outcome.thrown instanceof ModelError);

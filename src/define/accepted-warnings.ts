@@ -49,7 +49,7 @@ export function requireAcceptances(model: string, given: unknown): void {
 export function triaged(all: readonly string[], acceptances: Acceptances | undefined): Warned {
   const open: NamedWarning[] = [];
   const accepted: AcceptedWarning[] = [];
-  for (const named of all.map(parseWarning)) {
+  for (const named of putDeferredWorkFirst(all.map(parseWarning))) {
     const reason = reasonFor(named, acceptances || {});
     if (reason === undefined) open.push(named);
     else accepted.push({ ...named, reason });
@@ -59,6 +59,18 @@ export function triaged(all: readonly string[], acceptances: Acceptances | undef
     ...(open.length > 0 && { namedWarnings: open }),
     ...(accepted.length > 0 && { acceptedWarnings: accepted }),
   };
+}
+
+const isDeferredWork = ({ name }: NamedWarning): boolean => name === "deferred-work";
+
+/** Returns whether a step has left work behind, and the model has not accepted that. */
+export const dropsWork = ({ namedWarnings = [] }: Warned): boolean => namedWarnings.some(isDeferredWork);
+
+/** It may be the cause of the others. Several engines and threads may each have reported it. */
+function putDeferredWorkFirst(all: readonly NamedWarning[]): NamedWarning[] {
+  const deferred = all.filter(isDeferredWork);
+  const distinct = deferred.filter((each) => each === deferred.find(({ subject }) => subject === each.subject));
+  return [...distinct, ...all.filter((each) => !isDeferredWork(each))];
 }
 
 /** Returns the reason of the narrowest entry that covers a warning. */
@@ -100,6 +112,8 @@ function remedyFor({ name, subject = "" }: NamedWarning): string {
       const fields = (subject.split(": ").at(-1) ?? "").split(" and ").map((field) => JSON.stringify(field));
       return `${WHERE} If it is meant to stay empty, give the property { mayBeEmpty: [${fields.join(", ")}] }.`;
     }
+    case "deferred-work":
+      return "Do that work before the step returns, or make it a step of its own, in `timers` or `actions`.";
     case "undefined-field":
     case "undefined-view":
       return `Correct the name or its use. If that is right, a${WHERE.slice(1)}`;

@@ -1,6 +1,7 @@
 /** Applies the plain-data audit (plain-audit.ts) to functions that read components of a transition system. */
 
 import { DistinctWarnings } from "../base/warning.ts";
+import type { DeferredWork } from "../values/deferred/deferred-work.ts";
 import type { AuditMode } from "../values/purity/audit.ts";
 import { PlainAudit } from "../values/purity/plain-audit.ts";
 import { SkippedAudits } from "../values/purity/sampling.ts";
@@ -26,11 +27,13 @@ export class ComponentAudit {
   /** Warning messages keyed by subject. */
   readonly warnings = new DistinctWarnings();
   readonly skipped = new SkippedAudits();
+  readonly deferred: DeferredWork;
   private readonly audit: PlainAudit | undefined;
   /** The most recent state. The actions in a group read the same values, so they can share its copies. */
   private last: Readonly<Record<string, Value>> = {};
 
-  constructor(mode: AuditMode, initial: readonly object[]) {
+  constructor(mode: AuditMode, initial: readonly object[], deferred: DeferredWork) {
+    this.deferred = deferred;
     this.audit = mode === "checked" ? new PlainAudit(this.warnings.add, this.skipped) : undefined;
     for (const state of initial) this.audit?.noteInitial("the initial state", state, state);
   }

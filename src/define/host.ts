@@ -3,7 +3,14 @@
  * their state need this (src/objects/). The symbols are registered, because a model may import its own copy of Synod.
  */
 import { SynodError } from "../errors.ts";
+
+
+import type { DeferredWork } from "../values/deferred/deferred-work.ts";
+
+
 import type { AsSent } from "../values/purity/sent-views.ts";
+
+
 import type { Value } from "../values/value.ts";
 import type { Address, Event, Message } from "./event.ts";
 
@@ -15,6 +22,7 @@ export interface Scope {
   failure?: SynodError;
   /** Set during the steps of a system with real objects (src/trace/real-objects.ts). */
   hasRealObjects?: boolean;
+  readonly deferred?: DeferredWork;
 }
 
 /** The key of the `Host` in a handler's context. */

@@ -33,6 +33,8 @@ export interface ErrorData {
   readonly hint?: string | undefined;
   /** Lines with the evidence, such as two results that should have been equal. */
   readonly details?: readonly string[];
+  /** The warnings about deferred work, which may be the cause. */
+  readonly warnings?: readonly string[];
   /** The source location of an exception in model code, such as `models/log.ts:12:9`. */
   readonly thrownAt?: string | undefined;
   /** The same for its innermost frame, if that is in a package. */
@@ -233,8 +235,8 @@ export function verdictOn(exitCode: number, { command, outcomes = [] }: Partial<
 export function errorData(thrown: unknown, folder = process.cwd()): ErrorData {
   if (!(thrown instanceof SynodError))
     return { code: "SYN999", message: thrown instanceof Error ? thrown.message : String(thrown) };
-  const { code, message, hint, details } = thrown;
-  const known = { code, message, hint, ...(details && { details }) };
+  const { code, message, hint, details, warnings } = thrown;
+  const known = { code, message, hint, ...(details && { details }), ...(warnings && { warnings }) };
   if (!(thrown instanceof ModelError)) return known;
   const { property, start, steps } = thrown.run;
   return { ...known, ...placesOf(thrown.run, folder), property, start, steps: steps.length };

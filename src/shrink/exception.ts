@@ -118,6 +118,7 @@ function withRun<State>(
   const error = withTrace(model, thrown);
   if (!(error instanceof ModelError) || originOf(error) !== originOf(original)) return original;
   const { random, steps } = original.run;
+  if (original.warnings !== undefined) Object.assign(error, { warnings: original.warnings });
   return new ModelError(error, { ...error.run, random, shrinking: { ...certainty, before: steps.length } });
 }
 

@@ -4,6 +4,7 @@
  *
  * `simulate` adds the stretches up, whereas `check` accepts a run only once its scheduler has granted the work for it.
  */
+
 import { once } from "node:events";
 import { performance } from "node:perf_hooks";
 import { setImmediate, setTimeout } from "node:timers";
@@ -15,6 +16,7 @@ import { heapIsFull } from "../engine/limits.ts";
 import { givenData } from "../threads/thread.ts";
 import type { WorkerOptions } from "../threads/worker-options.ts";
 import { joinPool, WorkerPool } from "../threads/worker-pool.ts";
+import type { DeferredWork } from "../values/deferred/deferred-work.ts";
 import type { Subject } from "./checking/checked-walk.ts";
 import { type Executor, type MetFailure, type Plan, prepareStretches, type Run, type Stretch } from "./executor.ts";
 import { type Extent, type SimulatedRuns, totalOf } from "./results/result.ts";
@@ -58,6 +60,8 @@ type Report = Stretch & { readonly isHeapFull: boolean };
 export class Driver<State> {
   /** Whether a worker's heap has been nearly full. */
   isOutOfMemory = false;
+  /** That of the last stretch in this thread. Each draw has its own. */
+  deferred: DeferredWork | undefined;
   private readonly plan: Plan;
   private readonly properties: readonly string[];
   private readonly count: number;
@@ -139,6 +143,7 @@ export class Driver<State> {
   async playOrWait(): Promise<void> {
     if (this.pool?.inProgress.has(this.nth)) await this.wait();
     else if (!this.stretches.get(this.nth)?.hasEnded) playSlice(this.ownStretch());
+    await this.deferred?.settle();
   }
 
   /** Waits until a worker ends a stretch, but for at most one time slice. */
@@ -212,6 +217,7 @@ export class Driver<State> {
     const nth = isDelegated ? pool.next : this.nth;
     pool?.claim(nth);
     this.own = this.begin(nth);
+    this.deferred = this.own.deferred;
     this.stretches.set(nth, this.own.stretch);
     return this.own;
   }
@@ -240,6 +246,7 @@ export async function joinStretches(find: (model: unknown) => Promise<Checkable>
       await new Promise(setImmediate);
     }
     executor.end();
+    await executor.deferred?.settle();
     const last = stretch.runs.at(-1);
     // An exception cannot be sent to another thread, so the driver has to repeat the stretch.
     if (last?.end === "thrown") throw last.thrown;

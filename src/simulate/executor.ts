@@ -9,6 +9,7 @@ import { ignoringExceptionsIn } from "../define/ignoring-exceptions.ts";
 import { instanceOf } from "../define/instances.ts";
 import type { Checkable } from "../define/model.ts";
 import { nowAndThen } from "../engine/limits.ts";
+import type { DeferredWork } from "../values/deferred/deferred-work.ts";
 import type { RunEnd, Subject } from "./checking/checked-walk.ts";
 import { DrawRecorder } from "./draws/recorder.ts";
 import { DrawSequence } from "./draws/sequence.ts";
@@ -49,7 +50,7 @@ export interface Run {
   readonly simulated: SimulatedRuns;
   /** Why the simulator has not made the batch that was planned. */
   readonly obstacle: string | undefined;
-  /** The warnings about simulated runs that did not replay. */
+  /** The warnings about deferred work so far, and about simulated runs that did not replay. */
   readonly warnings: readonly string[];
   /** Whether the runner has had to leave out probe steps so far. */
   readonly hasStoppedProbes: boolean;
@@ -119,6 +120,10 @@ export class Executor<State> {
     this.runner = recorder.runnerFor(place);
   }
 
+  get deferred(): DeferredWork | undefined {
+    return this.runner.checked.walk.system.deferred;
+  }
+
   playRun(): void {
     const { stretch, runner } = this;
     const number = stretch.first + stretch.runs.length;
@@ -164,7 +169,7 @@ function play<State>(runner: Runner<State>, number: number): Run {
     steps: checked.steps - before.steps + simulated.steps,
     simulated,
     obstacle: wantsSimulator(runner) ? runner.obstacle : undefined,
-    warnings: simulatorTotals.warnings.splice(0),
+    warnings: [...(checked.walk.system.deferred?.warnings ?? []), ...simulatorTotals.warnings.splice(0)],
     hasStoppedProbes: checked.walk.hasStoppedProbes,
     depth: checked.walk.depth - checked.stutters,
     // Even a run in which nothing is enabled must make progress.

@@ -148,6 +148,7 @@ export function errorAt(called: Error, name: string, message: string): Error {
 /** Vitest prints only the message of a SynodError, so this moves the rest into the message. */
 export function thrownAt(called: Error, thrown: unknown): unknown {
   if (!(thrown instanceof SynodError)) return thrown;
-  const { name, code, message, details = [], hint = [] } = thrown;
-  return errorAt(called, name, [`${code}: ${message}`, details, hint].flat().join("\n"));
+  const { name, code, message, details = [], hint = [], warnings = [] } = thrown;
+  const first = warnings.map((each) => `warning: ${each}`);
+  return errorAt(called, name, [first, `${code}: ${message}`, details, hint].flat().join("\n"));
 }

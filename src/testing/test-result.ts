@@ -36,7 +36,7 @@ interface Origin extends Pick<Trace, "drawn"> {
 
 /** Saves the trace of an exception, and returns an error whose message includes the trace and its replay command. */
 export async function errorWithTrace(thrown: ModelError, origin: Origin, test: RunningTest): Promise<SynodError> {
-  const { kind, message, hint, run } = thrown;
+  const { kind, message, hint, warnings, run } = thrown;
   const model = instanceOf(origin.model, run.parameters);
   const isForeign = run.property !== undefined && !model.properties.some(({ name }) => name === run.property);
   let followUp: Pick<TraceView, "notes" | "commands" | "explanation"> = {};
@@ -56,7 +56,11 @@ export async function errorWithTrace(thrown: ModelError, origin: Origin, test: R
   }
   const text = `${message}\n\n${exceptionText(run, message, PAGE, followUp)}\n`;
   const advice = `${run.property} was given the state. To give it the model's view, add it with model.withProperties(…).`;
-  return new SynodError(kind, text, { hint: hint ?? (isForeign && model.view ? advice : undefined), cause: thrown });
+  return new SynodError(kind, text, {
+    hint: hint ?? (isForeign && model.view ? advice : undefined),
+    warnings,
+    cause: thrown,
+  });
 }
 
 /** Saves a trace, and attaches it to the test. If `synod replay` cannot load it, the test itself replays it. */

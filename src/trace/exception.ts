@@ -84,8 +84,8 @@ export interface Shrinking {
 export class ModelError extends SynodError {
   readonly run: ExceptionRun;
 
-  constructor({ kind, message, hint, details, cause, stack = "" }: SynodError, run: ExceptionRun) {
-    super(kind, message, { hint, details, cause });
+  constructor({ kind, message, hint, details, warnings, cause, stack = "" }: SynodError, run: ExceptionRun) {
+    super(kind, message, { hint, details, warnings, cause });
     this.stack = stack;
     this.run = run;
   }

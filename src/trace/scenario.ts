@@ -7,6 +7,7 @@ import { printable } from "../base/printable.ts";
 import { shorterForms } from "../base/shortened.ts";
 import { baseOf } from "../define/configuration.ts";
 import { newTally, requireNoCutOff, tallying } from "../define/continuations.ts";
+import { emitDeferredWork } from "../define/deferred-reports.ts";
 import { type Event, sameEvent } from "../define/event.ts";
 import { requireForm } from "../define/form.ts";
 import type { Built, Checkable } from "../define/model.ts";
@@ -62,6 +63,7 @@ export function scenario<State>(given: Built<State> | System<State>, text: strin
   requireForm("scenario(model(), text)", [given, text], ["an object", "a string"]);
   const system = "system" in given ? given.system : given;
   const run = replay(system.fresh(), initial, stepsIn(system, text, initial));
+  emitDeferredWork(system.deferred, "system" in given ? given.acceptWarnings : undefined);
   const { states, steps } = run;
   const seen = states.map((values) => stateOf(system, values));
   const played = { steps, states: seen, end: seen.at(-1) as State, onwards: begunAt(system, states.at(-1) ?? []) };

@@ -5,6 +5,7 @@ import { Abandoned } from "../../base/long-work.ts";
 import { during } from "../../base/running.ts";
 import { reasonOf, SynodError } from "../../errors.ts";
 import { restoreSnapshot, watchedBytes } from "../bytes.ts";
+import type { DeferredWork } from "../deferred/deferred-work.ts";
 import { hintOnFreezing } from "../frozen-drafts.ts";
 import { quoteFalsyAssertion, withoutAssertParsing } from "./node-assert.ts";
 import { withPlainClones } from "./structured-clone.ts";
@@ -21,6 +22,8 @@ interface Blame {
   readonly frozen?: string;
   /** The hint for a mutation, or a function that works it out. */
   readonly hint?: string | (() => string);
+  /** Receives the timers and callbacks that the function leaves behind. */
+  readonly deferred?: DeferredWork | undefined;
 }
 
 /**
@@ -30,10 +33,16 @@ interface Blame {
 export function callUserCode<T>(
   what: string,
   run: () => T,
-  { thrown: kind = "reducerThrew", frozen = "frozen data", hint = "It must not change its arguments." }: Blame = {},
+  {
+    thrown: kind = "reducerThrew",
+    frozen = "frozen data",
+    hint = "It must not change its arguments.",
+    deferred,
+  }: Blame = {},
 ): T {
   try {
-    const returned = during(what, () => withModelGlobals(run));
+    const call = () => withModelGlobals(run);
+    const returned = deferred === undefined ? during(what, call) : deferred.during(what, call);
     if (restoreWatchedBytes()) throw new SynodError("mutation", `${what} changes stored bytes`, { hint: COPY_BYTES });
     return requireFinished(what, returned);
   } catch (thrown) {

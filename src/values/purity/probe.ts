@@ -2,10 +2,12 @@
  * During a probe, a handler may get a message that no run would give it, so even a correct one may complain or loop
  * forever. Its console is silenced, and a timeout stops it.
  */
+
 import { Console } from "node:console";
 import { Writable } from "node:stream";
 import { type Context, createContext, Script } from "node:vm";
 import { during } from "../../base/running.ts";
+import { watchSilently } from "../deferred/watch.ts";
 import { withModelGlobals } from "./call.ts";
 
 /** About a thousand times what a batch of probes needs. With much more, a loop that allocates could fill the heap. */
@@ -28,9 +30,11 @@ export function asProbe(makeProbes: () => void): "finished" | "timed out" {
   isActive = true;
   context.makeProbes = makeProbes;
   try {
-    // A timeout skips the `finally` blocks within the script, so these two restore what a call of user code changes.
+    // A timeout skips the `finally` blocks within the script, so these three restore what a call of user code changes.
     during("a probe step", () =>
-      withModelGlobals(() => script.runInContext(context, { timeout: TIMEOUT_MS, displayErrors: false })),
+      watchSilently(() =>
+        withModelGlobals(() => script.runInContext(context, { timeout: TIMEOUT_MS, displayErrors: false })),
+      ),
     );
     return "finished";
   } catch (thrown) {

@@ -1,0 +1,45 @@
+/**
+ * Watches the fake timers of Vitest, Jest and Sinon, which Node knows nothing about. Their global functions call the
+ * methods of one `clock`. The timers stay pending, since the test decides whether they ever fire.
+ */
+import type { WorkKind } from "./resources.ts";
+
+type Method = (...given: unknown[]) => unknown;
+
+export interface FakeClock {
+  readonly timers?: Map<number, unknown> | Readonly<Record<number, unknown>>;
+  readonly jobs?: readonly unknown[];
+}
+
+/** `running` is the fake function, above which the stack has the caller. */
+type Notice = (kind: WorkKind, running: Method, isPending: () => boolean) => void;
+
+const TIMERS = ["setTimeout", "setInterval", "setImmediate", "requestAnimationFrame", "requestIdleCallback"];
+
+export const findFakeClock = (): FakeClock | undefined => (globalThis.setTimeout as { clock?: FakeClock })?.clock;
+
+/** Returns the function that restores the clock. */
+export function watchFakeClock(clock: FakeClock, notice: Notice): () => void {
+  const methods = clock as Record<string, Method | undefined>;
+  const originals = [...TIMERS, "nextTick", "queueMicrotask"].flatMap((name) => {
+    const original = methods[name];
+    const fake: unknown = Reflect.get(name === "nextTick" ? process : globalThis, name);
+    if (original === undefined || Object(fake).clock !== clock) return [];
+    methods[name] = (...given) => {
+      const handle = original.apply(clock, given);
+      if (TIMERS.includes(name)) notice("timer", fake as Method, () => hasTimer(clock, Number(handle)));
+      else notice("callback", fake as Method, () => clock.jobs?.length !== 0);
+      return handle;
+    };
+    return [[name, original] as const];
+  });
+  return () => {
+    for (const [name, original] of originals) methods[name] = original;
+  };
+}
+
+/** If the clock is of an unknown form, a needless warning is better than none. */
+function hasTimer({ timers }: FakeClock, id: number): boolean {
+  if (timers === undefined || Number.isNaN(id)) return true;
+  return timers instanceof Map ? timers.has(id) : id in timers;
+}

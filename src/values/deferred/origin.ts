@@ -1,0 +1,116 @@
+/**
+ * Finds the line that has deferred some work, and gives it a label for `acceptWarnings`. The label contains hashes of
+ * source text instead of line numbers, so it survives edits elsewhere in the file, but never moves to another call.
+ */
+import { basename, isAbsolute, sep } from "node:path";
+import { hashOfText } from "../../base/hash.ts";
+import { memoised } from "../../base/memo.ts";
+import { isAuthored, isSynodFile, placeOf, type Site, sitesIn } from "../../base/site.ts";
+import { textIn } from "../../base/text-in.ts";
+import { unlessThrown } from "../../base/unless-thrown.ts";
+
+export interface Origin {
+  /** The line, and the user's line behind it if it is in a package. */
+  readonly place: string;
+  readonly file: string;
+  /** The hashes of the call, and of the calls that lead to it, if there are any. */
+  readonly call: string;
+  readonly callers: string | undefined;
+}
+
+type Callable = (...given: never) => unknown;
+
+const UNKNOWN: Origin = { place: "an unknown line", file: "unknown", call: "0000", callers: undefined };
+
+/** The user's code may be this many frames away from the call. */
+const MOST_FRAMES = 100;
+/** The limit on the stacks that a thread remembers. */
+const MOST_STACKS = 1000;
+
+/** Printing, cloning and loading defer some work of Node's own, which is no part of the model. */
+const HOUSEKEEPING =
+  /^node:internal\/(?:console|modules|bootstrap\/switches|process\/(?:warning|worker_thread_only)|structured_clone)/;
+
+const origins = new Map<string, Origin | undefined>();
+
+/** Returns where a running function was called from, or undefined if that is not on behalf of the model. */
+export function findOrigin(running: Callable): Origin | undefined {
+  const frames = captureStack(running, (_, all) => all) as NodeJS.CallSite[] | undefined;
+  if (frames === undefined) return UNKNOWN;
+  let key = "";
+  for (const frame of frames) {
+    const file = frame.getFileName() ?? "";
+    if (HOUSEKEEPING.test(file)) return undefined;
+    // The frames below this one depend on the engine.
+    if (isSynodFile(file)) break;
+    if (isAbsolute(file) || file.startsWith("file:"))
+      key += `${file}:${frame.getLineNumber()}:${frame.getColumnNumber()} `;
+  }
+  if (key === "") return undefined;
+  if (origins.size >= MOST_STACKS) origins.clear();
+  // Only the application's own format has the source lines under a test runner.
+  return memoised(origins, key, () => describeOrigin(sitesIn(captureStack(running, Error.prepareStackTrace))));
+}
+
+/** Returns undefined if the application has frozen `Error`. */
+function captureStack(running: Callable, format: typeof Error.prepareStackTrace): unknown {
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  if (!Reflect.set(Error, "stackTraceLimit", MOST_FRAMES)) return undefined;
+  Error.prepareStackTrace = format;
+  try {
+    const holder: { stack?: unknown } = {};
+    Error.captureStackTrace(holder, running);
+    return holder.stack;
+  } finally {
+    Error.prepareStackTrace = prepareStackTrace;
+    Error.stackTraceLimit = stackTraceLimit;
+  }
+}
+
+const PACKAGES = `${sep}node_modules${sep}`;
+
+function describeOrigin(stack: readonly Site[]): Origin {
+  const end = stack.findIndex(({ file }) => isSynodFile(file));
+  const [site, ...below] = end < 0 ? stack : stack.slice(0, end);
+  if (site === undefined) return UNKNOWN;
+  // One function may defer work for several callers, of which only some are harmless.
+  const callers = below.filter(({ file }, at) => at === 0 || isAuthored(file));
+  const hashes = {
+    call: hashOf([quoteCall(site, MOST_LINES)]),
+    callers: callers.length === 0 ? undefined : hashOf(callers.map((each) => quoteCall(each, 1))),
+  };
+  if (isAuthored(site.file)) return { place: placeOf(site), file: basename(site.file), ...hashes };
+  const file = (site.file.split(PACKAGES).at(-1) as string).replaceAll(sep, "/");
+  const author = below.find((each) => isAuthored(each.file));
+  return { place: `${file}:${site.line}${author ? `, from ${placeOf(author)}` : ""}`, file, ...hashes };
+}
+
+/** Repeated texts are dropped, since the depth of a recursion must not matter. */
+function hashOf(texts: readonly string[]): string {
+  return (hashOfText([...new Set(texts)].join("\n")) >>> 16).toString(16).padStart(4, "0");
+}
+
+/** The limit on the lines of a call that its label depends on. */
+const MOST_LINES = 8;
+
+/** Returns the text of a call up to its closing parenthesis, and what tells it apart from equal texts in its file. */
+function quoteCall({ file, line, column }: Site, mostLines: number): string {
+  const lines = unlessThrown(() => textIn(file).split("\n")) ?? [];
+  const first = lines[line - 1];
+  if (first === undefined) return `${basename(file)}:${line}:${column}`;
+  const quoteFrom = (start: number) => {
+    let quote = "";
+    for (const each of lines.slice(start, start + mostLines)) {
+      quote += each.replaceAll(/\s/g, "");
+      if (quote.split("(").length <= quote.split(")").length) break;
+    }
+    return quote;
+  };
+  const quote = quoteFrom(line - 1);
+  const equalBefore = lines
+    .slice(0, line - 1)
+    .filter((each, at) => each.trim() === first.trim() && quoteFrom(at) === quote);
+  // Compilers disagree on the column of a call, but not on the parentheses before it.
+  const inLine = first.slice(0, column - 1).split("(").length;
+  return `${basename(file)} ${equalBefore.length} ${inLine} ${quote}`;
+}
