@@ -9,11 +9,11 @@ import {
   action,
   actorSystem,
   always,
-  bag,
   type Checkable,
   check,
   defineNode,
   defineObjectNode,
+  fifo,
   type ObjectContext,
   type System,
   simulate,
@@ -50,19 +50,19 @@ function plainModel(work: Work, more = {}, observers = {}): Checkable {
     actions: { add: adding(work) },
     ...more,
   });
-  return modelWith(actorSystem({ nodes: { node: [node] }, network: bag(), observers }));
+  return modelWith(actorSystem({ nodes: { node: [node] }, network: fifo(), observers }));
 }
 
 function objectModel(work: Work, more = {}): Checkable {
-  const node = defineObjectNode({
+  const node = defineObjectNode<Counter, Counter, never>({
     name: "node",
-    create: (_: ObjectContext) => ({ count: 0 }),
+    create: () => ({ count: 0 }),
     view: ({ count }) => ({ count }),
     on: {},
     actions: { add: adding(work) },
     ...more,
   });
-  return modelWith(actorSystem({ nodes: { node: [node] }, network: bag() }));
+  return modelWith(actorSystem({ nodes: { node: [node] }, network: fifo() }));
 }
 
 const labelsOf = async (model: Checkable) =>
@@ -84,7 +84,7 @@ describe.each([
     ["setInterval", () => setInterval(nothing)],
     ["setImmediate", () => setImmediate(nothing)],
     ["a promise of a timer", () => sleep(1)],
-    ["await", async (self) => void (self.count = await 7)],
+    ["await", async (self) => Object.assign(self, { count: await 7 })],
     ["then", () => Promise.resolve().then(nothing)],
     ["queueMicrotask", (self) => queueMicrotask(() => self.count++)],
     ["nextTick", () => process.nextTick(nothing)],
