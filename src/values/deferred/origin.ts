@@ -22,7 +22,8 @@ type Callable = (...given: never) => unknown;
 
 const UNKNOWN: Origin = { place: "an unknown line", file: "unknown", call: "0000", callers: undefined };
 
-/** The user's code may be this many frames away from the call. */
+/** A stack costs time for each frame, so a short one is tried first. */
+const USUAL_FRAMES = 16;
 const MOST_FRAMES = 100;
 /** The limit on the stacks that a thread remembers. */
 const MOST_STACKS = 1000;
@@ -35,27 +36,45 @@ const origins = new Map<string, Origin | undefined>();
 
 /** Returns where a running function was called from, or undefined if that is not on behalf of the model. */
 export function findOrigin(running: Callable): Origin | undefined {
-  const frames = captureStack(running, (_, all) => all) as NodeJS.CallSite[] | undefined;
-  if (frames === undefined) return UNKNOWN;
-  let key = "";
-  for (const frame of frames) {
-    const file = frame.getFileName() ?? "";
-    if (HOUSEKEEPING.test(file)) return undefined;
-    // The frames below this one depend on the engine.
-    if (isSynodFile(file)) break;
-    if (isAbsolute(file) || file.startsWith("file:"))
-      key += `${file}:${frame.getLineNumber()}:${frame.getColumnNumber()} `;
-  }
+  const key = findStackKey(running, USUAL_FRAMES);
+  if (key === undefined) return UNKNOWN;
   if (key === "") return undefined;
   if (origins.size >= MOST_STACKS) origins.clear();
   // Only the application's own format has the source lines under a test runner.
-  return memoised(origins, key, () => describeOrigin(sitesIn(captureStack(running, Error.prepareStackTrace))));
+  return memoised(origins, key, () =>
+    describeOrigin(sitesIn(captureStack(running, MOST_FRAMES, Error.prepareStackTrace))),
+  );
+}
+
+const keepFrames = (_: Error, frames: NodeJS.CallSite[]) => frames;
+
+/** Identifies the calls since Synod's own, below which they depend on the engine. It is empty for housekeeping. */
+function findStackKey(running: Callable, limit: number): string | undefined {
+  const frames = captureStack(running, limit, keepFrames);
+  if (!Array.isArray(frames)) return undefined;
+  let key = "";
+  for (const frame of frames as NodeJS.CallSite[]) {
+    const file = memoised(files, frame.getFileName() ?? "", classifyFile);
+    if (file === "housekeeping") return "";
+    if (file === "Synod") return key;
+    if (file !== "built in") key += `${file}:${frame.getPosition()} `;
+  }
+  return frames.length === limit && limit < MOST_FRAMES ? findStackKey(running, MOST_FRAMES) : key;
+}
+
+/** The files of the model and its packages have numbers, which keep the keys short. */
+const files = new Map<string, ReturnType<typeof classifyFile>>();
+
+function classifyFile(file: string): number | "housekeeping" | "Synod" | "built in" {
+  if (HOUSEKEEPING.test(file)) return "housekeeping";
+  if (isSynodFile(file)) return "Synod";
+  return isAbsolute(file) || file.startsWith("file:") ? files.size : "built in";
 }
 
 /** Returns undefined if the application has frozen `Error`. */
-function captureStack(running: Callable, format: typeof Error.prepareStackTrace): unknown {
+function captureStack(running: Callable, limit: number, format: typeof Error.prepareStackTrace): unknown {
   const { prepareStackTrace, stackTraceLimit } = Error;
-  if (!Reflect.set(Error, "stackTraceLimit", MOST_FRAMES)) return undefined;
+  if (!Reflect.set(Error, "stackTraceLimit", limit)) return undefined;
   Error.prepareStackTrace = format;
   try {
     const holder: { stack?: unknown } = {};
