@@ -67,3 +67,6 @@ export function inputFor(event: Event, definition: AnyObjectNode, state: object)
       return undefined;
   }
 }
+
+export const nameOfCause = (cause: Cause): string =>
+  cause.kind === "deliver" ? cause.message.type : "name" in cause ? cause.name : cause.kind;

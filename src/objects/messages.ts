@@ -6,7 +6,7 @@ import { reasonOf, SynodError } from "../errors.ts";
 import { showValue } from "../trace/describe.ts";
 import { sameValue, type Value } from "../values/value.ts";
 import { briefly, type Contrast, contrastAt, findOtherOrder } from "./contrast.ts";
-import { type Cause, type History, type Input, inputsOf } from "./history.ts";
+import { type History, type Input, inputsOf, nameOfCause } from "./history.ts";
 import { keysOf, type Result } from "./result.ts";
 import type { Output, Stepper } from "./stepper.ts";
 
@@ -52,9 +52,6 @@ export function fieldDifference(a: object, b: object): string | undefined {
   const [first] = differingFields(a, b);
   return first && `${first.path} is ${first.own}, and then ${first.other}`;
 }
-
-export const nameOfCause = (cause: Cause): string =>
-  cause.kind === "deliver" ? cause.message.type : "name" in cause ? cause.name : cause.kind;
 
 /** Names the last steps of a history in one line. */
 export function stepsText(history: History): string {

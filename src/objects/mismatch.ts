@@ -2,8 +2,8 @@
 import { printable } from "../base/printable.ts";
 import type { SynodError } from "../errors.ts";
 import { requireReadOnlyView } from "./changing-view.ts";
-import { extended, type History, type Input, inputsOf } from "./history.ts";
-import { type Behaviour, fieldDifference, incompleteView, nameOfCause, stepsText } from "./messages.ts";
+import { extended, type History, type Input, inputsOf, nameOfCause } from "./history.ts";
+import { type Behaviour, fieldDifference, incompleteView, stepsText } from "./messages.ts";
 import { notDeterministic, requireRepeatable } from "./nondeterminism.ts";
 import { builtAfresh } from "./pool.ts";
 import { digestOfResult, keyOf, resultOf } from "./result.ts";

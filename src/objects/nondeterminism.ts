@@ -4,8 +4,8 @@ import { reasonOf, type SynodError } from "../errors.ts";
 import { findImpurity, hintOnObject } from "../values/purity/diagnosis.ts";
 import { sameValue } from "../values/value.ts";
 import { fakesOf } from "./fakes.ts";
-import { type History, type Input, inputsOf } from "./history.ts";
-import { Mismatch, nameOfCause } from "./messages.ts";
+import { type History, type Input, inputsOf, nameOfCause } from "./history.ts";
+import { Mismatch } from "./messages.ts";
 import { digestOfResult, keyOf, type Result, resultOf } from "./result.ts";
 import type { Live, Stepper } from "./stepper.ts";
 

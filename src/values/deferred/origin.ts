@@ -2,10 +2,10 @@
  * Finds the line that has deferred some work, and gives it a label for `acceptWarnings`. The label contains hashes of
  * source text instead of line numbers, so it survives edits elsewhere in the file, but never moves to another call.
  */
-import { basename, isAbsolute, sep } from "node:path";
+import { basename, sep } from "node:path";
 import { hashOfText } from "../../base/hash.ts";
 import { memoised } from "../../base/memo.ts";
-import { isAuthored, isSynodFile, placeOf, type Site, sitesIn } from "../../base/site.ts";
+import { isAuthored, isSynodFile, pathOf, placeOf, type Site, sitesIn } from "../../base/site.ts";
 import { textIn } from "../../base/text-in.ts";
 import { unlessThrown } from "../../base/unless-thrown.ts";
 
@@ -67,8 +67,9 @@ const files = new Map<string, ReturnType<typeof classifyFile>>();
 
 function classifyFile(file: string): number | "housekeeping" | "Synod" | "built in" {
   if (HOUSEKEEPING.test(file)) return "housekeeping";
-  if (isSynodFile(file)) return "Synod";
-  return isAbsolute(file) || file.startsWith("file:") ? files.size : "built in";
+  const path = pathOf(file);
+  if (path === undefined) return "built in";
+  return isSynodFile(path) ? "Synod" : files.size;
 }
 
 /** Returns undefined if the application has frozen `Error`. */
