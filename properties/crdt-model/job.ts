@@ -6,13 +6,8 @@ import type { CrdtModelOptions } from "./options.ts";
 import type { CrdtParameters, CrdtValues } from "./parameters.ts";
 
 /** Every order of inputs is another state, so the searches must be tiny. Most bugs are left to the random runs. */
-function createUsualJob({
-  receive,
-  save,
-  merge,
-  exactlyOnce,
-  edits,
-}: CrdtModelOptions): Configuration<CrdtParameters>[] {
+function createUsualJob(options: CrdtModelOptions): Configuration<CrdtParameters>[] {
+  const { receive, save, merge, exactlyOnce, edits, idle } = options;
   const usual = receive === undefined ? { snapshots: 1 } : {};
   const faults = { duplicates: exactlyOnce ? 0 : 1, reopens: save ? 1 : 0, snapshots: merge ? 1 : 0 };
   const searches = [
