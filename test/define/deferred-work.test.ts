@@ -16,6 +16,7 @@ import {
   fifo,
   type ObjectContext,
   type System,
+  scenario,
   simulate,
   transitionSystem,
 } from "synod";
@@ -206,15 +207,14 @@ test("accepting one timer accepts no other, even on the same line or through the
 });
 
 test("a late callback changes no object that is used again", async () => {
-  const spoil = (self: Counter) => queueMicrotask(() => (self.count = -5));
-  const create = () => {
-    const self = { count: 0 };
-    spoil(self);
-    return self;
-  };
-  const model = objectModel(nothing, { create });
+  function run(self: Counter) {
+    self.count++;
+    queueMicrotask(() => Object.assign(self, { count: -5 }));
+  }
+  const model = objectModel(nothing, { actions: { add: { ...adding(nothing), run } } });
+  scenario(model.system, "node 0 add");
   await nextTurn();
-  expect(await check(model)).toMatchObject({ verdict: "held", distinct: 4 });
+  expect(await check(model).catch((thrown) => thrown)).toMatchObject({ verdict: "held", distinct: 4 });
 });
 
 test("a vacuous result begins with the warning, and does not suggest `idle`", async () => {
