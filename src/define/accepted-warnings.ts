@@ -100,7 +100,7 @@ export function howToAccept({ namedWarnings = [] }: Warned): string | undefined 
   const entry = `acceptWarnings: { ${JSON.stringify(labelOf(first))}: "<why>" }`;
   // A field that stays empty is constant too, and has the better remedy.
   const empty = first.name === "constant-field" ? namedWarnings.find(({ name }) => name === "empty-field") : undefined;
-  return `${remedyFor(empty ?? first)} Only if it is harmless, return from build: ${entry}`;
+  return `${remedyFor(empty ?? first)} Only if it is harmless, return from build, or pass to a ready-made model: ${entry}`;
 }
 
 const WHERE = "Add a configuration that exercises the property; the option `where` can limit it to those.";
@@ -113,7 +113,7 @@ function remedyFor({ name, subject = "" }: NamedWarning): string {
       return `${WHERE} If it is meant to stay empty, give the property { mayBeEmpty: [${fields.join(", ")}] }.`;
     }
     case "deferred-work":
-      return "Do that work before the step returns, or make it a step of its own, in `timers` or `actions`.";
+      return "Do that work before the step returns, or make it a step of its own.";
     case "undefined-field":
     case "undefined-view":
       return `Correct the name or its use. If that is right, a${WHERE.slice(1)}`;

@@ -3,6 +3,14 @@ import { SynodError } from "../errors.ts";
 import type { DeferredWork } from "../values/deferred/deferred-work.ts";
 import { type Acceptances, triaged, warningsIn } from "./accepted-warnings.ts";
 import { emitWarnings } from "./fields.ts";
+import type { Property } from "./property.ts";
+import type { System } from "./system.ts";
+
+/** Lists the work of a system, and that of the specifications which its properties run. */
+export function listDeferredWork<State>(system: System<State>, properties: readonly Property<State>[]): DeferredWork[] {
+  const ofProperties = properties.map((property) => (property.kind === "step" ? property.deferred : undefined));
+  return [system.deferred, ...ofProperties].filter((work) => work !== undefined);
+}
 
 /**
  * Runs a check, and waits for the callbacks that its steps have left behind. Their error replaces the outcome. Any
@@ -10,11 +18,11 @@ import { emitWarnings } from "./fields.ts";
  */
 export async function awaitDeferredWork<Result>(
   run: () => Promise<Result>,
-  listWork: () => readonly (DeferredWork | undefined)[],
+  listWork: () => readonly DeferredWork[],
   acceptances: Acceptances | undefined,
 ): Promise<Result> {
   const [outcome] = await Promise.allSettled([run()]);
-  const all = [...new Set(listWork())].filter((each) => each !== undefined);
+  const all = [...new Set(listWork())];
   try {
     for (const work of all) await work.settle();
     if (outcome.status === "rejected") throw outcome.reason;

@@ -108,7 +108,8 @@ export function refines<View, Abstract extends object>(
 
   const companionsFor = (start: Start<View>) => companionsOf(start).map((each) => ({ ...each, definedAt }));
   const variables = abstract.variables.filter((each) => !constant.includes(each));
-  return noteCreated({ ...step(name, checkStep, about), definedAt, abstractionOf, companionsFor, variables });
+  const { deferred } = abstract.system;
+  return noteCreated({ ...step(name, checkStep, about), definedAt, abstractionOf, companionsFor, variables, deferred });
 }
 
 function rethrow(thrown: unknown): never {

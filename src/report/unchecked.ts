@@ -42,10 +42,14 @@ export function omissionTexts(result: Result): string[] {
 export function assumptionsOnObjects({ assumedViews = [], faked }: Result): string[] {
   const about = (roles: readonly string[] | undefined, text: string) =>
     roles?.length ? [`${text}: ${printable(roles.join(", "))}`] : [];
+  const { clock = [], random = [] } = faked ?? {};
+  const withBoth = clock.filter((role) => random.includes(role));
+  const withOne = (roles: readonly string[]) => roles.filter((role) => !withBoth.includes(role));
   return [
     ...about(assumedViews, "assumes that objects with equal views behave alike, as those compared did"),
-    ...about(faked?.clock, "covers only a clock that stands still until advanceClock moves it"),
-    ...about(faked?.random, "covers only one sequence of random numbers for each node"),
+    ...about(withBoth, "covers only a fake clock and one sequence of random numbers"),
+    ...about(withOne(clock), "covers only a fake clock"),
+    ...about(withOne(random), "covers only one sequence of random numbers"),
   ];
 }
 

@@ -61,7 +61,7 @@ export class Driver<State> {
   /** Whether a worker's heap has been nearly full. */
   isOutOfMemory = false;
   /** That of the last stretch in this thread. Each draw has its own. */
-  deferred: DeferredWork | undefined;
+  deferred: readonly DeferredWork[] = [];
   private readonly plan: Plan;
   private readonly properties: readonly string[];
   private readonly count: number;
@@ -143,7 +143,7 @@ export class Driver<State> {
   async playOrWait(): Promise<void> {
     if (this.pool?.inProgress.has(this.nth)) await this.wait();
     else if (!this.stretches.get(this.nth)?.hasEnded) playSlice(this.ownStretch());
-    await this.deferred?.settle();
+    for (const work of this.deferred) await work.settle();
   }
 
   /** Waits until a worker ends a stretch, but for at most one time slice. */
@@ -217,7 +217,7 @@ export class Driver<State> {
     const nth = isDelegated ? pool.next : this.nth;
     pool?.claim(nth);
     this.own = this.begin(nth);
-    this.deferred = this.own.deferred;
+    this.deferred = this.own.runner.checked.deferred;
     this.stretches.set(nth, this.own.stretch);
     return this.own;
   }
@@ -246,7 +246,7 @@ export async function joinStretches(find: (model: unknown) => Promise<Checkable>
       await new Promise(setImmediate);
     }
     executor.end();
-    await executor.deferred?.settle();
+    for (const work of executor.runner.checked.deferred) await work.settle();
     const last = stretch.runs.at(-1);
     // An exception cannot be sent to another thread, so the driver has to repeat the stretch.
     if (last?.end === "thrown") throw last.thrown;

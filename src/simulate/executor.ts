@@ -9,7 +9,6 @@ import { ignoringExceptionsIn } from "../define/ignoring-exceptions.ts";
 import { instanceOf } from "../define/instances.ts";
 import type { Checkable } from "../define/model.ts";
 import { nowAndThen } from "../engine/limits.ts";
-import type { DeferredWork } from "../values/deferred/deferred-work.ts";
 import type { RunEnd, Subject } from "./checking/checked-walk.ts";
 import { DrawRecorder } from "./draws/recorder.ts";
 import { DrawSequence } from "./draws/sequence.ts";
@@ -120,10 +119,6 @@ export class Executor<State> {
     this.runner = recorder.runnerFor(place);
   }
 
-  get deferred(): DeferredWork | undefined {
-    return this.runner.checked.walk.system.deferred;
-  }
-
   playRun(): void {
     const { stretch, runner } = this;
     const number = stretch.first + stretch.runs.length;
@@ -169,7 +164,7 @@ function play<State>(runner: Runner<State>, number: number): Run {
     steps: checked.steps - before.steps + simulated.steps,
     simulated,
     obstacle: wantsSimulator(runner) ? runner.obstacle : undefined,
-    warnings: [...(checked.walk.system.deferred?.warnings ?? []), ...simulatorTotals.warnings.splice(0)],
+    warnings: [...checked.deferred.flatMap((work) => work.warnings), ...simulatorTotals.warnings.splice(0)],
     hasStoppedProbes: checked.walk.hasStoppedProbes,
     depth: checked.walk.depth - checked.stutters,
     // Even a run in which nothing is enabled must make progress.

@@ -1,7 +1,9 @@
 // A step that leaves a timer or a callback behind gets a warning, and that work never affects the verdict.
-import { randomBytes } from "node:crypto";
-import { stat } from "node:fs";
+import { randomBytes, randomInt } from "node:crypto";
+import { once } from "node:events";
+import { createWriteStream, stat } from "node:fs";
 import { stat as statLater } from "node:fs/promises";
+import { devNull } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
 import fc from "fast-check";
@@ -15,6 +17,7 @@ import {
   defineObjectNode,
   fifo,
   type ObjectContext,
+  refines,
   type System,
   scenario,
   simulate,
@@ -181,6 +184,41 @@ test("guards, observers, views and the actions of a transition system are watche
     modelWith(transitionSystem<Counter>({ initial: { count: 0 }, actions: [add] })),
   ];
   for (const model of models) expect((await check(model)).warnings[0]).toMatch(WARNING);
+});
+
+test("under `fake`, a callback of node:crypto gets a warning", async () => {
+  for (const work of [() => randomBytes(4, nothing), () => randomInt(4, nothing)])
+    expect((await check(objectModel(work, { fake: ["random"] }))).warnings[0]).toMatch(WARNING);
+});
+
+test("a step may log to a file that is already open", async () => {
+  const log = createWriteStream(devNull);
+  await once(log, "ready");
+  expect(await labelsOf(plainModel(() => log.write("a line")))).toEqual([]);
+  await once(log.end(), "close");
+  expect(await labelsOf(plainModel(() => createWriteStream(devNull).end("a line")))).not.toEqual([]);
+});
+
+test("the specification of a refinement is watched", async () => {
+  function refining(work: () => unknown): Checkable {
+    const next = ({ count }: Counter) => (work() && count < 3 ? { count: count + 1 } : undefined);
+    const add = action<Counter, "count">({ name: "add", reads: ["count"], next });
+    const specification = transitionSystem<Counter>({ initial: { count: 0 }, actions: [add] });
+    const mapping = ({ nodes }: { nodes: { node: [Counter] } }) => ({ count: nodes.node[0].count });
+    return { ...plainModel(nothing), properties: [refines("counts", specification, mapping)] } as Checkable;
+  }
+  for (const run of [check, (model: Checkable) => simulate(model, { runs: 2, seed: 1 })]) {
+    expect((await run(refining(() => setTimeout(nothing)))).warnings[0]).toMatch(WARNING);
+    const failing = refining(() => Promise.resolve().then(() => JSON.parse("{")));
+    await expect(run(failing)).rejects.toMatchObject({ code: "SYN018" });
+  }
+});
+
+test("at any width, the label to accept is on one line", async () => {
+  const result = await check(plainModel(() => setTimeout(nothing)));
+  const label = `"deferred-work: ${result.namedWarnings?.[0]?.subject}"`;
+  for (let width = 80; width <= 100; width++)
+    expect(resultText({ result, replays: new Map() }, { ...PAGE, width, verbose: false })).toContain(label);
 });
 
 test("a timer that `dispose` clears was still left behind", async () => {

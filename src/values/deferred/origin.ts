@@ -34,8 +34,23 @@ const HOUSEKEEPING =
 
 const origins = new Map<string, Origin | undefined>();
 
+/** The function of Synod that is passing a call of the model on to Node. */
+let forwarder: Callable | undefined;
+
+/** Attributes the work that `run` defers to the caller of `running`. Otherwise it would count as Synod's own. */
+export function forwardCall<Result>(running: Callable, run: () => Result): Result {
+  const outer = forwarder;
+  forwarder ??= running;
+  try {
+    return run();
+  } finally {
+    forwarder = outer;
+  }
+}
+
 /** Returns where a running function was called from, or undefined if that is not on behalf of the model. */
-export function findOrigin(running: Callable): Origin | undefined {
+export function findOrigin(innermost: Callable): Origin | undefined {
+  const running = forwarder ?? innermost;
   const key = findStackKey(running, USUAL_FRAMES);
   if (key === undefined) return UNKNOWN;
   if (key === "") return undefined;
@@ -55,12 +70,16 @@ function findStackKey(running: Callable, limit: number): string | undefined {
   let key = "";
   for (const frame of frames as NodeJS.CallSite[]) {
     const file = memoised(files, frame.getFileName() ?? "", classifyFile);
-    if (file === "housekeeping") return "";
+    if (file === "housekeeping" || isWriteOfFileStream(frame)) return "";
     if (file === "Synod") return key;
     if (file !== "built in") key += `${file}:${frame.getPosition()} `;
   }
   return frames.length === limit && limit < MOST_FRAMES ? findStackKey(running, MOST_FRAMES) : key;
 }
+
+/** It counts as printing. Only an idle stream makes a request, and cancelling that would block it for good. */
+const isWriteOfFileStream = (frame: NodeJS.CallSite): boolean =>
+  frame.getFileName() === "node:internal/fs/streams" && /\b_writev?$/.test(frame.getFunctionName() ?? "");
 
 /** The files of the model and its packages have numbers, which keep the keys short. */
 const files = new Map<string, ReturnType<typeof classifyFile>>();

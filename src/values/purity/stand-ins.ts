@@ -5,6 +5,7 @@
 
 import { syncBuiltinESMExports } from "node:module";
 import { memoised } from "../../base/memo.ts";
+import { forwardCall } from "../deferred/origin.ts";
 import { type Callable, type ClockSource, DATE, type Draw, type RandomSource, type Source } from "./sources.ts";
 
 /** 400 days, 7 hours, 7 minutes and 7.007 seconds in milliseconds, chosen to change every field of a date. */
@@ -113,7 +114,8 @@ function isIdle({ kind }: Source): boolean {
 
 function trapsOfFunction(source: Source): ProxyHandler<Callable> {
   function apply(original: Callable, owner: unknown, given: unknown[]): unknown {
-    return readSource(source, original, apply, given, () => Reflect.apply(original, owner, given));
+    const call = () => Reflect.apply(original, owner, given);
+    return forwardCall(apply, () => readSource(source, original, apply, given, call));
   }
   // Without a trap, the stack has no frame of Synod between the original and its caller.
   return Object.defineProperty({}, "apply", { get: () => (isIdle(source) ? undefined : apply) });
@@ -192,7 +194,8 @@ let areExported = false;
 
 /**
  * Gives the installed stand-ins to named imports, such as `randomBytes` of node:crypto. That takes longer than a step,
- * so the imports keep them until the code that is running now has returned to the event loop.
+ * so the imports keep them until the code that is running now has returned to the event loop. Node can only update the
+ * imports of all its modules at once, so they also get any stub that a test has put there, until the next update.
  */
 export function exportStandIns(): void {
   if (areExported) return;

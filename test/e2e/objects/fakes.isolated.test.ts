@@ -101,8 +101,7 @@ describe("an object's own sources", () => {
     expect(await simulate(stored(), { runs: 200, seed: 1 })).toMatchObject({ verdict: "no-failure", faked });
     const command = ["dist/cli.cjs", "check", "test/e2e/objects/stored-sources.ts", "--strict"];
     expect(execFileSync(process.execPath, command, { encoding: "utf8" })).toContain(
-      "covers only a clock that stands still until advanceClock moves it: doc\n" +
-        "    covers only one sequence of random numbers for each node: doc",
+      "covers only a fake clock and one sequence of random numbers: doc\n",
     );
   });
 
