@@ -2,8 +2,9 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { actorSystem, always, bag, check, defineNode, defineObjectNode, scenario, simulate, violation } from "synod";
+import { crdtModel } from "synod/properties";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { briefSteps } from "../../../src/report/parts/brief-steps.ts";
 import { exceptionText } from "../../../src/report/parts/failure.ts";
@@ -70,6 +71,19 @@ describe("a step that throws", () => {
     const descend = createRequire(join(directory, "model.js"))("deep.cjs");
     const error = await errorOf(check(modelWith([objectNode({ actions: { edit: { run: () => descend(30) } } })])));
     expect(reportOf(error)).toMatch(/thrown at \S*deep\.cjs:2:\d+\n {4}called from \S*reports\.test\.ts:\d+/);
+  });
+
+  test("has no frame of Synod or of its ready-made models", async () => {
+    const model = crdtModel({
+      name: "refusing",
+      open: ({ send }) => ({ send }),
+      edits: { edit: ({ send }) => send("{") },
+      receive: (_, text) => JSON.parse(text),
+      read: () => 0,
+    });
+    const { run } = await errorOf(check(model()));
+    expect(run.thrownAt.map(({ file }) => basename(file))).toEqual(["reports.test.ts"]);
+    expect(run.thrownInPackage).toBeUndefined();
   });
 
   test("has a trace if it chooses from no options", async () => {
