@@ -2,7 +2,7 @@
 import { isBytes } from "../bytes.ts";
 import type { Value } from "../value.ts";
 import { agree, endOf, layOut, type Margins, type PlannedView } from "./memory.ts";
-import { partnerOf, type StatePath, type Trait, valueAt } from "./traits.ts";
+import { isKnownToBeWhole, partnerOf, type StatePath, type Trait, valueAt } from "./traits.ts";
 
 interface Member extends PlannedView {
   readonly place: StatePath;
@@ -27,7 +27,7 @@ export class RestoredViews {
       const members = this.groupAround({ bytes, place, start: 0 }).sort((a, b) => a.start - b.start);
       const [first] = members as [Member];
       const last = members.reduce((a, b) => (endOf(b) > endOf(a) ? b : a));
-      const margins = { before: this.marginAt(first.place, "before"), after: this.marginAt(last.place, "after") };
+      const margins = { before: this.marginAt(first, "before"), after: this.marginAt(last, "after") };
       const views = layOut(members as [Member], margins);
       for (const [at, member] of members.entries()) this.views.set(member.place, views[at] as Uint8Array);
     }
@@ -63,7 +63,8 @@ export class RestoredViews {
   }
 
   /** Returns the widest margin that a location has had on one side. */
-  private marginAt(place: StatePath, side: keyof Margins): number {
+  private marginAt({ place, bytes }: Member, side: keyof Margins): number {
+    if (isKnownToBeWhole(place, bytes)) return 0;
     const widthOf = (trait: Trait | undefined) => (trait?.kind === "offset" ? trait.margins[side] : 0);
     let widest: Trait | undefined;
     for (const trait of place.traits) if (widthOf(trait) > widthOf(widest) && this.isWanted(trait)) widest = trait;

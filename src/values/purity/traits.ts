@@ -7,8 +7,9 @@
  * at those locations, even if that state was reached by another path or now holds a fresh copy.
  */
 
+import { hashOfText } from "../../base/hash.ts";
 import { memoised } from "../../base/memo.ts";
-import { isBytes, isSnapshot } from "../bytes.ts";
+import { isBytes, isSnapshot, textOfBytes } from "../bytes.ts";
 import { canonicalText, deepCopy, sameValue, type Value } from "../value.ts";
 import { findOverlaps, type Margins, marginsOf, shareMemory } from "./memory.ts";
 import { largestCollectionIn } from "./orders.ts";
@@ -20,6 +21,8 @@ export interface StatePath {
   readonly key: Value;
   readonly children: Map<Value, StatePath>;
   readonly traits: Trait[];
+  /** By hash, the contents of the bytes that have been stored here. A content that has been both counts as a view. */
+  contents?: Map<number, "view" | "whole">;
 }
 
 type Detail =
@@ -41,6 +44,8 @@ const MOST_PLACES = 4096;
 const MOST_CONSTANTS = 4;
 /** The limit on the ways in which the bytes at one location are known to overlap with others. */
 const MOST_OVERLAPS = 64;
+/** The limit on the contents that are known at one location. Any other is taken for a view, if there has been one. */
+const MOST_CONTENTS = 64;
 
 /** A path into a state. Most routes never need to become a `StatePath`. */
 interface Route {
@@ -85,7 +90,12 @@ export class Traits {
     const visitBytes = (bytes: Uint8Array, other: Value, route: Route | undefined) => {
       if (!seen.has(bytes)) views.push({ bytes, route });
       const margins = marginsOf(bytes);
-      if (margins !== undefined) add(route, { kind: "offset", margins });
+      if (margins !== undefined) {
+        add(route, { kind: "offset", margins });
+        found.push(...noteView(this.placeOf(route), bytes));
+      }
+      // Bytes that the step has not changed are a copy of the audit's, which says nothing about the original.
+      else if (!sameValue(bytes, valueAlong(route, before))) noteContent(this.placeOf(route), bytes, "whole");
       const place = isBytes(other) && !isSnapshot(bytes) && shareMemory(bytes, other) && this.placeOf(route);
       if (place) this.onReused?.(by, place, bytes);
     };
@@ -135,6 +145,27 @@ export class Traits {
 function placeIn(parent: StatePath | undefined, key: Value): StatePath {
   return { parent, key, children: new Map(), traits: [] };
 }
+
+/** Returns the traits that have not been restored for this content so far, because it was known to be whole. */
+function noteView(place: StatePath | undefined, bytes: Uint8Array): Trait[] {
+  const withheld = place && isKnownToBeWhole(place, bytes) ? place.traits.filter(({ kind }) => kind === "offset") : [];
+  noteContent(place, bytes, "view");
+  return withheld;
+}
+
+function noteContent(place: StatePath | undefined, bytes: Uint8Array, kind: "view" | "whole"): void {
+  if (place === undefined) return;
+  place.contents ??= new Map();
+  const key = hashOfContent(bytes);
+  const known = place.contents.get(key);
+  if (known === undefined ? place.contents.size < MOST_CONTENTS : kind === "view") place.contents.set(key, kind);
+}
+
+/** Returns whether steps have stored this content at a location, but never as a view. */
+export const isKnownToBeWhole = ({ contents }: StatePath, bytes: Uint8Array): boolean =>
+  contents?.get(hashOfContent(bytes)) === "whole";
+
+const hashOfContent = (bytes: Uint8Array): number => hashOfText(textOfBytes(bytes));
 
 function isNewAt(place: StatePath, detail: Detail): boolean {
   const known = place.traits.filter(({ kind }) => kind === detail.kind);

@@ -161,7 +161,8 @@ describe.each(Object.entries(ENGINES))("with the %s engine", (_, run) => {
   });
 
   test("a view is noticed after an equal message has been delivered", async () => {
-    expect(await warningsOf(framesModel("a node", ignoresOffset, whole, whole, view))).toEqual(only(/byte-offset/));
+    for (const reader of ["a node", "a node, in a later step"] as const)
+      expect(await warningsOf(framesModel(reader, ignoresOffset, whole, whole, view))).toEqual(only(/byte-offset/));
   });
 
   test("a result that the next step overwrites gets a warning", async () => {
@@ -206,6 +207,24 @@ test.each<[string, (self: Signer, step: number) => unknown]>([
   ],
 ])("%s get no warning", async (_, sign) => {
   expect(await warningsOf(signerModel(sign))).toEqual([]);
+});
+
+describe("a field that holds first one kind of bytes and then another", () => {
+  const modelFor = (...bodies: (() => Uint8Array)[]) =>
+    signerModel((self, step) => {
+      const body = bodies[step - 1];
+      if (body === undefined) self.results = [Uint8Array.of(ignoresOffset(self.scratch))];
+      else self.scratch = body();
+    });
+  const other = () => Uint8Array.of(8);
+
+  test("gets no warning if only whole bytes are read from their start", async () => {
+    expect(await warningsOf(modelFor(view, other))).toEqual([]);
+  });
+
+  test.each([other, whole])("gets one if a view is read after %o bytes", async (first) => {
+    expect(await warningsOf(modelFor(first, view))).toEqual([expect.stringContaining("[byte-offset: ")]);
+  });
 });
 
 test("a view keeps its alignment", async () => {
