@@ -86,6 +86,13 @@ test.each([1, 2, 3])("a view that is incomplete only in long lists is refused wi
   await expect(simulate(drawnOf({ drop }), { seed, runs: 60 })).rejects.toMatchObject({ code: "SYN042" });
 });
 
+test.each<[string, string, number, (items: number[]) => unknown]>([
+  ["an impure step", "SYN013", 1, (items) => items.sort().splice(Math.floor(Math.random() * items.length), 1)],
+  ["an incomplete view", "SYN042", 4, (items) => items.pop()],
+])("%s gets %s even in a job of %i runs", async (_, code, runs, drop) => {
+  await expect(simulate(drawnOf({ drop }), { seed: 1, runs })).rejects.toMatchObject({ code });
+});
+
 test("the simulator sees a violation that the next step undoes", async () => {
   const isForbidden = ({ items }: View) => items.length === 1;
   const { verdict, inPlace } = await simulate(createModel({ isForbidden })(), { seed: 1, runs: 1 });
