@@ -4,6 +4,7 @@ import {
   bag,
   defineModel,
   defineObjectNode,
+  type Failure,
   integer,
   type ObjectContext,
   shrink,
@@ -77,8 +78,8 @@ const drawnOf = (behaviour: Behaviour) => createModel(behaviour).configured("dra
 
 test("nearly all steps of objects are simulated, and some runs are checked", async () => {
   const { steps, inPlace } = await simulate(drawnOf({}), { seed: 1, runs: 16 });
-  expect(inPlace!.steps / steps).toBeGreaterThan(0.9);
-  expect(inPlace!.steps).toBeLessThan(steps);
+  expect(Number(inPlace?.steps) / steps).toBeGreaterThan(0.9);
+  expect(inPlace?.steps).toBeLessThan(steps);
 });
 
 test.each([1, 2, 3])("a view that is incomplete only in long lists is refused with seed %i", async (seed) => {
@@ -105,7 +106,7 @@ test("shrinking takes few steps of objects, although their search could not fini
   const model = createModel({ isForbidden: ({ items }) => items.length > 5, onStep: () => steps++ })();
   const { failures } = await simulate(model, { seed: 1, runs: 4 });
   steps = 0;
-  const shrunk = await shrink(model, failures[0]!.counterexample);
+  const shrunk = await shrink(model, failures[0]?.counterexample as Failure);
   expect(shrunk?.steps).toHaveLength(8);
   expect(steps).toBeLessThan(6000);
 });
