@@ -72,7 +72,7 @@ const HIDDEN = {
 function defineReplica(options: CrdtModelOptions, values: CrdtValues, index: number) {
   const { edits, receive, save, merge, dispose } = options;
   const mostEdits = index < values.replicas - values.passive ? values.edits : 0;
-  const isLazy = index < values.lazy;
+  const { lazy: isLazy } = values;
   const editActions = Object.keys(edits).map((name) => {
     return [name, { enabled: (view: ReplicaView) => view.edits < mostEdits, run: (self: Replica) => self.edit(name) }];
   });

@@ -9,12 +9,13 @@ import type { CrdtParameters, CrdtValues } from "./parameters.ts";
 function createUsualJob(options: CrdtModelOptions): Configuration<CrdtParameters>[] {
   const { receive, save, merge, exactlyOnce, edits, idle } = options;
   const usual = receive === undefined ? { snapshots: 1 } : {};
-  const faults = { duplicates: exactlyOnce ? 0 : 1, reopens: save ? 1 : 0, snapshots: merge ? 1 : 0 };
+  const ofOne = { ...usual, passive: 1 };
   const searches = [
     { name: "", about: "One edit each.", set: usual },
-    { name: "sequence", about: "Two edits of one replica.", set: { ...usual, passive: 1, edits: 2 } },
-    { name: "faults", about: "One edit, with each kind of fault.", set: { passive: 1, ...faults } },
-  ];
+    !exactlyOnce && { name: "duplicated", about: "One edit and a duplicate.", set: { ...ofOne, duplicates: 1 } },
+    !!save && { name: "reopened", about: "One edit, and reopening.", set: { ...ofOne, reopens: 1 } },
+    !!(merge && receive) && { name: "merged", about: "One edit, and snapshots.", set: { ...ofOne, snapshots: 1 } },
+  ].filter((each) => each !== false);
   const drawn = {
     name: "drawn",
     about: "Drawn sizes and faults.",
@@ -22,14 +23,13 @@ function createUsualJob(options: CrdtModelOptions): Configuration<CrdtParameters
     exercises: Object.keys(edits)
       .map((name) => `replica: ${name}`)
       .filter((action) => !idle?.includes(action)),
-    where: ({ lazy, replicas }: CrdtValues) => lazy <= replicas,
     draw: {
       replicas: [2, 2, 3, 3, 3, 4],
-      edits: [2, 3, 4, 4, 6, 10],
-      lazy: [0, 1, 2, 2, 3, 4],
+      edits: [2, 2, 3, 3, 3, 4, 4, 8],
+      lazy: [false, true, true],
       ...(!exactlyOnce && { duplicates: [0, 1, 3] }),
-      ...(save && { reopens: [0, 1, 2] }),
-      ...(merge && { snapshots: receive ? [0, 1, 2, 4] : [2, 4, 8] }),
+      ...(save && { reopens: [0, 0, 1, 2] }),
+      ...(merge && { snapshots: receive ? [0, 2, 2, 4] : [2, 4, 8] }),
     },
   };
   return [...searches, drawn];
@@ -54,7 +54,7 @@ export function listOmissions({ save, merge, receive, order }: CrdtModelOptions,
     duplicates === 0 && "duplicates",
     (save === undefined || reopens === 0) && "reopening",
     (merge === undefined || snapshots === 0) && "snapshots",
-    lazy === 0 && "several changes between two reads",
+    !lazy && "several changes between two reads",
   ].filter((each) => each !== false);
 }
 

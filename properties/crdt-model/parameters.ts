@@ -1,6 +1,6 @@
 /** The parameters of `crdtModel`. */
 
-import { grouped, integer, type Values } from "synod";
+import { flag, grouped, integer, type Values } from "synod";
 
 export const crdtParameters = grouped({
   sizes: {
@@ -12,7 +12,7 @@ export const crdtParameters = grouped({
     duplicates: integer({ default: 0, about: "how many messages may be duplicated" }),
     reopens: integer({ default: 0, max: 99, about: "how often each replica may be saved and opened again" }),
     snapshots: integer({ default: 0, about: "how many snapshots each replica may send" }),
-    lazy: integer({ default: 0, max: 4, about: "how many replicas read only now and then, instead of in every step" }),
+    lazy: flag({ default: false, about: "replicas read only now and then, instead of in every step" }),
   },
 });
 

@@ -64,8 +64,8 @@ function removeIfPresent(letters: Letters, operation: Operation) {
 
 test("a correct CRDT passes every part of its job", async () => {
   const model = modelWith({});
-  expect(model.configurations.map(({ name }) => name)).toEqual(["", "sequence", "faults", "drawn"]);
-  for (const name of ["", "sequence", "faults"])
+  expect(model.configurations.map(({ name }) => name)).toEqual(["", "duplicated", "reopened", "merged", "drawn"]);
+  for (const name of ["", "duplicated", "reopened", "merged"])
     expect(await check(model.configured(name))).toMatchObject({ verdict: "held", warnings: [] });
   expect(await simulate(model.configured("drawn"), { seed: 1, runs: 2 })).toMatchObject({ warnings: [] });
 });
@@ -125,7 +125,7 @@ test("a stale cache is a violation, if a replica does not read in every step", a
     return letters.cached;
   }
   expect(await outcomeOf({ read }, { passive: 1, edits: 3 })).toBe("held");
-  expect(await outcomeOf({ read }, { passive: 1, edits: 3, lazy: 1 })).toBe("converges");
+  expect(await outcomeOf({ read }, { passive: 1, edits: 3, lazy: true })).toBe("converges");
 });
 
 test("a state-based CRDT needs no `receive`", async () => {
@@ -268,7 +268,7 @@ describe("the command", () => {
   afterAll(() => project.remove());
 
   test("shows edits, choices and values, and nothing of the machinery", async () => {
-    const { code, text } = await project.synod("check", "list.ts/sequence");
+    const { code, text } = await project.synod("check", "list.ts", "--set", "passive=1", "--set", "edits=2");
     expect(code).toBe(1);
     expect(text.split("\n").filter((line) => /^ +\d+ {2}|same updates/.test(line))).toMatchInlineSnapshot(`
       [
