@@ -3,7 +3,16 @@
 import { relative, resolve, sep } from "node:path";
 import { packageManagerOf } from "../base/package-manager.ts";
 import { quoted } from "../base/shell.ts";
-import { definingSites, isAuthored, isOwnFile, PACKAGE, type Site, type Sites, shippedFile } from "../base/site.ts";
+import {
+  definingSites,
+  isAuthored,
+  isOfSynod,
+  isOwnFile,
+  PACKAGE,
+  type Site,
+  type Sites,
+  shippedFile,
+} from "../base/site.ts";
 import { baseOf } from "../define/configuration.ts";
 import { type Checkable, listAddedNames } from "../define/model.ts";
 import { reasonOf } from "../errors.ts";
@@ -144,13 +153,21 @@ function filesOf(model: Checkable, violated: string, test: RunningTest): Files |
   const extended = property?.isAdded ? moduleOf(addedAt, test) : undefined;
   if (extended !== undefined) return { file: extended };
   // A bare system, or an object that does not come from `defineModel`, has no definition.
-  if (definedAt === undefined || isMadeByTest(definedAt(), test)) return "model";
-  const [definition] = definedAt();
+  if (definedAt === undefined) return "model";
+  const stack = skipReadyMadeModel(definedAt());
+  if (isMadeByTest(stack, test)) return "model";
+  const [definition] = stack;
   const isShipped = definition?.file.startsWith(PACKAGE);
   const file = placeOf(definition) ?? (isShipped ? shippedFile(process.cwd(), baseOf(name)) : undefined);
   if (!property?.isAdded) return { file };
   const own = moduleOf(property.definedAt, test);
   return own === undefined ? "property" : { file, with: [own] };
+}
+
+/** A function such as `crdtModel` defines the model on behalf of its caller. */
+function skipReadyMadeModel(stack: readonly Site[]): readonly Site[] {
+  const caller = stack.findIndex((site) => !isOfSynod(() => [site]));
+  return stack.slice(Math.max(0, caller));
 }
 
 /** Returns whether a command that loads the model's definition would get another system, or not find it. */
