@@ -7,7 +7,7 @@ import { reasonOf, SynodError } from "../../errors.ts";
 import { restoreSnapshot, watchedBytes } from "../bytes.ts";
 import type { DeferredWork } from "../deferred/deferred-work.ts";
 import { hintOnFreezing } from "../frozen-drafts.ts";
-import { quoteFalsyAssertion, withoutAssertParsing } from "./node-assert.ts";
+import { rewordAssertion, withoutAssertParsing } from "./node-assert.ts";
 import { withPlainClones } from "./structured-clone.ts";
 
 /** Matches V8's messages for mutating a frozen object, and the message in freeze.ts for a frozen Map or Set. */
@@ -48,7 +48,7 @@ export function callUserCode<T>(
   } catch (thrown) {
     restoreWatchedBytes();
     if (thrown instanceof SynodError || thrown instanceof Abandoned) throw thrown;
-    quoteFalsyAssertion(thrown);
+    rewordAssertion(thrown);
     const reason = reasonOf(thrown);
     // The message is the only way to tell that a TypeError came from mutating a frozen object.
     if (thrown instanceof TypeError && MUTATION.test(thrown.message))

@@ -49,9 +49,17 @@ export function describeFalsyAssertion(thrown: unknown): string | undefined {
   return `assertion failed: ${unlessThrown(() => quoteCall(stack)) ?? inspect(actual)}`;
 }
 
-/** Puts that message in the exception itself, from which reports take their reason. */
-export function quoteFalsyAssertion(thrown: unknown): void {
-  const message = describeFalsyAssertion(thrown);
+/** Node puts the values of a failed comparison in a diff of several lines, but reports show only one. */
+function describeComparison(thrown: unknown): string | undefined {
+  const { generatedMessage, operator, expected, actual } = Object(thrown) as Record<string, unknown>;
+  if (generatedMessage !== true || !/^(strict|deep|deepStrict)Equal$/.test(`${operator}`)) return undefined;
+  const show = (value: unknown) => inspect(value, { depth: 4, breakLength: Number.POSITIVE_INFINITY, compact: true });
+  return unlessThrown(() => `assertion failed: ${show(actual)} instead of ${show(expected)}`);
+}
+
+/** Puts a message of one line in a failed assertion itself, from which reports take their reason. */
+export function rewordAssertion(thrown: unknown): void {
+  const message = describeFalsyAssertion(thrown) ?? describeComparison(thrown);
   if (message !== undefined) Reflect.set(thrown as object, "message", message);
 }
 
