@@ -1,60 +1,82 @@
 /**
  * Turns updates and saved documents into strings, and back. As plain values they would lose the order of their keys,
- * which Synod ignores but libraries use. A string also costs nothing to copy. `v8.serialize` would not do, since it may
- * give equal values different bytes, and silently strips the class of an instance.
+ * which Synod ignores but libraries use. `v8.serialize` would not do, since it may give equal values different bytes,
+ * and silently strips the class of an instance.
  */
 
 import { Buffer } from "node:buffer";
 import { types } from "node:util";
 import { SynodError } from "synod";
 
-/** JSON's own values stand for themselves, apart from arrays and objects. */
-type Encoded = null | boolean | number | string | readonly [tag: keyof typeof DECODERS, ...parts: Encoded[]];
+/** The strings are JSON. An object with the key `$` stands for a value that JSON lacks. */
+interface Tagged {
+  readonly $: readonly [tag: keyof typeof DECODERS, ...parts: unknown[]];
+}
+
+const tag = (...$: Tagged["$"]): Tagged => ({ $ });
 
 /** Anything deeper is taken for a cycle. */
 const MOST_LEVELS = 200;
 
 /** Throws SYN012 for anything that could not be sent or stored. `what` begins that sentence, as in `save returns`. */
 export function encode(what: string, whole: unknown): string {
-  function visit(value: unknown, level: number): Encoded {
-    if (value === undefined) return ["undefined"];
+  const path: (string | number)[] = [];
+
+  function visit(value: unknown): unknown {
+    if (value === undefined) return tag("undefined");
     if (value === null || typeof value === "string" || typeof value === "boolean") return value;
-    if (typeof value === "number") return Number.isFinite(value) ? value : ["number", `${value}`];
-    if (typeof value === "bigint") return ["bigint", `${value}`];
+    if (typeof value === "number") return Number.isFinite(value) ? value : tag("number", `${value}`);
+    if (typeof value === "bigint") return tag("bigint", `${value}`);
     if (typeof value !== "object") throw refuse(`a ${typeof value}`);
-    if (level > MOST_LEVELS) throw refuse("a cycle");
-    const visitAll = (parts: Iterable<unknown>) => Array.from(parts, (part) => visit(part, level + 1));
-    if (Array.isArray(value)) return ["array", ...visitAll(value)];
-    if (types.isUint8Array(value)) return [Buffer.isBuffer(value) ? "buffer" : "bytes", textOfBytes(value)];
-    if (isPlainObject(value)) return ["object", ...visitAll(Object.entries(value).flat())];
-    if (types.isMap(value)) return ["map", ...visitAll([...value].flat())];
-    if (types.isSet(value)) return ["set", ...visitAll(value)];
-    if (types.isDate(value)) return ["date", ...visitAll([value.getTime()])];
-    if (types.isArrayBuffer(value)) return ["arrayBuffer", textOfBytes(new Uint8Array(value))];
+    if (path.length > MOST_LEVELS) throw refuse("a cycle");
+    if (Array.isArray(value)) return Array.from(value, visitPart);
+    if (types.isUint8Array(value)) return tag(Buffer.isBuffer(value) ? "buffer" : "bytes", textOfBytes(value));
+    if (isPlainObject(value)) {
+      const entries = Object.entries(value).map(([key, part]) => [key, visitPart(part, key)]);
+      return Object.hasOwn(value, "$") ? tag("object", ...entries) : Object.fromEntries(entries);
+    }
+    if (types.isMap(value)) return tag("map", ...Array.from(value, visitPart));
+    if (types.isSet(value)) return tag("set", ...Array.from(value, visitPart));
+    if (types.isDate(value)) return tag("date", visit(value.getTime()));
+    if (types.isArrayBuffer(value)) return tag("arrayBuffer", textOfBytes(new Uint8Array(value)));
     throw refuse(`an instance of ${Reflect.get(value, Symbol.toStringTag) ?? value.constructor?.name}`);
   }
-  const refuse = (part: string) =>
-    new SynodError("notAValue", `${what} ${part}, which cannot be copied`, {
+
+  function visitPart(part: unknown, key: string | number): unknown {
+    path.push(key);
+    const encoded = visit(part);
+    path.pop();
+    return encoded;
+  }
+
+  function refuse(part: string): SynodError {
+    const place = path.length === 0 ? "" : ` in the field ${path.slice(0, 6).join(".")}`;
+    return new SynodError("notAValue", `${what} ${part}${place}, which cannot be copied`, {
       hint: "Convert it to bytes or plain data, as you would for a network, a disk or a screen.",
     });
-  return JSON.stringify(visit(whole, 0));
+  }
+
+  return JSON.stringify(visit(whole));
 }
 
 export const decode = (text: string): unknown => restore(JSON.parse(text));
 
-function restore(encoded: Encoded): unknown {
+function restore(encoded: unknown): unknown {
   if (typeof encoded !== "object" || encoded === null) return encoded;
-  const [tag, ...parts] = encoded;
-  return DECODERS[tag](parts.map(restore));
+  if (Array.isArray(encoded)) return encoded.map(restore);
+  if (!("$" in encoded)) return Object.fromEntries(Object.entries(encoded).map(([key, part]) => [key, restore(part)]));
+  const [name, ...parts] = (encoded as Tagged).$;
+  return DECODERS[name](parts.map(restore));
 }
+
+type Entries = [key: string, value: unknown][];
 
 const DECODERS = {
   undefined: () => undefined,
   number: ([text]) => Number(text),
   bigint: ([text]) => BigInt(`${text}`),
-  array: (items) => items,
-  object: (parts) => Object.fromEntries(pairUp(parts)),
-  map: (parts) => new Map(pairUp(parts)),
+  object: (entries) => Object.fromEntries(entries as Entries),
+  map: (entries) => new Map(entries as Entries),
   set: (items) => new Set(items),
   date: ([time]) => new Date(Number(time)),
   bytes: ([text]) => bytesOfText(`${text}`),
@@ -68,11 +90,8 @@ function isPlainObject(value: object): boolean {
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-const pairUp = (parts: readonly unknown[]): [unknown, unknown][] =>
-  Array.from({ length: parts.length / 2 }, (_, at) => [parts[2 * at], parts[2 * at + 1]]);
-
 const textOfBytes = ({ buffer, byteOffset, byteLength }: Uint8Array): string =>
   Buffer.from(buffer, byteOffset, byteLength).toString("base64");
 
-/** A Buffer would share its memory with others, whose contents differ from run to run. */
+/** The bytes get memory of their own, as after a network. A Buffer's pool differs from run to run. */
 const bytesOfText = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, "base64"));

@@ -1,8 +1,7 @@
 /** A ready-made model around any CRDT: its replicas, its faults, its properties and its job. */
 
-import { actorSystem, bag, defineModel, defineObjectNode, type Model } from "synod";
-import { isObject } from "../shared/options.ts";
-import { createJob, listOmissions, searchLimitOf } from "./job.ts";
+import { type Address, actorSystem, bag, defineModel, defineObjectNode, type Model } from "synod";
+import { createJob, listOmissions, listRequiredEdits, searchLimitOf } from "./job.ts";
 import { type CrdtModelOptions, STEPS, validateOptions } from "./options.ts";
 import { type CrdtParameters, type CrdtValues, crdtParameters } from "./parameters.ts";
 import { createProperties, type RecordedReading, readings } from "./readings.ts";
@@ -18,7 +17,7 @@ export interface CrdtState<Reading> {
 /**
  * Returns a model that checks whether the replicas of a CRDT converge. `synod check` makes small searches, and random
  * runs with reordering, duplicates, reopening and snapshots. Each replica has a clock and random numbers of its own.
- * Its clock moves by a millisecond after each edit and each opening.
+ * Its clock moves by the parameter `interval` after each edit, and by a millisecond after each opening.
  *
  * @example
  * crdtModel({
@@ -49,11 +48,10 @@ function build(options: CrdtModelOptions, values: CrdtValues) {
     network: bag({ noop: "leave" }),
     faults: { duplication: values.duplicates },
     observers: { readings },
-    show: (value) => (isReading(value) ? { value: value.value } : undefined),
   });
   return {
     system,
-    properties: createProperties(),
+    properties: createProperties(listRequiredEdits(options)),
     leavesOut: listOmissions(options, values),
     idle: options.idle ?? [],
     acceptWarnings: options.acceptWarnings,
@@ -61,40 +59,35 @@ function build(options: CrdtModelOptions, values: CrdtValues) {
   };
 }
 
-const isReading = (value: unknown): value is RecordedReading =>
-  isObject(value) && Object(value).type === "reading" && "version" in Object(value);
-
 const HIDDEN = {
-  ofView: ["isRead", "hasUpdates", "edits", "reopens", "snapshots", "inputs"],
+  ofView: ["isRead", "hasUpdates", "edits", "reopens", "snapshots", "effective", "inputs"],
   ofMessages: ["origin", "version", "echoes", "updates", "payload"],
 };
 
 function defineReplica(options: CrdtModelOptions, values: CrdtValues, index: number) {
   const { edits, receive, save, merge, dispose } = options;
   const mostEdits = index < values.replicas - values.passive ? values.edits : 0;
-  const { lazy: isLazy } = values;
   const editActions = Object.keys(edits).map((name) => {
     return [name, { enabled: (view: ReplicaView) => view.edits < mostEdits, run: (self: Replica) => self.edit(name) }];
+  });
+  const peers = Array.from({ length: values.replicas }, (_, at): Address => `replica ${at}`).toSpliced(index, 1);
+  const shareActions = (merge ? peers : []).map((peer) => {
+    const enabled = ({ hasUpdates, snapshots }: ReplicaView) => hasUpdates && snapshots < values.snapshots;
+    return [`${STEPS.share} ${peer}`, { enabled, run: (self: Replica) => self.share(peer) }] as const;
   });
   return defineObjectNode<Replica, ReplicaView, CrdtMessage, RecordedReading>({
     name: "replica",
     fake: ["clock", "random"],
-    create: (context) => new Replica(options, context, { isLazy }),
+    create: (context) => new Replica(options, context, values),
     view: ({ view }) => view,
     hidden: [...HIDDEN.ofView, ...HIDDEN.ofMessages],
     actions: {
-      ...Object.fromEntries(editActions),
-      ...(isLazy && { [STEPS.read]: { enabled: ({ isRead }) => !isRead, run: (self) => self.read() } }),
+      ...Object.fromEntries([...editActions, ...shareActions]),
+      ...(values.lazy && { [STEPS.read]: { enabled: ({ isRead }) => !isRead, run: (self) => self.read() } }),
       ...(save && {
         [STEPS.reopen]: {
           enabled: ({ hasUpdates, reopens }) => hasUpdates && reopens < values.reopens,
           run: (self) => self.reopen(),
-        },
-      }),
-      ...(merge && {
-        [STEPS.share]: {
-          enabled: ({ hasUpdates, snapshots }) => hasUpdates && snapshots < values.snapshots,
-          run: (self, { choose, peers }) => self.share(choose(peers("replica"))),
         },
       }),
     },
@@ -102,7 +95,7 @@ function defineReplica(options: CrdtModelOptions, values: CrdtValues, index: num
       ...(receive && { update: (self, message) => self.receive(message) }),
       ...(merge && { snapshot: (self, message) => self.merge(message) }),
     },
-    optional: [...(save ? [STEPS.reopen] : []), ...(merge ? [STEPS.share, "snapshot"] : [])],
+    optional: [...(save ? [STEPS.reopen] : []), ...(merge ? ["snapshot"] : []), ...shareActions.map(([name]) => name)],
     ...(dispose && { dispose: (self) => self.close() }),
   });
 }

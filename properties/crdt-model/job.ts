@@ -5,9 +5,13 @@ import { changeConfiguration } from "../shared/options.ts";
 import type { CrdtModelOptions } from "./options.ts";
 import type { CrdtParameters, CrdtValues } from "./parameters.ts";
 
+/** Returns the edits that some run must make, and that must have an effect. */
+export const listRequiredEdits = ({ edits, idle = [] }: CrdtModelOptions): string[] =>
+  Object.keys(edits).filter((name) => !idle.includes(`replica: ${name}`));
+
 /** Every order of inputs is another state, so the searches must be tiny. Most bugs are left to the random runs. */
 function createUsualJob(options: CrdtModelOptions): Configuration<CrdtParameters>[] {
-  const { receive, save, merge, exactlyOnce, edits, idle } = options;
+  const { receive, save, merge, exactlyOnce } = options;
   const usual = receive === undefined ? { snapshots: 1 } : {};
   const ofOne = { ...usual, passive: 1 };
   const searches = [
@@ -20,12 +24,11 @@ function createUsualJob(options: CrdtModelOptions): Configuration<CrdtParameters
     name: "drawn",
     about: "Drawn sizes and faults.",
     runs: 100,
-    exercises: Object.keys(edits)
-      .map((name) => `replica: ${name}`)
-      .filter((action) => !idle?.includes(action)),
+    exercises: listRequiredEdits(options).map((name) => `replica: ${name}`),
     draw: {
       replicas: [2, 2, 3, 3, 3, 4],
       edits: [2, 2, 3, 3, 3, 4, 4, 8],
+      interval: [0, 1, 1, 1000],
       lazy: [false, true, true],
       ...(!exactlyOnce && { duplicates: [0, 1, 3] }),
       ...(save && { reopens: [0, 0, 1, 2] }),
@@ -46,7 +49,7 @@ export function createJob(options: CrdtModelOptions): Configuration<CrdtParamete
 
 /** Returns what these values and options do not cover. */
 export function listOmissions({ save, merge, receive, order }: CrdtModelOptions, values: CrdtValues): string[] {
-  const { replicas, duplicates, reopens, snapshots, lazy } = values;
+  const { replicas, duplicates, reopens, snapshots, lazy, interval } = values;
   return [
     replicas < 3 && "a third replica",
     receive !== undefined && order === "fifo" && "updates that overtake those of their sender",
@@ -54,6 +57,7 @@ export function listOmissions({ save, merge, receive, order }: CrdtModelOptions,
     duplicates === 0 && "duplicates",
     (save === undefined || reopens === 0) && "reopening",
     (merge === undefined || snapshots === 0) && "snapshots",
+    interval > 0 && "two edits in one millisecond",
     !lazy && "several changes between two reads",
   ].filter((each) => each !== false);
 }

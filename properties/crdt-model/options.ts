@@ -18,11 +18,11 @@ export interface CrdtContext<Update, Saved = Update> {
 
 /** The second argument of an edit. */
 export interface CrdtEditContext<Update = unknown> extends Omit<CrdtContext<Update>, "saved"> {
-  /** A letter that no other edit of the run gets. */
+  /** An ASCII letter that no other edit of the run gets. After a replica's twelfth edit, it has a number too. */
   readonly fresh: string;
   /**
-   * Chooses among plain values. If there are none, the edit does not apply to this document and ends here, so choose
-   * before you change anything.
+   * Chooses among plain values. If there are none, the edit does not apply to this document: this throws, and the
+   * edit is skipped. So choose before you change anything.
    */
   choose<const Option>(options: Iterable<Option>): Option;
   /** Chooses a whole number from `least` to `most`, inclusive. If `most` is less, the edit does not apply. */
@@ -64,14 +64,14 @@ export interface CrdtModelOptions<Doc = unknown, Update = unknown, Saved = unkno
   readonly exactlyOnce?: boolean;
   /** Further configurations. One that has the name of a part of the job changes that part instead. */
   readonly configurations?: readonly Configuration<CrdtParameters>[];
-  /** The edits that no run needs to make, as in `["replica: undo"]`. */
+  /** The edits that need not apply in any run, or change what `read` returns, as in `["replica: compact"]`. */
   readonly idle?: readonly string[];
   /** Warnings that are harmless in this model, each with the reason. */
   readonly acceptWarnings?: Readonly<Record<string, string>>;
 }
 
 /** The steps that a replica takes besides its edits. */
-export const STEPS = { read: "reads", reopen: "is reopened", share: "shares a snapshot" } as const;
+export const STEPS = { read: "reads", reopen: "is reopened", share: "sends a snapshot to" } as const;
 
 type Kind = readonly [text: string, accepts: (value: unknown) => boolean];
 

@@ -12,6 +12,7 @@ export const crdtParameters = grouped({
     duplicates: integer({ default: 0, about: "how many messages may be duplicated" }),
     reopens: integer({ default: 0, max: 99, about: "how often each replica may be saved and opened again" }),
     snapshots: integer({ default: 0, about: "how many snapshots each replica may send" }),
+    interval: integer({ default: 1, about: "the milliseconds by which a replica's clock moves after each edit" }),
     lazy: flag({ default: false, about: "replicas read only now and then, instead of in every step" }),
   },
 });

@@ -13,10 +13,11 @@ import {
 
 /** Only a replica whose updates wait for no other records its reading, since a library may hold such updates back. */
 export interface RecordedReading {
-  readonly type: "reading";
   readonly value: unknown;
   /** It identifies the updates that the replica has had. */
   readonly version: string;
+  /** An edit since the previous reading that has sent no update. */
+  readonly silentEdit: string | null;
 }
 
 interface ReadingBy {
@@ -27,7 +28,7 @@ interface ReadingBy {
 interface Readings {
   /** The first reading of each version. */
   readonly first: Readonly<Record<string, ReadingBy>>;
-  readonly conflict: readonly [earlier: ReadingBy, later: ReadingBy] | null;
+  readonly conflict: readonly [earlier: ReadingBy, later: ReadingBy & Pick<RecordedReading, "silentEdit">] | null;
   /** Whether a replica has confirmed a reading of another, which differs from the initial one. */
   readonly isConfirmed: boolean;
 }
@@ -36,18 +37,19 @@ const isInitial = (version: string) => !/[1-9]/.test(version);
 
 export const readings: Observer<Readings, RecordedReading> = {
   initial: { first: {}, conflict: null, isConfirmed: false },
-  hidden: true,
-  observe(seen, { value, version }, node) {
+  hidden: "entirely",
+  observe(seen, { value, version, silentEdit }, node) {
     const first = seen.first[version];
     if (seen.conflict !== null) return seen;
     if (first === undefined) return { ...seen, first: { ...seen.first, [version]: { node, value } } };
-    if (!sameValue(first.value, value)) return { ...seen, conflict: [first, { node, value }] };
+    if (!sameValue(first.value, value)) return { ...seen, conflict: [first, { node, value, silentEdit }] };
     if (seen.isConfirmed || first.node === node || isInitial(version)) return seen;
     return { ...seen, isConfirmed: Object.values(seen.first).some((other) => !sameValue(other.value, value)) };
   },
 };
 
 interface Observed {
+  readonly nodes: { readonly replica: readonly { readonly effective: readonly string[] }[] };
   readonly observed: { readonly readings: Readings };
 }
 
@@ -58,9 +60,9 @@ function checkConvergence({ observed }: Observed) {
   const { path, texts } = findDifference(later.value, earlier.value, "");
   const other = earlier.node === later.node ? "it" : earlier.node;
   const place = path === "" ? "" : ` at ${path}`;
-  return violation(`${later.node} reads ${texts[0]}${place}, but ${other} read ${texts[1]} after the same updates`, {
-    readings: conflict,
-  });
+  const cause = later.silentEdit === null ? "" : `; its edit ${later.silentEdit} has sent no update`;
+  const difference = `${later.node} reads ${texts[0]}${place}, but ${other} read ${texts[1]} after the same updates`;
+  return violation(`${difference}${cause}`, { readings: conflict });
 }
 
 /** Two values of this length fit on a line each. */
@@ -79,13 +81,19 @@ function findDifference(one: unknown, other: unknown, path: string): { path: str
   return findDifference(one[key], other[key], Array.isArray(one) ? `${path}[${key}]` : `${path && `${path}.`}${key}`);
 }
 
-export function createProperties(): Property<Observed>[] {
+/** Each of the `edits` must change a reading at some time. Otherwise its result is dropped, or `read` omits it. */
+export function createProperties(edits: readonly string[]): Property<Observed>[] {
   const converges = always("converges", checkConvergence, {
     about: "Replicas that have had the same updates read the same.",
   });
   const anEditSpreads = sometimes("an-edit-spreads", ({ observed }: Observed) => observed.readings.isConfirmed, {
     about: "An edit changes what `read` returns, and another replica then reads the same.",
   });
-  // The steps already show each value that is read, so a trace needs none of the recorded events.
-  return [{ ...converges, shows: [] }, anEditSpreads];
+  const effects = edits.map((edit) => {
+    const hasChanged = ({ nodes }: Observed) => nodes.replica.some(({ effective }) => effective.includes(edit));
+    const about = `The edit ${edit} changes what \`read\` returns. If it is not meant to, list it in \`idle\`.`;
+    // An edit may need a longer history than a search has.
+    return sometimes(`${edit}-changes-the-value`, hasChanged, { about, simulateOnly: true });
+  });
+  return [converges, anEditSpreads, ...effects];
 }

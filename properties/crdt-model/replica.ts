@@ -2,16 +2,17 @@
 
 import { hash } from "node:crypto";
 import { types } from "node:util";
-import { type Address, type ObjectContext, SynodError } from "synod";
+import { type Address, canonicalText, type ObjectContext, SynodError, sameValue } from "synod";
 import { decode, encode } from "./encoding.ts";
 import { KnownUpdates, type VersionVector } from "./known-updates.ts";
 import type { CrdtEditContext, CrdtModelOptions } from "./options.ts";
+import type { CrdtValues } from "./parameters.ts";
 import type { RecordedReading } from "./readings.ts";
 
 export interface UpdateMessage {
   readonly type: "update";
   /** The step that has made it, and its number among those of its origin. */
-  readonly of: string;
+  readonly for: string;
   readonly origin: number;
   readonly version: VersionVector;
   /** How many updates have led to this one, each being sent on receiving the previous. */
@@ -37,6 +38,8 @@ export interface ReplicaView {
   edits: number;
   reopens: number;
   snapshots: number;
+  /** The edits that have been seen to change the value. */
+  effective: readonly string[];
   /** A digest of every input so far. It makes the view complete without any call of the library. */
   inputs: string;
 }
@@ -49,6 +52,20 @@ const MOST_ECHOES = 6;
 /** Ends an edit that has no options. */
 const INAPPLICABLE = new Error("the edit does not apply to this document");
 
+/** The choices of an edit. */
+interface Choices {
+  /** The position of each option that was taken. */
+  readonly positions: number[];
+  /** Whether one had no options. The edit may have caught `INAPPLICABLE`, and thrown something else. */
+  wasEmpty: boolean;
+}
+
+/** What has changed a document. */
+interface Change {
+  readonly edit?: string;
+  readonly hasSent?: boolean;
+}
+
 export class Replica {
   readonly view: ReplicaView = {
     value: null,
@@ -57,23 +74,24 @@ export class Replica {
     edits: 0,
     reopens: 0,
     snapshots: 0,
+    effective: [],
     inputs: "",
   };
   private readonly library: CrdtModelOptions;
   private readonly context: Context;
-  /** Whether it reads only in steps of its own. Reading after every step would keep a library's cache fresh. */
-  private readonly isLazy: boolean;
+  private readonly values: CrdtValues;
   private readonly known: KnownUpdates;
   /** The user's function that is running. */
   private running = { name: "open", echoes: 0 };
   private doc: unknown;
+  private readonly changesSinceRead: Change[] = [];
   /** The id under which the document is open. */
   private id: string | undefined;
 
-  constructor(library: CrdtModelOptions, context: Context, { isLazy }: { readonly isLazy: boolean }) {
+  constructor(library: CrdtModelOptions, context: Context, values: CrdtValues) {
     this.library = library;
     this.context = context;
-    this.isLazy = isLazy;
+    this.values = values;
     this.known = new KnownUpdates(context.peers("replica").length + 1);
     this.open(undefined);
     this.read();
@@ -82,19 +100,19 @@ export class Replica {
   edit(name: string): void {
     const { library, context, known, view } = this;
     const before = known.version;
-    const choices: number[] = [];
+    const choices: Choices = { positions: [], wasEmpty: false };
     try {
       this.call(name, () => library.edits[name]?.(this.doc, this.createEditContext(name, choices)));
     } catch (thrown) {
-      if (thrown !== INAPPLICABLE) throw thrown;
+      if (!choices.wasEmpty) throw thrown;
       // A step that changes nothing is not taken.
       if (known.version === before) return;
     }
     // An edit of a state-based CRDT sends nothing, but snapshots must still be told apart by their edits.
     if (library.receive === undefined) known.addOwn(context.index);
     view.edits++;
-    context.advanceClock(1);
-    this.noteChange(`edit ${name} ${choices}`);
+    context.advanceClock(this.values.interval);
+    this.noteChange(`edit ${name} ${choices.positions}`, { edit: name, hasSent: known.version !== before });
   }
 
   /** Leaves the replica as it is if the library must not get the update now. The message then stays in flight. */
@@ -132,12 +150,16 @@ export class Replica {
 
   read(): void {
     const { known, view } = this;
-    const value = this.call("read", () => this.library.read(this.doc));
-    // The library may change what it has returned.
-    view.value = decode(encode("read returns", value ?? null));
+    const value = copyReading(this.call("read", () => this.library.read(this.doc)));
+    const changes = this.changesSinceRead.splice(0);
+    const edit = changes.length === 1 ? changes[0]?.edit : undefined;
+    if (edit !== undefined && !view.effective.includes(edit) && !sameValue(value, view.value))
+      view.effective = [...view.effective, edit];
+    view.value = value;
     view.isRead = true;
     this.noteInput("read");
-    if (known.isComplete) this.context.record({ type: "reading", value: view.value, version: known.version.join() });
+    const silentEdit = changes.findLast(({ hasSent }) => hasSent === false)?.edit ?? null;
+    if (known.isComplete) this.context.record({ value, version: known.version.join(), silentEdit });
   }
 
   close(): void {
@@ -179,18 +201,18 @@ export class Replica {
     const payload = encode(`${running.name} sends`, update);
     const { index: origin } = context;
     const version = this.known.addOwn(origin);
-    const of = `${running.name} #${version[origin]}`;
-    context.broadcast("replica", { type: "update", of, origin, version, echoes: running.echoes, payload });
+    const [cause, { echoes }] = [`${running.name} #${version[origin]}`, running];
+    context.broadcast("replica", { type: "update", for: cause, origin, version, echoes, payload });
   };
 
-  /** `choices` gets the position of each option that is chosen. */
-  private createEditContext(name: string, choices: number[]): CrdtEditContext {
+  private createEditContext(name: string, choices: Choices): CrdtEditContext {
     const { context, send, id = "" } = this;
     function choose<Option>(given: Iterable<Option>): Option {
       const options = [...given];
+      choices.wasEmpty ||= options.length === 0;
       if (options.length === 0) throw INAPPLICABLE;
       const option = context.choose(options);
-      choices.push(options.indexOf(option));
+      choices.positions.push(options.indexOf(option));
       return option;
     }
     function between(least: number, most: number): number {
@@ -214,10 +236,12 @@ export class Replica {
     });
   }
 
-  private noteChange(input: string): void {
+  private noteChange(input: string, change: Change = {}): void {
     this.noteInput(input);
+    this.changesSinceRead.push(change);
     this.view.isRead = false;
-    if (!this.isLazy) this.read();
+    // Reading after every step keeps a library's cache fresh, so some runs must not.
+    if (!this.values.lazy) this.read();
   }
 
   private noteInput(input: string): void {
@@ -232,7 +256,20 @@ const MOST_NUMBERS = 10_001;
 const countFrom = (least: number, most: number): number[] =>
   Array.from({ length: Math.min(most - least + 1, MOST_NUMBERS) }, (_, at) => least + at);
 
-/** The first edits of four replicas get the letters A to X, and later ones Chinese characters. */
+/** The first six edits of four replicas get A to X, and the next six a to x. Later ones are numbered. */
 function letterOf(index: number, edit: number): string {
-  return String.fromCodePoint(edit < 6 ? 0x41 + index * 6 + edit : 0x4e00 + edit * 4 + index);
+  const letter = String.fromCharCode((edit < 6 ? 0x41 : 0x61) + index * 6 + (edit % 6));
+  return edit < 12 ? letter : `${letter}${edit}`;
+}
+
+/** The library may change what it has returned. Unlike an update, a reading is part of a state. */
+function copyReading(value: unknown): unknown {
+  const copy = decode(encode("read returns", value ?? null));
+  try {
+    canonicalText(copy);
+    return copy;
+  } catch (thrown) {
+    if (!(thrown instanceof SynodError)) throw thrown;
+    throw new SynodError(thrown.kind, `in the result of read, ${thrown.message}`, { hint: thrown.hint });
+  }
 }

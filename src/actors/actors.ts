@@ -35,8 +35,11 @@ export interface Observer<Seen, Recorded = never> {
   readonly initial: Seen;
   /** Restricts the observer to one node's events, so that other events cost nothing. Defaults to all nodes. */
   readonly of?: Address;
-  /** Makes traces show the events that it receives, and not its value, which is only bookkeeping. */
-  readonly hidden?: boolean;
+  /**
+   * Makes traces show the events that it receives, and not its value, which is only bookkeeping. With `"entirely"`,
+   * they show neither, which suits events that repeat what the steps show.
+   */
+  readonly hidden?: boolean | "entirely";
   /** Returns the new observation. To ignore the event, return the old observation or undefined. */
   observe(seen: Seen, event: Recorded, node: Address): Seen;
   /** Like `observe`, for a crash that changes something. It precedes the events that the `restart` handler records. */

@@ -5,7 +5,7 @@
  */
 
 import { reasonOf, SynodError } from "../errors.ts";
-import { quoteFalsyAssertion, withoutAssertParsing } from "../values/purity/node-assert.ts";
+import { rewordAssertion, withoutAssertParsing } from "../values/purity/node-assert.ts";
 import { sameValue } from "../values/value.ts";
 import { creating } from "./created.ts";
 import type { Settings } from "./parameters.ts";
@@ -42,7 +42,7 @@ export function defining<Result>(model: string, run: () => Result): Result {
     return withoutAssertParsing(run);
   } catch (thrown) {
     if (thrown instanceof SynodError) throw thrown;
-    quoteFalsyAssertion(thrown);
+    rewordAssertion(thrown);
     throw new SynodError("badDefinition", `${model} cannot be built: ${reasonOf(thrown)}`, { cause: thrown });
   }
 }

@@ -125,6 +125,7 @@ export class History<State> {
     for (const [component, { key }] of effect?.updates ?? []) {
       // The key of an observer's update is the node, followed by its events. All observers get the same array.
       if (!this.observers.includes(component) || !Array.isArray(key) || !Array.isArray(key[1])) continue;
+      if (this.system.components[component]?.isHidden === "entirely") continue;
       const [node, events] = key as [Address, readonly Value[]];
       batches.set(events, { node, observers: [...(batches.get(events)?.observers ?? []), component] });
     }
@@ -199,7 +200,7 @@ export class History<State> {
     return variables;
   }
 
-  readonly isHidden = (observer: number): boolean => this.system.components[observer]?.isHidden === true;
+  readonly isHidden = (observer: number): boolean => Boolean(this.system.components[observer]?.isHidden);
 
   readonly shown = (value: Value): Value => shownIfPossible(value, this.system.show);
 

@@ -1,6 +1,13 @@
 // `crdtModel` finds the usual mistakes of a CRDT, accepts correct ones, and refuses what could check nothing.
-import { always, check, simulate, violation } from "synod";
-import { type CrdtContext, type CrdtModelOptions, crdtModel } from "synod/properties";
+import assert from "node:assert/strict";
+import { always, check, simulate, sometimes, violation } from "synod";
+import {
+  type CrdtContext,
+  type CrdtEditContext,
+  type CrdtModelOptions,
+  type CrdtState,
+  crdtModel,
+} from "synod/properties";
 import { afterAll, describe, expect, expectTypeOf, test } from "vitest";
 import { Scratch } from "../testing/scratch.ts";
 
@@ -155,9 +162,48 @@ test("each replica has its own clock and random numbers, so that writes can tie"
   expect(await outcomeOf(register((a, b) => a.at > b.at || (a.at === b.at && a.by > b.by)))).toBe("held");
 });
 
+test("some runs make two edits in one millisecond", async () => {
+  const edits: Changes["edits"] & {} = {
+    add: (letters, { id, send }) => edit({ add: `${id} ${Date.now()}` }, letters, send),
+  };
+  const addedBy = async (interval: number) => {
+    const isBoth = sometimes("both", ({ nodes }: CrdtState<unknown>) => Object(nodes.replica[0]?.value).length === 2);
+    const { witnesses } = await check(modelWith({ edits }).withProperties(isBoth)({ passive: 1, edits: 2, interval }));
+    return witnesses.find(({ name }) => name === "both")?.reached;
+  };
+  expect([await addedBy(0), await addedBy(1)]).toEqual([false, true]);
+  expect(modelWith({}).configurations.at(-1)?.draw?.interval).toContain(0);
+});
+
+test("an edit without options is skipped, even if it wraps the exception", async () => {
+  function remove(letters: Letters, { choose, send }: CrdtEditContext<Operation>) {
+    try {
+      edit({ remove: choose(letters.list()) }, letters, send);
+    } catch (cause) {
+      throw new Error("cannot remove", { cause });
+    }
+  }
+  expect(await outcomeOf({ edits: { ...LETTERS.edits, remove } })).toBe("held");
+});
+
+test("a violation names an edit that has sent nothing", async () => {
+  const { properties } = await check(modelWith({ edits: { hide: (letters) => letters.added.add("?") } })());
+  expect(JSON.stringify(properties)).toContain("its edit hide has sent no update");
+});
+
+test("each edit must change the value in some run, unless it is idle", async () => {
+  const edits: Changes["edits"] & {} = { ...LETTERS.edits, touch: (_, { send }) => send({ remove: "?" }) };
+  async function unreachedWith(changes: Changes) {
+    const { witnesses } = await simulate(modelWith(changes).configured("drawn", { lazy: false }), { seed: 1, runs: 1 });
+    return witnesses.filter(({ runs }) => runs === 0).map(({ name }) => name);
+  }
+  expect(await unreachedWith({ edits })).toEqual(["touch-changes-the-value"]);
+  expect(await unreachedWith({ edits, idle: ["replica: touch"] })).toEqual([]);
+});
+
 test("an update arrives as it was sent, with the order of its keys", async () => {
   const update = () => ({
-    z: [undefined, Number.NaN, 10n, null, "é"],
+    z: [{ $: ["set"] }, undefined, Number.NaN, 10n, null, "é"],
     a: new Map([[new Date(5), new Set([Buffer.from("ab").subarray(1)])]]),
     bytes: [Uint8Array.of(0, 255), Uint8Array.of(7).buffer],
   });
@@ -175,11 +221,17 @@ test.each<[string, Changes]>([
 ])("a check is vacuous if %s", async (_, changes) => {
   expect(await check(modelWith(changes)())).toMatchObject({
     verdict: "inconclusive",
-    witnesses: [{ name: "an-edit-spreads", reached: false }],
+    witnesses: expect.arrayContaining([expect.objectContaining({ name: "an-edit-spreads", reached: false })]),
   });
 });
 
 test.each<[Changes, RegExp]>([
+  [{ read: () => ({ total: Number.NaN }) }, /in the result of read, value.total is NaN/],
+  [
+    { edits: { add: (_, { send }) => send({ at: [new Letters()] }) } },
+    /add sends an instance of Letters in the field at.0/,
+  ],
+  [{ edits: { add: () => assert.deepEqual(["a"], ["b"]) } }, /assertion failed: \[ 'a' \] instead of \[ 'b' \]/],
   [{ receive: async () => {} }, /receive returns a promise/],
   [{ open() {} }, /open returns undefined/],
   [{ save() {} }, /save returns nothing/],
@@ -272,10 +324,10 @@ describe("the command", () => {
     expect(code).toBe(1);
     expect(text.split("\n").filter((line) => /^ +\d+ {2}|same updates/.test(line))).toMatchInlineSnapshot(`
       [
-        "   1  replica 0              insert chooses 0                      value: "" → A",
-        "   2  replica 0              insert chooses 0                      value: A → BA",
-        "   3  replica 0 → replica 1  update of insert #2                   value: "" → B",
-        "   4  replica 0 → replica 1  update of insert #1 (sent in step 1)  value: B → AB",
+        "   1  replica 0              insert chooses 0                       value: "" → A",
+        "   2  replica 0              insert chooses 0                       value: A → BA",
+        "   3  replica 0 → replica 1  update for insert #2                   value: "" → B",
+        "   4  replica 0 → replica 1  update for insert #1 (sent in step 1)  value: B → AB",
         "    replica 1 reads "AB", but replica 0 read "BA" after the same updates",
       ]
     `);
