@@ -64,6 +64,9 @@ const HIDDEN = {
   ofMessages: ["origin", "version", "echoes", "updates", "payload"],
 };
 
+/** The field `inputs` makes the view complete, so Synod need not compare the objects behind it. */
+const COMPLETE_VIEW: object = { [Symbol.for("synod.complete-view")]: true };
+
 function defineReplica(options: CrdtModelOptions, values: CrdtValues, index: number) {
   const { edits, receive, save, merge, dispose } = options;
   const mostEdits = index < values.replicas - values.passive ? values.edits : 0;
@@ -80,6 +83,7 @@ function defineReplica(options: CrdtModelOptions, values: CrdtValues, index: num
     fake: ["clock", "random"],
     create: (context) => new Replica(options, context, values),
     view: ({ view }) => view,
+    ...COMPLETE_VIEW,
     hidden: [...HIDDEN.ofView, ...HIDDEN.ofMessages],
     actions: {
       ...Object.fromEntries([...editActions, ...shareActions]),

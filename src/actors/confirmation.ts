@@ -1,6 +1,6 @@
 /** Hands a run to the nodes whose state only stands for something else. */
 import { roleOf } from "../define/event.ts";
-import { CONFIRM, type Confirmation, FAKES, type Scope } from "../define/host.ts";
+import { COMPLETE_VIEW, CONFIRM, type Confirmation, FAKES, type Scope } from "../define/host.ts";
 import type { System } from "../define/system.ts";
 import type { Node } from "./actors.ts";
 
@@ -19,6 +19,7 @@ export function confirmationOf(nodes: readonly Node[], scope: Scope): Pick<Syste
     confirmation: {
       scope,
       roles: rolesOf(confirming),
+      assumedViews: rolesOf(confirming.filter(({ definition }) => !Reflect.get(definition, COMPLETE_VIEW))),
       faked: { clock: rolesFaking("clock"), random: rolesFaking("random") },
       confirm(start, all, extent = "run") {
         for (const node of confirming) {

@@ -6,6 +6,7 @@
 import { type Findings, violatedIn } from "../analysis/findings.ts";
 import { memoised } from "../base/memo.ts";
 import { triaged, warningsIn } from "../define/accepted-warnings.ts";
+import { assumesViews } from "../define/host.ts";
 import type { Checkable } from "../define/model.ts";
 import { SynodError } from "../errors.ts";
 import { ThrownAfter } from "../trace/exception.ts";
@@ -20,7 +21,7 @@ import { SEED } from "./random-runs.ts";
 const MOST = { runs: 8, length: 1200, steps: 2400, successors: 2000 };
 
 export function confirmLongRuns<State>(model: Checkable<State>, findings: Findings, context: CheckContext): void {
-  if (model.system.confirmation === undefined || findings.stoppedBy !== undefined) return;
+  if (!assumesViews(model.system) || findings.stoppedBy !== undefined) return;
   // A run from an initial state may leave the part that a staged search has covered.
   if (model.stages !== undefined || violatedIn(findings).length > 0) return;
   const system = model.system.fresh("trusting");

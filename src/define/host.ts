@@ -4,12 +4,9 @@
  */
 import { SynodError } from "../errors.ts";
 
-
 import type { DeferredWork } from "../values/deferred/deferred-work.ts";
 
-
 import type { AsSent } from "../values/purity/sent-views.ts";
-
 
 import type { Value } from "../values/value.ts";
 import type { Address, Event, Message } from "./event.ts";
@@ -46,6 +43,13 @@ export const CONFIRM = Symbol.for("synod.confirm");
 /** The key of the list of what a node's objects have of their own. */
 export const FAKES = Symbol.for("synod.fakes");
 
+/**
+ * The key of a mark on the definition of an object node whose view is complete by construction, since it identifies all
+ * inputs so far. Comparing its objects would take a third of the time, and could show nothing. It is for Synod's own
+ * ready-made models.
+ */
+export const COMPLETE_VIEW = Symbol.for("synod.complete-view");
+
 /** The roles whose objects have their own clock, and those whose objects have their own random numbers. */
 export interface FakedRoles {
   readonly clock: readonly string[];
@@ -76,6 +80,8 @@ export interface RunConfirmation {
   readonly scope: Scope;
   /** The roles of the nodes that need it. */
   readonly roles: readonly string[];
+  /** Those of them whose views are only assumed to be complete. */
+  readonly assumedViews: readonly string[];
   readonly faked: FakedRoles;
   /** `start` has the value of each component. */
   confirm(start: readonly Value[], events: readonly Event[], extent?: Extent): void;
@@ -87,6 +93,9 @@ interface Confirming {
 
 /** Returns whether some nodes of a system stand for objects. */
 export const hasObjects = ({ confirmation }: Confirming): boolean => confirmation !== undefined;
+
+/** Returns whether objects with equal views must be compared. */
+export const assumesViews = ({ confirmation }: Confirming): boolean => (confirmation?.assumedViews.length ?? 0) > 0;
 
 /** Lets a system find the objects behind the states that it is given from another one. */
 export function takeStatesFrom(system: Confirming, source: Confirming): void {
@@ -103,8 +112,8 @@ interface ObjectAssumptions {
 export function assumedViewsOf({ confirmation }: Confirming): ObjectAssumptions {
   if (confirmation?.scope.failure !== undefined) throw confirmation.scope.failure;
   if (confirmation === undefined) return {};
-  const { roles, faked } = confirmation;
-  return { assumedViews: roles, ...(faked.clock.length + faked.random.length > 0 && { faked }) };
+  const { assumedViews, faked } = confirmation;
+  return { assumedViews, ...(faked.clock.length + faked.random.length > 0 && { faked }) };
 }
 
 /** In a system with real objects, the field of a node's state that identifies all of its inputs. */

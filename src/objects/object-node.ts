@@ -7,7 +7,7 @@ import { memoised } from "../base/memo.ts";
 import type { Address, Message } from "../define/event.ts";
 import { type Fields, validateFields } from "../define/fields.ts";
 import { extraArgument, requireForm } from "../define/form.ts";
-import { CONFIRM, type Confirmation, FAKES, HOST, type Host, type Scope } from "../define/host.ts";
+import { COMPLETE_VIEW, CONFIRM, type Confirmation, FAKES, HOST, type Host, type Scope } from "../define/host.ts";
 import { type NodeDefinition, withWarningsOfNode } from "../define/node.ts";
 import { SynodError } from "../errors.ts";
 import { requireKind, sameValue, type Value } from "../values/value.ts";
@@ -136,6 +136,7 @@ function nodeAround(definition: AnyObjectNode) {
         step(self, loadingFrom(definition, isDraft(self) ? (original(self) as State) : self), context),
     }),
     [CONFIRM]: confirm,
+    [COMPLETE_VIEW]: Reflect.get(definition, COMPLETE_VIEW),
     [FAKES]: fakesOf(definition),
   };
 }

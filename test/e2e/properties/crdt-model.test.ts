@@ -186,6 +186,12 @@ test("an edit without options is skipped, even if it wraps the exception", async
   expect(await outcomeOf({ edits: { ...LETTERS.edits, remove } })).toBe("held");
 });
 
+test("a search discards what an edit has changed before it runs out of options", async () => {
+  const early: Changes["edits"] & {} = { early: (letters, { choose }) => letters.added.add("?") && choose([]) };
+  const result = await check(modelWith({ edits: { ...LETTERS.edits, ...early }, idle: ["replica: early"] })());
+  expect(result).toMatchObject({ verdict: "held", assumedViews: [] });
+});
+
 test("a violation names an edit that has sent nothing", async () => {
   const { properties } = await check(modelWith({ edits: { hide: (letters) => letters.added.add("?") } })());
   expect(JSON.stringify(properties)).toContain("its edit hide has sent no update");
