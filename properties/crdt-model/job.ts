@@ -23,16 +23,16 @@ function createUsualJob(options: CrdtModelOptions): Configuration<CrdtParameters
   const drawn = {
     name: "drawn",
     about: "Drawn sizes and faults.",
-    runs: 100,
+    runs: 120,
     exercises: listRequiredEdits(options).map((name) => `replica: ${name}`),
     draw: {
-      replicas: [2, 2, 3, 3, 3, 4],
-      edits: [2, 2, 3, 3, 3, 4, 4, 8],
+      replicas: [2, 3, 3, 3, 4, 4],
+      edits: [2, 2, 2, 3, 3, 3, 4, 8],
       interval: [0, 1, 1, 1000],
-      lazy: [false, true, true],
+      lazy: [false, true, true, true],
       ...(!exactlyOnce && { duplicates: [0, 1, 3] }),
       ...(save && { reopens: [0, 0, 1, 2] }),
-      ...(merge && { snapshots: receive ? [0, 2, 2, 4] : [2, 4, 8] }),
+      ...(merge && { snapshots: receive ? [0, 2, 2, 4, 4] : [2, 4, 8] }),
     },
   };
   return [...searches, drawn];

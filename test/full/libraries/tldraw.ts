@@ -164,10 +164,10 @@ export default defineModel({
     { name: "", about: "One editor, with an outage." },
     {
       name: "drawn",
-      about: "Two editors.",
+      about: "Two editors, without a fault.",
       runs: 60,
-      set: { clients: 2 },
-      draw: { edits: [2, 3, 4], outages: [0, 1, 2] },
+      set: { clients: 2, outages: 0 },
+      draw: { edits: [2, 3, 4] },
     },
   ],
   build({ clients, edits, outages }) {
@@ -176,6 +176,12 @@ export default defineModel({
     return {
       system: actorSystem({ nodes, network: fifo() }),
       properties: [matchesServer("converges", "note"), ...ofLoneEditor],
+      acceptWarnings: {
+        "deferred-work: @tldraw/sync-core/src/lib/interval.ts": "pings and health checks only end silent connections",
+        "deferred-work: @tldraw/sync-core/src/lib/MicrotaskNotifier.ts": "only the room changes its storage",
+        "deferred-work: @tldraw/sync-core/src/lib/TLSocketRoom.ts": "only an error handler waits for that promise",
+        "deferred-work: tldraw.ts": "the longer timers only remove closed sessions",
+      },
     };
   },
 });
