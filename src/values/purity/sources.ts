@@ -93,11 +93,16 @@ function drawUuid(draw: Draw): string {
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-${variant}${hex.slice(17, 20)}-${hex.slice(20)}`;
 }
 
+/** Returns true only for what `getRandomValues` accepts. */
+const isUsualTarget = (array: unknown): boolean =>
+  (types.isUint8Array(array) || types.isUint32Array(array)) && array.byteLength <= 65_536;
+
 /** With a callback, a function of node:crypto returns nothing. Its result comes after the step, and is not faked. */
 const OWN_CRYPTO = {
   randomUUID: drawUuid,
   getRandomValues(draw, [array], call) {
-    call();
+    // The original is slow, and some libraries call it for each digit of an id.
+    if (!isUsualTarget(array)) call();
     return fill(draw, array);
   },
   randomBytes(draw, _given, call) {
