@@ -71,7 +71,7 @@ export interface CrdtModelOptions<Doc = unknown, Update = unknown, Saved = unkno
 }
 
 /** The steps that a replica takes besides its edits. */
-export const STEPS = { read: "reads", reopen: "is reopened", share: "sends a snapshot to" } as const;
+export const STEPS = { read: "reads", reopen: "is reopened", share: "shares with" } as const;
 
 type Kind = readonly [text: string, accepts: (value: unknown) => boolean];
 

@@ -340,6 +340,13 @@ describe("the command", () => {
     expect(text).not.toMatch(/payload|version|inputs|observed|records/);
   });
 
+  test("shows nothing for a step that changes no value", async () => {
+    project.write("late.ts", list.replace("list.splice(at, 0, letter),", "undefined,"));
+    const { text } = await project.synod("check", "late.ts/");
+    expect(text).toMatch(/replica 0 → replica 1 +update for insert #1\n/);
+    expect(text).not.toMatch(/readings|records/);
+  });
+
   test("does not pass if an edit never applies, unless it is declared idle", async () => {
     const { code, text } = await project.synod("check", "set.ts/unaware", "--seed", "1");
     expect({ code, text }).toEqual({ code: 3, text: expect.stringContaining("never enabled: replica: never") });

@@ -23,7 +23,8 @@ const collabs = (name: string, order: "any" | "causal") =>
     receive: ({ doc }, message) => doc.receive(message),
     read: ({ text }) => [...text.entries()].map(([, letter, { bold }]) => (bold ? `*${letter}` : letter)).join(""),
     save: ({ doc }) => doc.save(),
-    merge: ({ doc }, saved) => doc.load(saved),
+    // Merging has a bug of its own, which would hide the one that needs another order.
+    ...(order === "causal" && { merge: ({ doc }, saved) => doc.load(saved) }),
   });
 
 export const anyOrder = collabs("collabs", "any");

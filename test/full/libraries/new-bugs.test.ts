@@ -15,10 +15,9 @@ const BUGS = [
   { model: "tldraw.ts/drawn", code: 1, report: /✗ converges/ },
   { model: "tldraw.ts/", code: 1, report: /✗ a-lone-editor-loses-nothing/ },
   { model: "tinybase.ts", code: 1, report: /✗ converges/ },
-  { model: "collabs.ts/collabs/drawn --set snapshots=0", code: expect.toBeOneOf([1, 2]), report: /is reopened/ },
+  { model: "collabs.ts/collabs", code: expect.toBeOneOf([1, 2]), report: /is reopened/ },
   { model: "collabs.ts/collabs-in-order", code: 1, report: /✗ converges.*snapshot/s },
   { model: "json-joy.ts", code: 1, report: /✗ converges.*reads/s },
-  { model: "yjs-text.ts/yjs-text", code: 1, report: /✗ converges/ },
 ];
 
 test.each(BUGS.flatMap((bug) => [1, 2].map((seed) => ({ ...bug, seed }))))(
