@@ -23,8 +23,9 @@ const collabs = (name: string, order: "any" | "causal") =>
     receive: ({ doc }, message) => doc.receive(message),
     read: ({ text }) => [...text.entries()].map(([, letter, { bold }]) => (bold ? `*${letter}` : letter)).join(""),
     save: ({ doc }) => doc.save(),
-    // Merging has a bug of its own, which would hide the one that needs another order.
-    ...(order === "causal" && { merge: ({ doc }, saved) => doc.load(saved) }),
+    merge: ({ doc }, saved) => doc.load(saved),
+    // Merging has a bug of its own, which could hide the one that needs another order.
+    configurations: order === "any" ? [{ name: "drawn", about: "No snapshots.", set: { snapshots: 0 } }] : [],
   });
 
 export const anyOrder = collabs("collabs", "any");

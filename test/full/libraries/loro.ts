@@ -69,6 +69,11 @@ const ownEditsKept = always<State>("own-edits-kept", ({ nodes }) => {
   return at < 0 ? undefined : violation(`peer ${at} has lost an edit`);
 });
 
+const acceptWarnings = {
+  "deferred-work: loro-crdt/nodejs/snippets/loro-wasm-15a238af30223da1/inline0.js":
+    "it only checks that the events have been delivered, which `commit` has done",
+};
+
 export default defineModel({
   name: "loro",
   about: "two Loro peers",
@@ -79,5 +84,6 @@ export default defineModel({
       faults: { loss: 1, restart: 1, timeout: 1 },
     }),
     properties: [converges, ownEditsKept],
+    acceptWarnings,
   }),
 });

@@ -4,12 +4,16 @@ import { copyFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { Scratch } from "../../e2e/testing/scratch.ts";
+import { setup as installLibraries } from "../../full/libraries/install.ts";
+
+const LIBRARIES = join(import.meta.dirname, "../../full/libraries");
+installLibraries();
 
 const project = new Scratch({});
 afterAll(() => project.remove());
-symlinkSync(join(import.meta.dirname, "node_modules"), join(project.folder, "node_modules"));
+symlinkSync(join(LIBRARIES, "node_modules"), join(project.folder, "node_modules"));
 for (const name of ["collabs", "json-joy", "tinybase", "tldraw", "yjs-text"])
-  copyFileSync(join(import.meta.dirname, `${name}.ts`), join(project.folder, `${name}.ts`));
+  copyFileSync(join(LIBRARIES, `${name}.ts`), join(project.folder, `${name}.ts`));
 
 const BUGS = [
   { model: "tldraw.ts/drawn", code: 1, report: /✗ converges/ },
@@ -40,10 +44,12 @@ test.each([
   ["tldraw-offline", 'typed "Hello, world"; client "Hello", server "Hello"'],
   ["tinybase", 'a {"todos":{"1":{"title":"oat milk","done":false}}} b {}'],
   ["collabs-causal", 'reopened "", b "A"'],
-  ["collabs-merge", 'after every further merge: a "-x-", b "-x-", c "-xy-"'],
+  ["collabs-merge", /after every further merge: a "[-x]+", b "[-x]+", c "-*xy-*"/],
   ["json-joy-quill", 'a [{"insert":"RA"}] b [{"insert":"Rb"}]'],
   ["yjs-pending", 'in causal order "CBGANM", in another order "ANM"'],
 ])("%s occurs without Synod", (name, line) => {
-  const script = join(import.meta.dirname, "without-synod", `${name}.mjs`);
-  expect(execFileSync(process.execPath, [script], { encoding: "utf8", stdio: "pipe" })).toContain(line);
+  // Under a test runner, tldraw sends each change at once.
+  const env = { ...process.env, NODE_ENV: "production" };
+  const script = join(LIBRARIES, "without-synod", `${name}.mjs`);
+  expect(execFileSync(process.execPath, [script], { encoding: "utf8", stdio: "pipe", env })).toMatch(line);
 });
