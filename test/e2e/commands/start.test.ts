@@ -18,10 +18,11 @@ function loadedWith(file: string, known = new Set<string>()): Set<string> {
   return known;
 }
 
-test("loads the server, hashing and fast-check only on demand", () => {
+// A package may store a function of node:crypto when it loads, so a command must replace those before any model.
+test("loads the server and fast-check only on demand", () => {
   const loaded = loadedWith(join(dist, "command-thread.js"));
-  expect([...loaded]).toEqual(expect.arrayContaining(["immer", "node:fs"]));
-  for (const name of ["node:http", "node:crypto", "fast-check"]) expect(loaded).not.toContain(name);
+  expect([...loaded]).toEqual(expect.arrayContaining(["immer", "node:fs", "node:crypto"]));
+  for (const name of ["node:http", "fast-check"]) expect(loaded).not.toContain(name);
 });
 
 test("check does not load the simulator or other commands", () => {
