@@ -73,9 +73,10 @@ class FieldTree {
   private addField(name: string, holder: object, key: string | number, traversal: Traversal): boolean {
     const { children } = this;
     if (traversal.partsLeft-- <= 0) return false;
-    if (!children.has(name) && (children.size >= MOST.keys || traversal.root.paths++ >= MOST.paths)) return false;
+    const known = children.get(name);
+    if (known === undefined && (children.size >= MOST.keys || traversal.root.paths++ >= MOST.paths)) return false;
     try {
-      return memoised(children, name, newTree).add((holder as Record<string, unknown>)[key], traversal);
+      return (known ?? memoised(children, name, newTree)).add((holder as Record<string, unknown>)[key], traversal);
     } catch {
       // The field depends on a component that is not known, or its getter cannot handle this state.
       return false;

@@ -72,6 +72,15 @@ function temporalClock(key: string, convert: Callable): ClockSource {
   };
 }
 
+/** Every audit looks each source up, so these count only if Node has them. A polyfill reads one of the other clocks. */
+const TEMPORAL_CLOCKS = [
+  temporalClock("instant", (zoned) => zoned.toInstant()),
+  temporalClock("zonedDateTimeISO", (zoned) => zoned),
+  temporalClock("plainDateTimeISO", (zoned) => zoned.toPlainDateTime()),
+  temporalClock("plainDateISO", (zoned) => zoned.toPlainDate()),
+  temporalClock("plainTimeISO", (zoned) => zoned.toPlainTime()),
+];
+
 const drawFraction = (draw: Draw): number => ((draw() >>> 5) * 2 ** 26 + (draw() >>> 6)) / 2 ** 53;
 
 /** `offset` and `size` count the elements of the target. */
@@ -158,11 +167,7 @@ export const SOURCES: readonly Source[] = [
     own: hrtimeAfter,
     later: ([seconds, nanoseconds], milliseconds) => [seconds + Math.round(milliseconds / 1000), nanoseconds],
   },
-  temporalClock("instant", (zoned) => zoned.toInstant()),
-  temporalClock("zonedDateTimeISO", (zoned) => zoned),
-  temporalClock("plainDateTimeISO", (zoned) => zoned.toPlainDateTime()),
-  temporalClock("plainDateISO", (zoned) => zoned.toPlainDate()),
-  temporalClock("plainTimeISO", (zoned) => zoned.toPlainTime()),
+  ...(temporal() === undefined ? [] : TEMPORAL_CLOCKS),
   { kind: "random", name: "Math.random", holder: () => Math, key: "random", own: drawFraction },
   // `getRandomValues` of node:crypto calls the method of Web Crypto.
   ...cryptoSources(() => webCryptoMethods, ["getRandomValues", "randomUUID"]),
