@@ -53,7 +53,7 @@ export const OF_DURABILITY: readonly string[] = [
 function accessorsOf(name: LemmaName, options: LogLemmaOptions<never>): Accessor[] {
   const all: Accessor[] = [...NEEDS[name]];
   if (all.includes("entries")) all.push("discarded");
-  if (OF_ELECTIONS.includes(name)) all.push("isQuorum");
+  if (OF_ELECTIONS.includes(name) || name === "matches-are-true") all.push("isQuorum");
   if (OF_DURABILITY.includes(name)) all.push("recovering");
   return all.filter((accessor) => options[accessor] !== undefined);
 }

@@ -77,7 +77,7 @@ describe("a lemma", () => {
     ["a snapshot that wipes a conflicting log", [2, { term: 1, log: [0, 0] }], [2, { base: 1, log: [] }]],
     ["an older snapshot with a longer log", [1, { base: 1, log: [1] }], [1, { term: 2, base: 0, log: [1, 1] }]],
     ["a match for a snapshot in flight", [0, { base: 1, log: [1], match: [0, 1, 1] }]],
-    ["a match for an old entry, in an earlier epoch", [2, { log: [1] }], [0, { commit: 0, match: [0, 1, 1] }]],
+    ["a match for an old entry that all hold", [2, { log: [1] }], [0, { commit: 0, match: [0, 1, 1] }]],
     ["any match of the leader itself", [0, { match: [-1, 1] }]],
     ["a volatile commit index", [0, { base: 1, log: [1] }], [0, { isLeader: false, commit: 0 }]],
     [
@@ -102,6 +102,37 @@ describe("a lemma", () => {
       if (isRead) expect(omitting).toThrow(`needs the accessor \`${name}\` for ${lemma}`);
       else expect((await omitting()).verdict).toBe("held");
     }
+  });
+});
+
+describe("a match for an older entry, at a server that has not entered the leader's epoch,", () => {
+  /** Server 0 leads again, and still counts the entry 2 of server 1. Server 2 is in the given state. */
+  async function verdictWith(third: Partial<Server>, options: object = {}) {
+    const leadsAgain: Change = [0, { term: 3, log: [1, 1, 3], match: [0, 2] }];
+    const without = allBut("matches-are-true");
+    return (await checked([[2, { term: 3, ...third }], leadsAgain], { without, ...options })).verdict;
+  }
+
+  test.for<[string, string, Partial<Server>]>([
+    ["violated", "has no entries", {}],
+    ["violated", "lacks it", { log: [1] }],
+    ["violated", "has another", { log: [1, 2] }],
+    ["held", "holds it too", { log: [1, 1] }],
+    ["held", "has it in a snapshot", { base: 2 }],
+  ])("is %s if the third server %s", async ([verdict, , third]) => {
+    expect(await verdictWith(third)).toBe(verdict);
+  });
+
+  test("is allowed if only a recovering server lacks it", async () => {
+    expect(await verdictWith({}, { recovering: ({ log }: Server) => log.length === 0 })).toBe("held");
+  });
+
+  test.for([
+    ["held", "server 0"],
+    ["violated", "server 2"],
+  ] as const)("is %s if server 2 lacks it, and %s is the only member", async ([verdict, member]) => {
+    const isQuorum = (_: Server, voters: readonly string[]) => voters.includes(member);
+    expect(await verdictWith({}, { isQuorum })).toBe(verdict);
   });
 });
 
