@@ -6,7 +6,8 @@ import type { serverOf } from "./cluster.ts";
 import type { Slot, Vote } from "./messages.ts";
 
 type ServerNode = ReturnType<typeof serverOf>;
-type AnyMessage = ServerNode extends NodeDefinition<infer _, infer Message, infer _Recorded> ? Message : never;
+export type ServerMessage =
+  ServerNode extends NodeDefinition<infer _, infer Message, infer _Recorded> ? Message : never;
 
 /** A vote and its voter. It is lost if only a destroyed server has cast it. */
 export type Cast = Vote & { readonly by: Address; readonly isLost?: true };
@@ -14,7 +15,7 @@ export type Cast = Vote & { readonly by: Address; readonly isLost?: true };
 export type State = {
   nodes: { server: readonly ReturnType<ServerNode["initial"]>[]; client: readonly Client[] };
   /** `network.ofType("accept")` returns envelopes of the form `{ from, to, message }`. */
-  network: NetworkView<AnyMessage>;
+  network: NetworkView<ServerMessage>;
   observed: {
     /** What has been submitted and decided so far. */
     stateMachine: MachineHistory;

@@ -15,6 +15,31 @@ export const knownBugs: readonly Bug[] = [
     changes: [{ file: "leader.ts", right: '"leading" || epoch !== self.promised', wrong: '"leading"' }],
   },
   {
+    name: "confirmed-vote-is-kept",
+    about: "A candidate keeps a vote that two promises report, even if a third reports a later one.",
+    changes: [
+      {
+        file: "state.ts",
+        right: "  promisers: Set<Address>;",
+        wrong: "  promisers: Set<Address>;\n  confirmed: Set<Slot>;",
+      },
+      { file: "leader.ts", right: "reported: new Map() }", wrong: "reported: new Map(), confirmed: new Set() }" },
+      {
+        file: "leader.ts",
+        right: "const { promisers, reported } = self.leadership;",
+        wrong:
+          "const { promisers, reported, confirmed } = self.leadership;\n  if (promisers.has(context.from)) return;",
+      },
+      {
+        file: "leader.ts",
+        right: "if (rules.isLater(vote, reported.get(slot)))",
+        wrong:
+          "if (vote.epoch === reported.get(slot)?.epoch) confirmed.add(slot);\n" +
+          "    else if (!confirmed.has(slot) && rules.isLater(vote, reported.get(slot)))",
+      },
+    ],
+  },
+  {
     name: "same-value-keeps-old-epoch",
     about: "An acceptor saves a write if it already holds the value, so its vote keeps the old epoch.",
     changes: [
@@ -298,6 +323,7 @@ export const breakingLemmas = {
   "counted-votes-were-cast": "counts-old-votes",
   "decisions-have-a-quorum": "follower-learns-on-accept",
   "proposals-are-safe": "last-vote-wins",
+  "any-takeover-is-safe": "confirmed-vote-is-kept",
   "only-decisions-are-passed-on": "catch-up-serves-votes",
   "leaders-propose-new-requests": "seen-request-blocks-retry",
   "takeovers-use-a-new-epoch": "epoch-reused-after-restart",

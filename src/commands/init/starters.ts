@@ -103,6 +103,7 @@ const PAXOS: Starter = {
     "basic-paxos/quorum.ts": "the size of a majority",
     "paxos/facts.ts": "how the checker names a request",
     "paxos/lemmas.ts": "the steps of the proof",
+    "paxos/takeovers.ts": "tries the takeovers that could mislead a leader",
     "paxos/efficiency.ts": "no slot or memory is wasted",
     "paxos/termination.ts": "what termination assumes",
     "paxos/invariants.ts": "your own properties",

@@ -1,0 +1,91 @@
+/**
+ * A leader that adopts the wrong vote does harm only if its quorum holds rival votes, one of which may be chosen, and
+ * reports them in an unlucky order. Random runs often reach such votes, but seldom go on to just that takeover, so this
+ * lemma tries it on copies of the servers, with their real handlers. The run could really continue that way, since any
+ * server may time out and any message may be late, and `proposals-are-safe` would then fail.
+ */
+import { type Address, type NodeEvent, sameValue, step, transition } from "synod";
+import type { Bounds } from "./bounds.ts";
+import { addressesOf, quorumsOf, serverOf } from "./cluster.ts";
+import { broken, openTo, possibleVotersOf, textOf } from "./lemmas.ts";
+import type { Slot, Vote } from "./messages.ts";
+import { type ServerMessage, type State, serversIn } from "./view.ts";
+
+/** The servers of a takeover: first the candidate, and then the others in the order in which they answer. */
+type Quorum = readonly Address[];
+type ServerState = State["nodes"]["server"][number];
+
+const MAX_TAKEOVER_STEPS = 50; // in case the servers never stop exchanging messages
+
+const serverAt = (state: State, address: Address) => serversIn(state)[Number(address.split(" ")[1])] as ServerState;
+
+export function takeoverLemma(bounds: Bounds) {
+  const node = serverOf(bounds);
+  const roles = { server: bounds.servers, client: bounds.clients };
+  const quorums = subsetsOf(addressesOf(bounds.servers), quorumsOf(bounds).promises);
+
+  /** Returns the first vote that the takeover causes in the slot. */
+  function tryTakeover(state: State, slot: Slot, quorum: Quorum): Vote | undefined {
+    const candidate = quorum[0] as Address;
+    // The candidate has seen the latest epoch, so that nobody refuses its own.
+    const promised = serversIn(state).reduce((a, b) => (a.promised > b.promised ? a : b)).promised;
+    const copies = new Map<Address, ServerState>();
+    copies.set(candidate, { ...serverAt(state, candidate), promised, leadership: null });
+    const events: [Address, NodeEvent<ServerMessage>][] = [[candidate, { kind: "timeout", timer: "timeout" }]];
+    for (const [address, event] of events) {
+      const server = copies.get(address) ?? { ...serverAt(state, address) };
+      const result = transition(node, server, event, { address, roles });
+      for (const fact of result.recorded) if (fact.type === "voted" && fact.slot === slot) return fact;
+      copies.set(address, result.state);
+      const sent = quorum.flatMap((member) => result.sent.filter(({ to }) => to === member));
+      if (events.length < MAX_TAKEOVER_STEPS)
+        for (const { to, message } of sent) events.push([to, { kind: "deliver", from: address, message }]);
+    }
+    return undefined;
+  }
+
+  return step<State>("any-takeover-is-safe", (before, after) => {
+    for (const [slot, all] of after.observed.cast) {
+      if (all.length === before.observed.cast.get(slot)?.length) continue; // only a new vote adds a risk
+      for (const quorum of quorums) {
+        const contested = findContestedVote(after, slot, quorum);
+        if (contested === undefined) continue;
+        for (const order of ordersOf(after, slot, quorum)) {
+          const proposal = tryTakeover(after, slot, order);
+          if (proposal === undefined || sameValue(proposal.value, contested.value)) continue;
+          const takeover = `if ${order[0]} took over with promises from ${order.slice(1).join(" and then ")}`;
+          const outcome = `it would propose ${textOf(proposal)} in slot ${slot}`;
+          return broken(`${takeover}, ${outcome}, but ${textOf(contested)} may be chosen`);
+        }
+      }
+    }
+    return undefined;
+  });
+}
+
+function subsetsOf([first, ...rest]: readonly Address[], size: number): Quorum[] {
+  if (size === 0) return [[]];
+  if (first === undefined) return [];
+  return [...subsetsOf(rest, size - 1).map((others) => [first, ...others]), ...subsetsOf(rest, size)];
+}
+
+/** Returns a vote that could be chosen even after the quorum has promised, and to which the quorum holds a rival. */
+function findContestedVote(state: State, slot: Slot, quorum: Quorum): Vote | undefined {
+  const all = state.observed.cast.get(slot) ?? [];
+  const held = quorum.flatMap((address) => serverAt(state, address).votes.get(slot) ?? []);
+  return all.find((vote) => {
+    if (held.every(({ value }) => sameValue(value, vote.value))) return false;
+    const open = openTo(vote.epoch, state).filter((address) => !quorum.includes(address));
+    return possibleVotersOf(vote, all, open).size > serversIn(state).length - quorum.length;
+  });
+}
+
+/** Returns the quorum with the latest vote last, and with it first. A candidate must not have executed the slot. */
+function ordersOf(state: State, slot: Slot, quorum: Quorum): Quorum[] {
+  const epochAt = (address: Address) => serverAt(state, address).votes.get(slot)?.epoch ?? -1;
+  const rising = [...quorum].sort((one, other) => epochAt(one) - epochAt(other));
+  return [rising, [...rising].reverse()].flatMap((order) => {
+    const candidate = order.find((address) => serverAt(state, address).executed <= slot);
+    return candidate === undefined ? [] : [[candidate, ...order.filter((address) => address !== candidate)]];
+  });
+}
