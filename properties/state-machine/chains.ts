@@ -93,7 +93,9 @@ export function chainObserver(role: string, quorum: number | undefined): Observe
   }
 
   function afterReceipt(chains: Chains, { from, to, message }: InFlight<Message>): Chains {
-    const arriving = [...(chains.messages.get(linkOf(from, to))?.get(canonicalText(message)) ?? [])];
+    // The text of a message costs more than all the rest.
+    if (chains.hasDelivered && knowsEnough(chains, to)) return chains;
+    const arriving = [...(chains.messages.get(linkOf(from, to))?.get(textOf(message)) ?? [])];
     for (const [id, when] of chains.open) if (when === "early") arriving.push([id, serversAmong(from)]);
     return reaching(chains.hasDelivered ? chains : { ...chains, hasDelivered: true }, to, arriving);
   }
@@ -115,8 +117,17 @@ function afterSend(chains: Chains, { from, to, message }: InFlight<Message>): Ch
   const heard = chains.nodes.get(from);
   if (heard === undefined) return chains;
   const link = linkOf(from, to);
-  const onLink = new Map(chains.messages.get(link)).set(canonicalText(message), heard);
-  return { ...chains, messages: new Map(chains.messages).set(link, onLink) };
+  const text = textOf(message);
+  const onLink = chains.messages.get(link);
+  if (onLink?.get(text) === heard) return chains;
+  return { ...chains, messages: new Map(chains.messages).set(link, new Map(onLink).set(text, heard)) };
+}
+
+/** Returns whether the chains of every open request have reached a node through a quorum. */
+function knowsEnough({ open, nodes }: Chains, node: Address): boolean {
+  const heard = nodes.get(node);
+  for (const id of open.keys()) if (heard?.get(id) !== "a quorum") return false;
+  return true;
 }
 
 function forgetting(chains: Chains, id: string): Chains {
@@ -149,6 +160,15 @@ function pruned<Key, Item extends { readonly size: number }>(
     if (smaller.size > 0) rest.set(key, smaller);
   }
   return rest;
+}
+
+/** A message never changes once it is sent. But the simulator does not freeze it, so `canonicalText` has no cache. */
+const texts = new WeakMap<Message, string>();
+
+function textOf(message: Message): string {
+  const text = texts.get(message) ?? canonicalText(message);
+  texts.set(message, text);
+  return text;
 }
 
 const linkOf = (from: Address, to: Address) => `${from} → ${to}`;

@@ -51,7 +51,7 @@ export interface Observer<Seen, Recorded = never> {
    */
   observeMessage?(seen: Seen, passage: InFlight<Message> & { readonly kind: "received" | "sent" }, node: Address): Seen;
   /**
-   * `observeMessage` slows the simulator down. With this, it updates the observer only at the start of a few runs, so
+   * `observeMessage` slows the simulator down. With this, it updates the observer only in a part of some runs, so
    * the properties that read it must hold for an outdated value too.
    */
   readonly sampled?: boolean;

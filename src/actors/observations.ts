@@ -33,9 +33,9 @@ interface Shared {
   readonly findings: { readonly warnings: DistinctWarnings };
 }
 
-type Passage = Parameters<NonNullable<AnyObserver["observeMessage"]>>[1];
+export type Passage = Parameters<NonNullable<AnyObserver["observeMessage"]>>[1];
 
-const passageOf = (kind: Passage["kind"], from: Address, to: Address, message: Message): Passage =>
+export const passageOf = (kind: Passage["kind"], from: Address, to: Address, message: Message): Passage =>
   Object.freeze({ kind, from, to, message });
 
 const NO_UPDATES: Effect["updates"] = [];

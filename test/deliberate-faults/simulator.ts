@@ -21,6 +21,14 @@ export const simulatorFaults: readonly CaughtByTest[] = [
     name: "an observer of messages",
   },
   {
+    what: "in the simulator, a sampled observer saw only the careful steps",
+    file: "src/simulate/simulator/run.ts",
+    right: "live.hasMessageObservers && hasManyDisturbances(timeline.conditions)",
+    wrong: "false",
+    test: "test/e2e/simulate/sampled-observers.test.ts",
+    name: "after the careful ones",
+  },
+  {
     what: "the walk followed the simulator to a crash with too many outcomes",
     file: "src/simulate/runner.ts",
     right: "!leadsToTooManyOutcomes(walk, step)",

@@ -30,6 +30,7 @@ export function compareSimulated<State>(subject: Subject<State>, seed: number, {
     const plan = {
       depth,
       carefulSteps: isCareful ? depth : 0,
+      observedSteps: depth,
       safety,
       recoveries: [],
       witnesses: [],
@@ -61,7 +62,8 @@ function requireSameState<State>(live: LiveSystem<State>, { walk }: CheckedWalk<
   if (isCareful) assert.equal(walk.depth, live.history.events.length, "the real system takes every step");
   for (const [at, { name, internal, isBudget, isExact }] of live.system.components.entries()) {
     const [own, real] = [read(at), walk.cells[at]?.value];
-    if (internal !== undefined || (!isCareful && (isExact || ofMessages.includes(at)))) continue;
+    const isOutdated = ofMessages.includes(at) && !live.observesMessages;
+    if (internal !== undefined || (!isCareful && (isExact || isOutdated))) continue;
     if (!isCareful && isBudget) assert.ok(Number(own) >= 0 && Number(own) <= Number(real), name);
     else assert.equal(canonicalText(own), canonicalText(real), name);
   }

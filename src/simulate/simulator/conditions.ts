@@ -109,6 +109,12 @@ export function drawConditions(random: Random, model: Model, timeouts: number): 
   };
 }
 
+/** The runs with so many have about a third of all steps. */
+const MANY_DISTURBANCES = 20;
+
+export const hasManyDisturbances = ({ duration, period }: Conditions): boolean =>
+  duration >= MANY_DISTURBANCES * period;
+
 /** Describes the conditions for people, without the faults for which the model has no budget. */
 export function conditionTexts(conditions: Conditions, model: Model): string[] {
   const { onset, duration, period, hasTakeovers, loss, lateness, duplication, restart, partition } = conditions;
