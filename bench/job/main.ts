@@ -8,6 +8,7 @@ import { applyEdits } from "../../test/edits/paxos-edits.ts";
 import { aimedWithinLimits, lectureBugs } from "../../test/edits/paxos-gap-bugs.ts";
 import { type Mistake, paxosMistakes, raftMistakes } from "../../test/edits/public-mistakes.ts";
 import { raftBugs } from "../../test/edits/raft-bugs.ts";
+import { paxosStalls, raftStalls } from "../../test/edits/stalls.ts";
 import { matching } from "../lib/arguments.ts";
 import { main, type Settings } from "../lib/main.ts";
 import { table } from "../lib/markdown.ts";
@@ -107,7 +108,7 @@ async function measureCost({ folder }: Settings): Promise<void> {
 
 const OF_PAXOS = [
   ...ported(paxosJob, paxosMistakes),
-  ...from("planted", paxosJob, [...knownBugs, ...blindBugs, ...lectureBugs]),
+  ...from("planted", paxosJob, [...knownBugs, ...blindBugs, ...lectureBugs, ...paxosStalls]),
   ...from("aimed", paxosJob, aimedWithinLimits),
 ];
 
@@ -119,7 +120,7 @@ await main(
     speed: measureSpeed,
     blind: measuring([...ported(raftJob, blindRaftMistakes), ...ported(paxosJob, blindPaxosMistakes)]),
     paxos: measuring(OF_PAXOS),
-    raft: measuring([...ported(raftJob, raftMistakes), ...from("planted", raftJob, raftBugs)]),
+    raft: measuring([...ported(raftJob, raftMistakes), ...from("planted", raftJob, [...raftBugs, ...raftStalls])]),
     members: measuring(ported(membersJob, membersMistakes)),
     mutants: checkMutants,
   },

@@ -1,4 +1,6 @@
 /** Turns an actor system into the one in which `recovers` continues from its states, once the faults are over. */
+
+import type { Additions } from "../define/additions.ts";
 import { bag } from "../define/network.ts";
 import type { Effect, Group } from "../define/system.ts";
 import type { ActorSystem, Observers, Roles } from "./actors.ts";
@@ -12,6 +14,20 @@ export function withoutFaults<R extends Roles, O extends Observers>(
   // A set network stands for one that loses and duplicates at will.
   const network = definition.network.kind === "set" ? bag({ noop: "consume" }) : definition.network;
   return { ...definition, network, faults, time: undefined };
+}
+
+/** The further nodes come last in their role, so the others keep their addresses. */
+export function withAdditions<R extends Roles, O extends Observers>(
+  definition: ActorSystem<R, O>,
+  additions: Additions | undefined,
+): ActorSystem<R, O> {
+  if (additions === undefined) return definition;
+  const { role, nodes, observers } = additions;
+  return {
+    ...definition,
+    nodes: { ...definition.nodes, [role]: [...(definition.nodes[role] ?? []), ...nodes] },
+    observers: { ...definition.observers, ...observers } as O,
+  };
 }
 
 /** Gives each event that a bound cuts off an effect that only names the bound, so that no run passes over it. */

@@ -101,7 +101,7 @@ export function bindToBuild<State>(system: System<State>, build: Build): System<
     ...system,
     [BUILD]: build,
     fresh: (mode, noop) => derive(() => system.fresh(mode, noop)),
-    ...(synchronous && { synchronous: (links) => derive(() => synchronous.call(system, links)) }),
+    ...(synchronous && { synchronous: (...given) => derive(() => synchronous.apply(system, given)) }),
   };
   return bound;
 }

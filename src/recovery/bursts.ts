@@ -4,6 +4,7 @@
  */
 
 import type { InternedEvent } from "../walk/interned-event.ts";
+import { Mailbox } from "../walk/mailbox.ts";
 import type { Random } from "../walk/random.ts";
 import { type Cell, type Cells, outcomesOf, type Step } from "../walk/step.ts";
 import type { Survivors } from "./cluster.ts";
@@ -39,6 +40,24 @@ export class Bursts {
     if (isLong) return (count % (BURST / 10) === 0 && find("act", mayAct)) || (anyDelivery() ?? find("act", mayAct));
     // Most ignored messages are obsolete, so they come last.
     return find("deliver", (move) => !ignored.has(move)) ?? anyDelivery() ?? find("act", mayAct);
+  }
+
+  /** Returns the messages in flight, with a function for each that looks up its delivery in a later state. */
+  inFlight(cells: Cells): ((later: Cells) => Enabled | undefined)[] {
+    return this.groups.deliver.flatMap(({ steps, reads }) => {
+      const mailbox = reads.map((component) => cells[component]).find((cell) => cell instanceof Mailbox);
+      const messages = (mailbox?.arrivals ?? steps.movesIn(cells)).filter(({ event }) => event.kind === "deliver");
+      return messages.map((move) => (later: Cells) => {
+        const moves = steps.movesIn(later);
+        const index = moves.indexOf(move);
+        const step = index < 0 ? null : steps.stepOf(later, moves, index);
+        return step === null ? undefined : { move, step };
+      });
+    });
+  }
+
+  nextAction(cells: Cells): Enabled | undefined {
+    return this.find(cells, "act", this.mayAct, this.isShuffled);
   }
 
   private find(cells: Cells, kind: "deliver" | "act", isWanted: (move: InternedEvent) => boolean, isShuffled: boolean) {

@@ -31,8 +31,8 @@ export interface Survivors {
   readonly groups: Readonly<Record<StepKind, readonly LiveGroup[]>>;
 }
 
-/** The limit on the memoised results in bytes. */
-const MAX_BYTES = 60e6;
+/** The limit on the memoised results in bytes. Under load, states are large and seldom repeat. */
+export const MAX_BYTES = { usual: 60e6, underLoad: 6e6 };
 
 export class Cluster<State = unknown> {
   readonly system: System<State>;
@@ -44,9 +44,12 @@ export class Cluster<State = unknown> {
   steps = 0;
   private readonly groups: readonly GroupSteps[];
   private readonly messagesToStopped: "are lost" | "stay in flight";
+  private readonly maxBytes: number;
+  private readonly groupsByKind = new Map<StepKind, readonly LiveGroup[]>();
   private readonly survivors = new Map<string, Survivors>();
 
-  constructor(system: System<State>, messagesToStopped: Cluster["messagesToStopped"]) {
+  constructor(system: System<State>, messagesToStopped: Cluster["messagesToStopped"], maxBytes = MAX_BYTES.usual) {
+    this.maxBytes = maxBytes;
     this.system = system;
     this.messagesToStopped = messagesToStopped;
     this.tables = new Tables(system, new Set(), undefined);
@@ -65,7 +68,7 @@ export class Cluster<State = unknown> {
   /** Whether the cluster must be replaced before the next run. */
   get isFull(): boolean {
     const { bytes, interner, moves } = this.tables;
-    return bytes + interner.bytes + moves.bytes > MAX_BYTES;
+    return bytes + interner.bytes + moves.bytes > this.maxBytes;
   }
 
   /** Throws SYN006 if one of the nodes does not exist. */
@@ -86,7 +89,12 @@ export class Cluster<State = unknown> {
     });
   }
 
-  private groupsWith(kind: StepKind): LiveGroup[] {
+  /** Returns the groups of all nodes that may have steps of a kind. */
+  groupsWith(kind: StepKind): readonly LiveGroup[] {
+    return memoised(this.groupsByKind, kind, () => this.findGroupsWith(kind));
+  }
+
+  private findGroupsWith(kind: StepKind): LiveGroup[] {
     const { inboxes = [], ofNodes = [] } = this.tables.wiring ?? {};
     return this.system.groups.flatMap(({ reads }, group) => {
       const inbox = inboxes.find(({ component }) => reads.includes(component));

@@ -122,8 +122,8 @@ export class Continuation<State, Outcome extends object = object> {
   }
 
   /** Yields the steps of one kind in the order of their definition, whether or not they are fair. */
-  *enabledIn({ cells }: RunState, kind: StepKind): Generator<Enabled, undefined> {
-    for (const { steps } of this.survivors.groups[kind]) {
+  *enabledIn({ cells }: RunState, kind: StepKind, groups = this.survivors.groups[kind]): Generator<Enabled, undefined> {
+    for (const { steps } of groups) {
       const moves = steps.movesIn(cells);
       for (let index = 0; index < moves.length; index++) {
         const move = moves[index]!;
@@ -131,6 +131,16 @@ export class Continuation<State, Outcome extends object = object> {
         if (step !== null) yield { move, step };
       }
     }
+  }
+
+  /** Returns the first enabled action of a node, or else its first timeout, whether or not the node is up. */
+  ownStepOf(runState: RunState, node: Address): Enabled | undefined {
+    const { cluster } = this;
+    const firstOf = (kind: StepKind) => {
+      const groups = cluster.groupsWith(kind).filter(({ reads }) => cluster.nodes[reads[0]!] === node);
+      return this.enabledIn(runState, kind, groups).next().value;
+    };
+    return firstOf("act") ?? firstOf("timeout");
   }
 
   after(before: RunState, taken: Enabled): RunState {

@@ -13,13 +13,20 @@ import { aimedBugs, lectureBugs } from "./paxos-gap-bugs.ts";
 import { EDITS, edited } from "./protocol-edits.ts";
 import { paxosMistakes, raftMistakes } from "./public-mistakes.ts";
 import { raftBugs } from "./raft-bugs.ts";
+import { paxosStalls, raftStalls } from "./stalls.ts";
 
 const parent = temporaryFolder("quotes");
 
 const ofPaxos = [
-  ...[...knownBugs, ...blindBugs, ...lectureBugs, ...aimedBugs, ...paxosMistakes, ...blindPaxosMistakes].map(
-    ({ changes }) => changes,
-  ),
+  ...[
+    ...knownBugs,
+    ...blindBugs,
+    ...lectureBugs,
+    ...aimedBugs,
+    ...paxosStalls,
+    ...paxosMistakes,
+    ...blindPaxosMistakes,
+  ].map(({ changes }) => changes),
   ...[...edits, ...Object.values(named)].map((edit) => [edit]),
 ];
 
@@ -34,7 +41,7 @@ test("every edit of the Paxos project applies", () => {
 });
 
 test("every edit of the Raft example applies", () => {
-  for (const { changes } of [...raftBugs, ...raftMistakes, ...blindRaftMistakes]) {
+  for (const { changes } of [...raftBugs, ...raftStalls, ...raftMistakes, ...blindRaftMistakes]) {
     const project = mkdtempSync(join(parent, "project-"));
     cpSync(join(root, "starter/raft"), join(project, "raft"), { recursive: true });
     expect(() => applyEdits(project, changes, "raft")).not.toThrow();

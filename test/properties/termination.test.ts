@@ -62,7 +62,7 @@ describe.for([
     const noOp: Step = [1, { type: "decided", slot: 1, id: null }, { type: "executed", slot: 1, state: ["a"] }];
     const script: Step[] = [ASK, [1, ...facts], [0, ...facts], noOp, [0, answered("a")]];
     const options = { termination: { by, catchUp: "node" } };
-    expect(await outcomeAfter(script, options)).toMatch(/: node 2 has not executed slot 0$/);
+    expect(await outcomeAfter(script, options)).toMatch(/: node 2 has not executed slot 0 \(required by `catchUp`\)$/);
     expect(await outcomeAfter([...script, [2, ...facts]], options)).toBe("held");
     await expect(outcomeAfter(script, { termination: { by, catchUp: "nodes" } })).rejects.toThrow("the role nodes");
   });

@@ -6,6 +6,7 @@ import { blindBugs, knownBugs } from "../edits/paxos-bugs.ts";
 import { applyEdits, named } from "../edits/paxos-edits.ts";
 import { aimedWithinLimits, lectureBugs } from "../edits/paxos-gap-bugs.ts";
 import { paxosMistakes } from "../edits/public-mistakes.ts";
+import { paxosStalls } from "../edits/stalls.ts";
 
 const FOR_A_TEST = "asks-only-about-single-gaps";
 
@@ -14,8 +15,16 @@ const plainBugs = (["inventsRequest", "adoptsOutdatedVote"] as const).map((name)
   changes: [named[name]],
 }));
 
-const bugs = [...knownBugs, ...blindBugs, ...lectureBugs, ...aimedWithinLimits, ...plainBugs, ...paxosMistakes];
-const ofCheck = bugs.map(({ name }) => name).filter((name) => name !== FOR_A_TEST);
+const bugs = [
+  ...knownBugs,
+  ...blindBugs,
+  ...lectureBugs,
+  ...aimedWithinLimits,
+  ...plainBugs,
+  ...paxosMistakes,
+  ...paxosStalls,
+];
+const ofCheck = bugs.map(({ name }) => name);
 
 /** Naming the part of the job that catches a bug saves the runs and searches before it. */
 const CAUGHT_BY: Readonly<Record<string, string>> = {

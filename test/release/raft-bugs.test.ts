@@ -7,6 +7,7 @@ import { expect, test } from "vitest";
 import { applyEdits, type Edit } from "../edits/paxos-edits.ts";
 import { raftMistakes } from "../edits/public-mistakes.ts";
 import { raftBugs } from "../edits/raft-bugs.ts";
+import { raftStalls } from "../edits/stalls.ts";
 import { temporaryFolder } from "../folder.ts";
 import { root } from "../started.ts";
 
@@ -49,6 +50,6 @@ test("a server that sends one entry in each message passes", () => {
   expect(checkWith(changes)).toMatchObject({ status: 0 });
 });
 
-test.each([...raftBugs, ...raftMistakes])("synod check fails on $name", ({ changes }) => {
+test.each([...raftBugs, ...raftMistakes, ...raftStalls])("synod check fails on $name", ({ changes }) => {
   expect(checkWith(changes)).toMatchObject({ status: 1, stdout: expect.stringMatching(/✗ .* violated/) });
 });

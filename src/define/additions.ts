@@ -1,0 +1,6 @@
+/** Further nodes for one role of an actor system, and further observers, which only its fault-free runs have. */
+export interface Additions {
+  readonly role: string;
+  readonly nodes: readonly object[];
+  readonly observers: Readonly<Record<string, object>>;
+}

@@ -1,0 +1,186 @@
+// `steadyLoad` finds the stalls that the end of the load or a takeover would fix, and accepts a server that is slow.
+import { actorSystem, bag, check, defineNode, simulate } from "synod";
+import { type ClientMessage, type Fact, logModel, replicatedStateMachine } from "synod/properties";
+import { describe, expect, test } from "vitest";
+import { modelOf } from "../model-of.ts";
+
+const LEMMA = "nothing-is-left-behind";
+
+type Request = Extract<ClientMessage, { type: "request" }>;
+type Message = ClientMessage | { type: "copy"; log: string[] };
+type Server = { term: number; queue: Request[]; log: string[] };
+
+interface Design {
+  /** How long the queue waits for its flush. A heartbeat comes every 10. */
+  readonly flush?: number;
+  /** The timer that each request restarts. */
+  readonly restarts?: "flush" | "heartbeat";
+  /** A flush takes only one request from the queue. */
+  readonly takes?: "oldest" | "newest";
+  /** A queue of this length is flushed at once. */
+  readonly batch?: number;
+  /** A queue of this length drops further requests. */
+  readonly room?: number;
+  /** The first term in which the leader sends heartbeats. */
+  readonly copiesFrom?: number;
+}
+
+/** Server 0 queues requests and executes them on a timer. Its heartbeats copy its log to the others. */
+function serverOf({ flush = 10, restarts, takes, batch, room, copiesFrom = 0 }: Design) {
+  type Context = { record(fact: Fact): void; send(to: Request["client"], message: Message): void };
+  function execute(self: Server, id: string, { record }: Context) {
+    const slot = self.log.push(id) - 1;
+    record({ type: "decided", slot, id });
+    record({ type: "executed", slot, state: [...self.log] });
+  }
+  const reply = ({ log }: Server, { id, client }: Request, { send }: Context) =>
+    send(client, { type: "reply", id, result: log.slice(0, log.indexOf(id) + 1) });
+  function flushQueue(self: Server, context: Context) {
+    for (const request of takes ? self.queue.splice(takes === "oldest" ? 0 : -1, 1) : self.queue.splice(0)) {
+      execute(self, request.id, context);
+      reply(self, request, context);
+    }
+  }
+  return defineNode<Server, Message, Fact>({
+    name: "server",
+    initial: () => ({ term: 0, queue: [], log: [] }),
+    timers: {
+      flush: { after: flush, enabled: ({ queue }) => queue.length > 0, run: flushQueue },
+      heartbeat: {
+        after: 10,
+        enabled: ({ term }, index) => index === 0 && term >= copiesFrom,
+        run: ({ log }, { send }) => send("server 1", { type: "copy", log: [...log] }),
+      },
+      takeOver: { after: 80, enabled: ({ term }, index) => index === 0 && term < 1, run: (self) => void self.term++ },
+    },
+    on: {
+      request(self, request, context) {
+        if (context.index > 0 || self.queue.some(({ id }) => id === request.id)) return;
+        if (self.log.includes(request.id)) return reply(self, request, context);
+        if (self.queue.length === room) return;
+        self.queue.push({ ...request });
+        if (restarts) context.resetTimer(restarts);
+        if (self.queue.length === batch) flushQueue(self, context);
+      },
+      copy(self, { log }, context) {
+        for (const id of log.slice(self.log.length)) execute(self, id, context);
+      },
+    },
+  });
+}
+
+const epoch = ({ term }: Server) => term;
+const BASE = { name: "queue", about: "a leader with a queue", without: ["gc-safety"] } as const;
+const SMALL = { servers: 2, timeouts: 0, thorough: true };
+
+function queueWith(design: Design, steadyLoad: unknown = { epoch }, more: object = {}) {
+  const termination = { catchUp: "server", steadyLoad: steadyLoad as true };
+  const model = logModel({ ...BASE, server: () => serverOf(design), termination, ...more })(SMALL);
+  return { ...model, properties: model.properties.filter(({ name }) => name === LEMMA || name === "termination") };
+}
+
+async function resultOf(model: Parameters<typeof check>[0]) {
+  const result = await check(model);
+  const statuses = Object.fromEntries(result.properties.map(({ name, status }) => [name, status]));
+  return { statuses, text: JSON.stringify(result) };
+}
+
+describe("termination holds, but the lemma fails", () => {
+  test.for<[string, Design, RegExp]>([
+    ["a flush that each request postpones", { restarts: "flush" }, /client 2 has no reply to request c1 while new/],
+    ["the same with a long flush", { restarts: "flush", flush: 70 }, /arrive for 96 message delays/],
+    ["a stack", { takes: "newest" }, /has no reply to request .*, \d+ later requests are answered/],
+    ["a heartbeat that each request postpones", { restarts: "heartbeat" }, /server 1 does not get as far as slot/],
+    ["a follower that only a takeover helps", { copiesFrom: 1 }, /without a takeover, server 1 does not get as far/],
+    ["a large batch", { restarts: "flush", batch: 64 }, /raise `rounds`/],
+  ])("%s", async ([, design, message]) => {
+    const { statuses, text } = await resultOf(queueWith(design));
+    expect(statuses[LEMMA]).toBe("violated");
+    expect(text).toMatch(message);
+    expect((await resultOf(queueWith(design, false))).statuses).toEqual({ termination: "held" });
+  });
+});
+
+test.for<[string, Design, object]>([
+  ["a flush on a timer", {}, {}],
+  ["a slow flush", { flush: 150 }, {}],
+  ["an overloaded queue", { takes: "oldest", flush: 30 }, {}],
+  ["a full queue that drops requests", { room: 1 }, {}],
+  ["a large batch, with more rounds", { restarts: "flush", batch: 64 }, { rounds: 100 }],
+])("%s passes", async ([, design, options]) => {
+  const { statuses } = await resultOf(queueWith(design, { epoch, ...options }));
+  expect(statuses).toEqual({ termination: "held", [LEMMA]: "held" });
+});
+
+test("random runs find a stall, and name the clients beyond the 26th", async () => {
+  const result = await simulate(queueWith({ restarts: "flush" }), { seed: 1, runs: 2 });
+  expect(result.properties.find(({ name }) => name === LEMMA)).toMatchObject({ violated: true });
+  expect(JSON.stringify(result)).toMatch(/request id a[a-z]1, client client 4\d/);
+});
+
+test("a server that takes no further clients leaves the lemma vacuous", async () => {
+  const plain = serverOf({});
+  const request: NonNullable<typeof plain.on.request> = (self, message, context) =>
+    message.client === "client 0" ? plain.on.request?.(self, message, context) : undefined;
+  const server = () => defineNode({ ...plain, on: { ...plain.on, request } });
+  const { statuses, text } = await resultOf(queueWith({}, { epoch }, { server }));
+  expect(statuses[LEMMA]).toBe("unknown");
+  expect(text).toContain("cannot apply its load");
+});
+
+/** It submits in `start`, so only its timer can bring the load. */
+const clientOf = (idOf: (index: number) => string | undefined) =>
+  defineNode<{ id: string | null }, Message, Fact>({
+    name: "client",
+    initial: (index) => ({ id: idOf(index) ?? null }),
+    start: ({ id }, { record }) => void (id !== null && record({ type: "submitted", id })),
+    timers: {
+      resend: {
+        enabled: ({ id }) => id !== null,
+        run: ({ id }, { self, send }) => send("server 0", { type: "request", id: `${id}`, client: self, number: 1 }),
+      },
+    },
+    on: {
+      reply(self, { id, result }, { record }) {
+        if (id === self.id) record({ type: "answered", id, reply: result });
+        self.id = null;
+      },
+    },
+  });
+
+function machineWith(design: Design, client: ReturnType<typeof clientOf>, options: object = {}) {
+  const termination = { by: "recovers", steadyLoad: { clients: [client], epoch, ...options } } as const;
+  const { observers, properties } = replicatedStateMachine({ termination });
+  const nodes = { server: [serverOf(design), serverOf(design)], client: [client] };
+  const system = actorSystem({ nodes, network: bag({ noop: "consume" }), faults: { timeout: 0 }, observers });
+  return modelOf(system, ...properties.filter(({ name }) => name === LEMMA));
+}
+
+const numbered = clientOf((index) => `r${index}`);
+
+test("replicatedStateMachine takes the option too", async () => {
+  expect((await resultOf(machineWith({}, numbered))).statuses).toEqual({ [LEMMA]: "held" });
+  expect((await resultOf(machineWith({ restarts: "flush" }, numbered))).statuses).toEqual({ [LEMMA]: "violated" });
+});
+
+test.for<[string, ReturnType<typeof clientOf>, object]>([
+  ["submits request r like another client", clientOf(() => "r"), {}],
+  ["has no enabled action or timer", clientOf((index) => (index === 0 ? "r" : undefined)), {}],
+  ["returns undefined, not a server's epoch", numbered, { epoch: () => undefined }],
+  ["names the role replica, which does not exist", numbered, { serverRole: "replica" }],
+  ["adds clients to the role user, which has no nodes", numbered, { clientRole: "user" }],
+])("nothing passes unexamined: %s", async ([message, client, options]) => {
+  const outcome = await resultOf(machineWith({}, client, options)).catch((error: Error) => error);
+  expect(outcome instanceof Error ? outcome.message : outcome.text).toContain(message);
+});
+
+test.for<[unknown, string]>([
+  [true, "needs `epoch`"],
+  ["yes", "needs true, false or an object"],
+  [{ epoch, round: 60 }, "has no option round"],
+  [{ epoch, rounds: 1 }, "an integer from 24 to 200"],
+  [{ epoch, clients: [] }, "an array of nodes"],
+  [{ epoch, catchUp: true }, "the name of a role"],
+])("the option %j is refused", ([steadyLoad, message]) => {
+  expect(() => queueWith({}, steadyLoad)).toThrow(message);
+});
