@@ -21,6 +21,8 @@ export interface Tally {
   undecided: string | undefined;
   /** If set, picks the only set of down nodes to try. That is for a random sample, which may miss a violation. */
   pick?: number | undefined;
+  /** The `pick` that selects the set of down nodes of the latest violation. */
+  failingPick?: number;
   readonly warnings: Set<string>;
   /** Whether anybody reads the evidence of a violation, which takes far longer than the verdict. */
   readonly needsEvidence: boolean;
