@@ -5,7 +5,7 @@ import { memoised } from "../base/memo.ts";
 import { count } from "../base/numbers.ts";
 import { type CheckRecord, isExamined } from "../verdict/records.ts";
 import { isExercisedBy } from "../verdict/vacuity.ts";
-import { accountOf, assumptionsText, downTexts, reducedText } from "./account.ts";
+import { accountOf, assumptionsText, reducedText, withDown } from "./account.ts";
 import { drawnText, unsearchedValues, untriedTexts } from "./draws.ts";
 import { furthestText } from "./furthest.ts";
 import { effectiveIn } from "./parts/effective.ts";
@@ -160,4 +160,12 @@ function conditionTexts(passes: readonly Result[], verbose: boolean): string[] {
       memoised(byText, text, () => []).push(result.name.replace(/^.*?\//, ""));
   }
   return [...byText].map(([text, names]) => (names.length < passes.length ? `${names.join(", ")}: ${text}` : text));
+}
+
+/** Says which nodes stayed down, for a report without remarks on its properties. A lemma does not repeat that. */
+function downTexts({ properties }: Result): string[] {
+  const ofGuarantees = properties.filter(({ role }) => role === "guarantee").map(({ down }) => down);
+  return properties
+    .filter(({ down, role }) => down && !(role === "auxiliary" && ofGuarantees.includes(down)))
+    .map((each) => `${printable(each.name)}${withDown(each)}`);
 }
