@@ -6,6 +6,7 @@ import { expect, test } from "vitest";
 import { temporaryFolder } from "../folder.ts";
 import { root } from "../started.ts";
 import { blindPaxosMistakes, blindRaftMistakes } from "./blind-mistakes.ts";
+import { blindLogStalls, blindPaxosStalls, blindRaftStalls } from "./blind-stalls.ts";
 import { membersMistakes } from "./members-mistakes.ts";
 import { blindBugs, knownBugs } from "./paxos-bugs.ts";
 import { applyEdits, edits, named } from "./paxos-edits.ts";
@@ -26,6 +27,7 @@ const ofPaxos = [
     ...paxosStalls,
     ...paxosMistakes,
     ...blindPaxosMistakes,
+    ...blindPaxosStalls,
   ].map(({ changes }) => changes),
   ...[...edits, ...Object.values(named)].map((edit) => [edit]),
 ];
@@ -41,14 +43,14 @@ test("every edit of the Paxos project applies", () => {
 });
 
 test("every edit of the Raft example applies", () => {
-  for (const { changes } of [...raftBugs, ...raftStalls, ...raftMistakes, ...blindRaftMistakes]) {
+  for (const { changes } of [...raftBugs, ...raftStalls, ...raftMistakes, ...blindRaftMistakes, ...blindRaftStalls]) {
     const project = mkdtempSync(join(parent, "project-"));
     cpSync(join(root, "starter/raft"), join(project, "raft"), { recursive: true });
     expect(() => applyEdits(project, changes, "raft")).not.toThrow();
   }
 });
 
-test.each(membersMistakes)("$name applies to the Raft with changing members", ({ changes }) => {
+test.each([...membersMistakes, ...blindLogStalls])("$name applies to its protocol in test/logs", ({ changes }) => {
   const project = mkdtempSync(join(parent, "project-"));
   cpSync(join(root, "test/logs"), join(project, "logs"), { recursive: true });
   expect(() => applyEdits(project, changes, "logs")).not.toThrow();
