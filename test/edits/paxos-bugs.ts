@@ -326,6 +326,7 @@ export const breakingLemmas = {
   "any-takeover-is-safe": "confirmed-vote-is-kept",
   "only-decisions-are-passed-on": "catch-up-serves-votes",
   "leaders-propose-new-requests": "seen-request-blocks-retry",
+  "nothing-is-left-behind": "catch-up-checks-promise",
   "takeovers-use-a-new-epoch": "epoch-reused-after-restart",
   "pipelines-are-bounded": "window-counts-open-slots",
   "reply-caches-agree": "install-keeps-local-sessions",
