@@ -39,7 +39,7 @@ export const claimFaults: readonly CaughtByTest[] = [
     file: "src/search/engine/final-audit.ts",
     right: "states > SMALL_SEARCH_STATES",
     wrong: "true",
-    test: "test/modelling/define/sampled-audits.test.ts",
+    test: "test/modelling/define/sampled-audits.e2e.test.ts",
     name: "a small search",
   },
   {

@@ -1,8 +1,8 @@
 /** Faults that made the checker misjudge a model that is written in an unusual but correct way. */
 import type { CaughtByTest } from "./fault.ts";
 
-const BUILDS = "test/modelling/define/builds.test.ts";
-const SEND_ORDER = "test/modelling/define/send-order.test.ts";
+const BUILDS = "test/modelling/define/builds.e2e.test.ts";
+const SEND_ORDER = "test/modelling/define/send-order.e2e.test.ts";
 
 export const correctModelFaults: readonly CaughtByTest[] = [
   {

@@ -2,8 +2,8 @@
 import type { CaughtByTest } from "./fault.ts";
 
 const RULES = "test/random/recovery/continuation.test.ts";
-const HABITS = "test/random/recovery/habits.test.ts";
-const METHODS = "test/random/recovery/methods.test.ts";
+const HABITS = "test/random/recovery/habits.e2e.test.ts";
+const METHODS = "test/random/recovery/methods.e2e.test.ts";
 
 export const recoveryFaults: readonly CaughtByTest[] = [
   {
@@ -195,7 +195,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
     file: "src/random/recovery/loaded-attempt.ts",
     right: "return this.workOffBacklog(run.runState, isGoal, within);",
     wrong: "return run;",
-    test: "test/properties/steady-load.test.ts",
+    test: "test/properties/steady-load.e2e.test.ts",
     name: "a stack with a long backlog",
   },
 ];

@@ -106,7 +106,7 @@ export const verdictFaults: readonly CaughtByTest[] = [
     file: "src/base/rewrite/later-uses.ts",
     right: "isDiscarded(stack) || !this.mayBeUsed(call, new Set())",
     wrong: "false",
-    test: "test/check/silent/unlisted-properties.test.ts",
+    test: "test/check/silent/unlisted-properties.e2e.test.ts",
     name: "a property that nothing lists is named",
   },
   {
