@@ -1,6 +1,7 @@
 // The configurations of a model divide among them the actions that must be enabled.
 import { actorSystem, bag, type Configuration, check, defineModel, defineNode, simulate } from "synod";
 import { expect, test } from "vitest";
+import { mergeShardResults } from "../../../src/random/simulate/results/conclusion.ts";
 
 /** It ignores its only message until a timer has woken it. */
 const sleeper = defineNode<{ isAwake: boolean; isDone: boolean }, { type: "work" }>({
@@ -32,6 +33,13 @@ test("an action is required where it is listed, or else everywhere", async () =>
 test("random runs also know that the configurations divide the actions", async () => {
   const model = withoutTimeouts({ name: "" }, { name: "waking", exercises: ["sleeper: wake"] });
   const { inconclusive } = await simulate(model.configured(""), { runs: 2, seed: 1 });
+  expect(inconclusive).toMatchObject({ actions: ["sleeper: work"], usesExercises: true });
+});
+
+test("merged shards of random runs know it too", async () => {
+  const model = withoutTimeouts({ name: "" }, { name: "waking", exercises: ["sleeper: wake"] });
+  const runShard = (part: number) => simulate(model.configured(""), { runs: 2, seed: 1, shard: { part, of: 2 } });
+  const { inconclusive } = mergeShardResults([await runShard(1), await runShard(2)]);
   expect(inconclusive).toMatchObject({ actions: ["sleeper: work"], usesExercises: true });
 });
 
