@@ -1,4 +1,4 @@
-/** Faults in liveness, mostly in `eventuallyAlways`. Each is caught by `npm test`. */
+/** Faults in liveness, mostly in `eventuallyAlways`. Each is caught by a test that runs on every commit. */
 import type { CaughtByTest } from "./fault.ts";
 
 const test = "test/search/liveness/eventually-always.e2e.test.ts";

@@ -1,4 +1,4 @@
-/** Faults in `recovers`. Each is caught by `npm test`. */
+/** Faults in `recovers`. Each is caught by a test that runs on every commit. */
 import type { CaughtByTest } from "./fault.ts";
 
 const RULES = "test/random/recovery/continuation.test.ts";

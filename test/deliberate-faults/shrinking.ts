@@ -1,4 +1,4 @@
-/** Faults in the shrinker. Each is caught by `npm test`. */
+/** Faults in the shrinker. Each is caught by a test that runs on every commit. */
 import type { CaughtByTest } from "./fault.ts";
 
 export const shrinkingFaults: readonly CaughtByTest[] = [
