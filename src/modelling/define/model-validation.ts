@@ -82,6 +82,7 @@ const BUILT: Fields = {
     "skipped",
     "partOfJob",
     "exempted",
+    "usesExercises",
     "exercises",
     "addedAt",
     "stages",

@@ -97,6 +97,8 @@ export interface Checkable<State = any> extends BuiltModel<State>, ParameterAssi
   readonly expect?: Expectation;
   /** The actions in `idle` that may well be enabled, but that other configurations exercise. */
   readonly exempted?: readonly string[];
+  /** Set if any configuration of its model has `exercises`. */
+  readonly usesExercises?: true;
   /** With drawn parameters, the actions that some draw must enable, although others may lack them. */
   readonly exercises?: readonly string[];
   /** Where `withProperties` was last called. */
@@ -272,7 +274,9 @@ function createModel<P extends Parameters, State, View>(
     const exempted = listExercisedElsewhere(built.system.actions, exercises, configurations);
     const idle = [...(built.idle ?? []), ...exempted];
     const partOfJob = createJobPart(all, configuration, overrides);
-    const asBuilt = { ...metadata, ...built, ...(exempted.length > 0 && { idle, exempted }) };
+    const usesExercises = configurations.some((each) => each.exercises !== undefined);
+    const division = { ...(usesExercises && { usesExercises }), ...(exempted.length > 0 && { idle, exempted }) };
+    const asBuilt = { ...metadata, ...built, ...division };
     return { ...asBuilt, asBuilt, ...(expect && { expect }), ...(sound && { sound }), partOfJob };
   };
 

@@ -393,7 +393,7 @@ class Simulation<State> {
       stoppedBy: isPlannedStop ? undefined : this.stoppedBy,
       stoppedTimers: () => this.driver.listStoppedTimers(),
       durableRoles: listDurableRoles(model.system),
-      usesExercises: model.exempted !== undefined,
+      usesExercises: model.usesExercises ?? false,
       withoutSimulator: this.withoutSimulator,
       hasStoppedProbes: this.hasStoppedProbes,
       warned: triageWarnings(warnings, model.acceptWarnings),

@@ -211,7 +211,7 @@ export function isViolated(properties: readonly PropertyResult[], expected: stri
  * vacuous here.
  */
 function findInconclusiveReason<State>(
-  { properties: all, idle = [], expect, exempted, system }: Checkable<State>,
+  { properties: all, idle = [], expect, usesExercises, system }: Checkable<State>,
   { stoppedBy, properties, witnesses, vacuous, stages, stoppedTimers, external: requested }: SearchFindings,
   neverEnabled: readonly string[],
   exempt: readonly string[],
@@ -237,7 +237,7 @@ function findInconclusiveReason<State>(
   if (unmet.length + actions.length > 0)
     return {
       ...describeVacuity(unmet, actions, stoppedTimers, listDurableRoles(system)),
-      ...(exempted && { usesExercises: true }),
+      ...(usesExercises && { usesExercises }),
     };
 
   // What remains are the undecided properties. One that has no result, such as one of an unknown kind, is among them.

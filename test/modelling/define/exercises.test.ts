@@ -43,6 +43,15 @@ test("merged shards of random runs know it too", async () => {
   expect(inconclusive).toMatchObject({ actions: ["sleeper: work"], usesExercises: true });
 });
 
+test.each([
+  ["lists it itself", "waking", { name: "waking", exercises: ["sleeper: wake"] }],
+  ["is not relieved by a skipped one", "", { name: "big", exercises: ["sleeper: wake"], full: true }],
+])("a configuration that %s knows it too", async (_what, name, listing) => {
+  const model = withoutTimeouts({ name: "" }, listing).configured(name);
+  expect((await check(model)).inconclusive).toMatchObject({ usesExercises: true });
+  expect((await simulate(model, { runs: 2, seed: 1 })).inconclusive).toMatchObject({ usesExercises: true });
+});
+
 test("a listed action must exist", () => {
   expect(() => withoutTimeouts({ name: "", exercises: ["sleeper: wak"] }).configured("")).toThrow("sleeper: wak");
 });

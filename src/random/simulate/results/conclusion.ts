@@ -76,7 +76,7 @@ interface SimulationOutline
   /** Returns the timers that only the timeout budget may have kept from firing. */
   readonly stoppedTimers: () => readonly StoppedTimer[];
   readonly durableRoles: readonly string[];
-  /** Whether other configurations have relieved this one of some action, with `exercises`. */
+  /** Whether any configuration of the model has `exercises`. */
   readonly usesExercises: boolean;
 }
 
