@@ -81,6 +81,21 @@ test.each(runs)("the report for %s is valid", async (_what, args) => {
   expect(faultsOf(await documentOf(...args))).toEqual([]);
 });
 
+test.each([["check"], ["simulate", "--seed", "1", "--runs", "20"]])(
+  "the report of %s with every reason for an unused step is valid",
+  async (...args) => {
+    const document = await documentOf(...args, fixture("unused-steps.ts"));
+    const inconclusive = {
+      stoppedTimers: [{ name: "alarm: ring", isTurnedOff: false }],
+      isOutOfTimeouts: true,
+      durableRoles: ["alarm"],
+      usesExercises: true,
+    };
+    expect(document).toMatchObject({ models: [{ inconclusive }] });
+    expect(faultsOf(document)).toEqual([]);
+  },
+);
+
 test("the report for a saved failure with parameters of its own is valid", async () => {
   const own = temporaryFolder("saved-schema");
   await run(own, ["check", fixture("lock.ts"), "--set", "bug=double-grant", "--set", "clients=3", "--save"]);
