@@ -7,7 +7,7 @@ import { typeErrorsIn } from "../support/installed.ts";
 import { passesIn } from "../support/passes.ts";
 import { root } from "../support/started.ts";
 
-const releases = ["8647db45", "106f809a", "182baf4b", "e1926203", "031d9908"];
+const releases = ["8647db45", "106f809a", "182baf4b", "e1926203", "031d9908", "023ea128"];
 
 test.each(releases)("that of %s has no type errors", async (release) => {
   const { folder } = await paxosProject(release);
@@ -21,6 +21,7 @@ test.each([
   ["182baf4b", { searched: 7, random: 2 }],
   ["e1926203", { searched: 8, random: 2 }],
   ["031d9908", { searched: 8, random: 2 }],
+  ["023ea128", { searched: 8, random: 2 }],
 ])("that of %s passes a strict check", async (release, summary) => {
   const { synod } = await paxosProject(release);
   const { status, stdout } = synod("check", "--strict");
@@ -39,6 +40,7 @@ test.each([
   ["182baf4b", "4 passed"],
   ["e1926203", "6 passed"],
   ["031d9908", "6 passed"],
+  ["023ea128", "6 passed"],
 ])("that of %s passes its own tests", async (release, summary) => {
   const { node } = await paxosProject(release);
   expect(node("vitest/vitest.mjs", "run")).toMatchObject({ status: 0, stdout: expect.stringContaining(summary) });

@@ -165,6 +165,13 @@ const commands: Readonly<Record<string, string>> = {
     replay reports/traces/paxos.agreement.json --reporter json
     init --paxos
   `,
+  "023ea128": `
+    list paxos --reporter json
+    check paxos/burst --set requests=2 --strict --no-statistics --workers 1 --reporter json
+    check paxos/ --set quorum=1 --property agreement --engine explicit --workers 1
+    replay reports/traces/paxos.agreement.json --reporter json
+    init --paxos
+  `,
 };
 
 const PROJECT = /^(?:paxos\/.*|package\.json|tsconfig\.json|reports\/traces\/.*\.json)$/;
@@ -176,6 +183,7 @@ const kept: Readonly<Record<string, RegExp>> = {
   "182baf4b": PROJECT,
   e1926203: PROJECT,
   "031d9908": PROJECT,
+  "023ea128": PROJECT,
 };
 
 const [commit = ""] = process.argv.slice(2);

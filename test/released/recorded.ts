@@ -16,6 +16,7 @@ export const RELEASES = [
   "182baf4b",
   "e1926203",
   "031d9908",
+  "023ea128",
 ];
 
 interface Recorded {
