@@ -30,13 +30,13 @@ test("an action is required where it is listed, or else everywhere", async () =>
 });
 
 // The advice to declare an action idle would exempt it in every configuration.
-test("random runs also know that the configurations divide the actions", async () => {
+test("a vacuous simulation reports that the model uses `exercises`", async () => {
   const model = withoutTimeouts({ name: "" }, { name: "waking", exercises: ["sleeper: wake"] });
   const { inconclusive } = await simulate(model.configured(""), { runs: 2, seed: 1 });
   expect(inconclusive).toMatchObject({ actions: ["sleeper: work"], usesExercises: true });
 });
 
-test("merged shards of random runs know it too", async () => {
+test("merged shards report that the model uses `exercises`", async () => {
   const model = withoutTimeouts({ name: "" }, { name: "waking", exercises: ["sleeper: wake"] });
   const runShard = (part: number) => simulate(model.configured(""), { runs: 2, seed: 1, shard: { part, of: 2 } });
   const { inconclusive } = mergeShardResults([await runShard(1), await runShard(2)]);
@@ -44,9 +44,9 @@ test("merged shards of random runs know it too", async () => {
 });
 
 test.each([
-  ["lists it itself", "waking", { name: "waking", exercises: ["sleeper: wake"] }],
-  ["is not relieved by a skipped one", "", { name: "big", exercises: ["sleeper: wake"], full: true }],
-])("a configuration that %s knows it too", async (_what, name, listing) => {
+  ["the configuration itself lists the action", "waking", { name: "waking", exercises: ["sleeper: wake"] }],
+  ["only a skipped configuration lists it", "", { name: "big", exercises: ["sleeper: wake"], full: true }],
+])("`usesExercises` is reported if %s", async (_what, name, listing) => {
   const model = withoutTimeouts({ name: "" }, listing).configured(name);
   expect((await check(model)).inconclusive).toMatchObject({ usesExercises: true });
   expect((await simulate(model, { runs: 2, seed: 1 })).inconclusive).toMatchObject({ usesExercises: true });
