@@ -247,11 +247,10 @@ function* reproduceExceptions<State>(
     ({ after }) => findException(after) !== undefined,
   );
   if (next === undefined) return;
-  const { steps: replayedSteps, states } = addStepHistories(
-    catchingSystem,
-    undefined,
-    replay(catchingSystem, initial, [...steps, next]),
-  );
+  // The run may not replay a second time: once an object node has shown a mismatch, each of its steps throws.
+  const extended = replayToException(catchingSystem, initial, [...steps, next]);
+  if (extended === undefined) return;
+  const { steps: replayedSteps, states } = addStepHistories(catchingSystem, undefined, extended);
   yield createException(replayedSteps, findException(states.at(-1) ?? [])?.failure);
 }
 

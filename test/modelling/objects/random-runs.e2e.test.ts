@@ -12,6 +12,7 @@ import {
   violation,
 } from "synod";
 import { expect, test } from "vitest";
+import { Random } from "../../../src/random/walk/random.ts";
 
 type Message = { type: "add"; item: number };
 type View = { items: number[]; edits: number };
@@ -87,11 +88,16 @@ test.each([1, 2, 3])("a view that is incomplete only in long lists is refused wi
   await expect(simulate(drawnOf({ drop }), { seed, runs: 60 })).rejects.toMatchObject({ code: "SYN042" });
 });
 
-test.each<[string, string, number, (items: number[]) => unknown]>([
-  ["an impure step", "SYN013", 1, (items) => items.sort().splice(Math.floor(Math.random() * items.length), 1)],
-  ["an incomplete view", "SYN042", 4, (items) => items.pop()],
-])("%s gets %s even in a job of %i runs", async (_, code, runs, drop) => {
-  await expect(simulate(drawnOf({ drop }), { seed: 1, runs })).rejects.toMatchObject({ code });
+// With 22, the impurity shows a second time while Synod replays the run to attach it to the error.
+test.each([1, 2, 3, 22])("a step with its own generator, seeded with %i, gets SYN013 in one run", async (seed) => {
+  const hidden = new Random(seed);
+  const drop = (items: number[]) => items.sort().splice(hidden.below(items.length), 1);
+  await expect(simulate(drawnOf({ drop }), { seed: 1, runs: 1 })).rejects.toMatchObject({ code: "SYN013" });
+});
+
+test("an incomplete view gets SYN042 even in a job of 4 runs", async () => {
+  const drop = (items: number[]) => items.pop();
+  await expect(simulate(drawnOf({ drop }), { seed: 1, runs: 4 })).rejects.toMatchObject({ code: "SYN042" });
 });
 
 test("the simulator sees a violation that the next step undoes", async () => {
