@@ -18,7 +18,7 @@ import type { Effect, ReadComponent, System } from "../modelling/define/system.t
 import { NOTHING_THROWS } from "../modelling/trace/catching-system.ts";
 import { computeEventEffects, type StateVector } from "../modelling/trace/interpret.ts";
 import { listSentMessages } from "../modelling/trace/message-tracker.ts";
-import { type Replay, replay } from "../modelling/trace/replay.ts";
+import type { Replay } from "../modelling/trace/replay.ts";
 import { HistoryDescriber } from "../modelling/trace/step-history.ts";
 import type { Trace } from "../modelling/trace/trace-file.ts";
 import { freeze } from "../modelling/values/purity/freeze.ts";
@@ -31,7 +31,7 @@ import {
   replayInInstance,
 } from "../random/shrink/lower-parameters.ts";
 import type { IndependentRun } from "../random/simulate/independent-runs.ts";
-import { resolveSchedule } from "../random/walk/resolve-schedule.ts";
+import { replaySchedule, resolveSchedule } from "../random/walk/resolve-schedule.ts";
 import { toValues, type WalkCells } from "../random/walk/step.ts";
 import type { Schedule } from "../random/walk/walk.ts";
 import { TEST_LAYOUT } from "../report/parts/layout.ts";
@@ -264,8 +264,7 @@ export class GeneratedRun<State> {
   /** Confirms the states that a predicate has seen, which came from memoised steps. Throws if the model is impure. */
   private replayAudited(): Replay {
     const { model, runs } = this.source;
-    const { initial, steps } = resolveSchedule(model.system.fresh(), this.candidate);
-    const replayed = replay(model.system.fresh(), initial, steps);
+    const replayed = replaySchedule(model.system.fresh(), this.candidate);
     const seen = runs.listStates(this.candidate).map(toValues);
     if (sameValue(seen, replayed.states)) return replayed;
     throw new SynodError("notReproduced", "a random run has other states when it is replayed", IMPURITY_HINT);

@@ -138,3 +138,17 @@ test("reports an exception that does not reproduce without a run", async () => {
   expect(thrown).toMatchObject({ code: "SYN010", message: "action over threw: once" });
   expect(thrown).not.toHaveProperty("run");
 });
+
+test("attaches only a run that ends in the exception, however often it recurs", async () => {
+  const endings = new Set<string>();
+  for (let recurrences = 0; recurrences < 12; recurrences++) {
+    let left = 1 + recurrences;
+    const fading = counters(() => {
+      if (left-- > 0) throw new Error("fading");
+      return {};
+    });
+    const { code, run } = await checked({ name: "counters", parameters: {}, system: fading, properties: [] });
+    endings.add(`${code} ${run === undefined ? "without a run" : run.steps.at(-1)?.throws}`);
+  }
+  expect([...endings]).toEqual(["SYN010 without a run", "SYN010 fading"]);
+});

@@ -249,9 +249,9 @@ function* reproduceExceptions<State>(
   if (next === undefined) return;
   // The run may not replay a second time: once an object node has shown a mismatch, each of its steps throws.
   const extended = replayToException(catchingSystem, initial, [...steps, next]);
-  if (extended === undefined) return;
-  const { steps: replayedSteps, states } = addStepHistories(catchingSystem, undefined, extended);
-  yield createException(replayedSteps, findException(states.at(-1) ?? [])?.failure);
+  const recurrence = findException(extended?.states.at(-1) ?? []);
+  if (extended === undefined || recurrence === undefined) return;
+  yield createException(addStepHistories(catchingSystem, undefined, extended).steps, recurrence.failure);
 }
 
 /** Replays steps up to the first exception. Returns undefined if a step is not enabled. */

@@ -5,13 +5,13 @@
  */
 
 import { getOrCompute } from "../../base/memo.ts";
-import { IMPURITY_HINT, SynodError } from "../../errors.ts";
 import { instantiateDraw, pickParameterFields } from "../../modelling/define/instances.ts";
 import { type Checkable, requireProperty } from "../../modelling/define/model.ts";
 import type { System } from "../../modelling/define/system.ts";
-import { type Replay, replay } from "../../modelling/trace/replay.ts";
+import type { Replay } from "../../modelling/trace/replay.ts";
 import { serialiseEvents } from "../../modelling/trace/replay-to-violation.ts";
 import { reproduceViolation } from "../../search/analysis/counterexample.ts";
+import { replaySchedule } from "../walk/resolve-schedule.ts";
 import type { Schedule } from "../walk/walk.ts";
 import { DrawSequence } from "./draws/sequence.ts";
 import type { NamedRunFailure } from "./executor.ts";
@@ -38,7 +38,7 @@ export class FailureReplayer<State> {
     return failures.map((failure) => {
       if (isDecisive(failure) || this.model.draws !== undefined) return this.confirm(failure);
       unaudited ??= this.model.system.fresh("trusting");
-      return this.buildFailure(this.model, replaySchedule(unaudited, failure.schedule), failure);
+      return this.buildFailure(this.model, replayIn(unaudited, failure.schedule), failure);
     });
   }
 
@@ -46,7 +46,7 @@ export class FailureReplayer<State> {
   confirm(failure: NamedRunFailure): RunFailure {
     const { schedule, run } = failure;
     const instance = createRunInstance(this.model, this.seed, run);
-    const audit = () => replaySchedule(instance.system.fresh(), schedule);
+    const audit = () => replayIn(instance.system.fresh(), schedule);
     const key = `${JSON.stringify(instance.parameters)} ${serialiseEvents(schedule)}`;
     return this.buildFailure(instance, getOrCompute(this.auditedReplays, key, audit), failure);
   }
@@ -75,17 +75,6 @@ interface ReplayedSchedule<State> {
   readonly course: Replay;
 }
 
-/** Throws SYN023 if a step is not enabled. */
-function replaySchedule<State>(system: System<State>, { initial, steps }: Schedule): ReplayedSchedule<State> {
-  try {
-    // Use the model's own events, because the order of the fields in the schedule's events depends on earlier runs.
-    return { system, course: replay(system, initial, steps, undefined, "own events") };
-  } catch (thrown) {
-    if (!(thrown instanceof SynodError) || thrown.kind !== "stepNotEnabled") throw thrown;
-    throw new SynodError(
-      "notReproduced",
-      "a step of a random run is not enabled when the run is replayed",
-      IMPURITY_HINT,
-    );
-  }
+function replayIn<State>(system: System<State>, schedule: Schedule): ReplayedSchedule<State> {
+  return { system, course: replaySchedule(system, schedule) };
 }

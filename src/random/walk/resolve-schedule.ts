@@ -6,6 +6,7 @@
 import { IMPURITY_HINT, SynodError } from "../../errors.ts";
 import type { System } from "../../modelling/define/system.ts";
 import { getInitialValues, listStepsForEvent } from "../../modelling/trace/interpret.ts";
+import { type Replay, replay } from "../../modelling/trace/replay.ts";
 import type { EventSequence } from "../../modelling/trace/replay-to-violation.ts";
 import type { Schedule } from "./walk.ts";
 
@@ -18,14 +19,21 @@ export function resolveSchedule(system: System<unknown>, schedule: Schedule): Ev
   let values = getInitialValues(system, initial);
   const steps = schedule.steps.map(({ event, choice }) => {
     const step = listStepsForEvent(system, values, event)[choice];
-    if (step === undefined)
-      throw new SynodError(
-        "notReproduced",
-        "a step of a random run is not enabled when the run is replayed",
-        IMPURITY_HINT,
-      );
+    if (step === undefined) throw createLostStepError();
     values = step.after;
     return { event: step.event, choice };
   });
   return { initial, steps };
 }
+
+/** Like `resolveSchedule`, but it audits every step, and also returns the states and what reports show of the run. */
+export function replaySchedule(system: System<unknown>, { initial, steps }: Schedule): Replay {
+  try {
+    return replay(system, initial, steps, undefined, "own events");
+  } catch (thrown) {
+    throw thrown instanceof SynodError && thrown.kind === "stepNotEnabled" ? createLostStepError() : thrown;
+  }
+}
+
+const createLostStepError = (): SynodError =>
+  new SynodError("notReproduced", "a step of a random run is not enabled when the run is replayed", IMPURITY_HINT);

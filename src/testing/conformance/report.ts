@@ -8,11 +8,11 @@ import { SynodError, summariseError } from "../../errors.ts";
 import { CONFORMS } from "../../job/saved/load.ts";
 import { pickParameterFields } from "../../modelling/define/instances.ts";
 import { computeShortDigest } from "../../modelling/trace/encoding.ts";
-import { type Replay, replay } from "../../modelling/trace/replay.ts";
+import type { Replay } from "../../modelling/trace/replay.ts";
 import { serialiseEvents } from "../../modelling/trace/replay-to-violation.ts";
 import { addStepHistories } from "../../modelling/trace/step-history.ts";
 import { writeAtomically, writeTrace } from "../../modelling/trace/trace-file.ts";
-import { resolveSchedule } from "../../random/walk/resolve-schedule.ts";
+import { replaySchedule } from "../../random/walk/resolve-schedule.ts";
 import type { Schedule } from "../../random/walk/walk.ts";
 import { buildRunPageData } from "../../report/page/build-run-page-data.ts";
 import { renderRunPage } from "../../report/page/page.ts";
@@ -50,8 +50,8 @@ export function createDepartureError(
 ): SynodError & { readonly departure: Departure } {
   const { model } = role;
   const { mismatch, originalLength, notes, stderr = "" } = found;
-  const { initial, steps } = resolveSchedule(model.system.fresh(), found.run);
-  const run = addStepHistories(model.system, undefined, replay(model.system.fresh(), initial, steps));
+  const { initial, steps } = found.run;
+  const run = addStepHistories(model.system, undefined, replaySchedule(model.system.fresh(), found.run));
   const evidence = { message: describeMismatch(mismatch), details: { role: role.name } };
   const counterexample = { property: CONFORMS, initial, start: run.start, steps: run.steps, evidence };
   const { failure, ...files } = writeDepartureFiles(role, counterexample, run, stderr);
