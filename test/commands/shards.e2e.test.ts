@@ -123,6 +123,7 @@ test("assigns every configuration to exactly one shard, regardless of cost", () 
       const shares = Array.from({ length: of }, (_, at) => assignToShard(names, known, { part: at + 1, of }));
       expect(shares.flat().sort((a, b) => a - b)).toEqual(names.map((_, at) => at));
     }),
+    { seed: 1 },
   );
 });
 
@@ -137,6 +138,7 @@ test("no shard exceeds its fair share by more than the most expensive configurat
         expect(load).toBeLessThanOrEqual(total / of + Math.max(0, ...prices));
       }
     }),
+    { seed: 1 },
   );
 });
 

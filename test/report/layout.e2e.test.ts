@@ -24,6 +24,7 @@ test("wrapped text fits and keeps every character", () => {
       expect(Math.max(...lines.map(measureWidth))).toBeLessThanOrEqual(room);
       expect(letters(lines)).toBe(letters([given]));
     }),
+    { seed: 1 },
   );
 });
 
@@ -34,6 +35,7 @@ test("flowed parts fit the width, keep every character and are not split unneces
       expect(Math.max(...lines.map(measureWidth))).toBeLessThanOrEqual(room);
       expect(letters(lines)).toBe(letters([parts.join(";")]));
     }),
+    { seed: 1 },
   );
   expect(flowParts(["promised: 1 → 2", "vote: – → a", "x"], ";", 20)).toEqual(["promised: 1 → 2;", "vote: – → a; x"]);
 });

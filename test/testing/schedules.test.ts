@@ -13,7 +13,10 @@ const root = join(import.meta.dirname, "../..");
 const broken = primaryBackup({ backups: 3 });
 
 test("a correct model holds in all runs", () => {
-  fc.assert(fc.property(schedules(basicPaxos()), ({ holds, failure }) => holds && failure === undefined));
+  fc.assert(
+    fc.property(schedules(basicPaxos()), ({ holds, failure }) => holds && failure === undefined),
+    { seed: 1 },
+  );
 });
 
 test("a failing property prints the shrunk trace instead of a list of numbers", () => {
@@ -89,7 +92,7 @@ test("the commands in the report replay and shrink the trace of a run that was n
 
 test("the commands in the report also work for a run that ends in an exception", async () => {
   const all = fc.property(schedules(deep()), ({ holds }) => holds);
-  const [replay = [], shrink = []] = commandsIn(thrownBy(() => fc.assert(all)));
+  const [replay = [], shrink = []] = commandsIn(thrownBy(() => fc.assert(all, { seed: 1 })));
   expect(await run(root, replay)).toMatchObject({
     code: 2,
     stdout: expect.stringContaining("throws: the log is full"),

@@ -26,5 +26,6 @@ test("a request can be parsed back from its name", () => {
     fc.property(requests, (each) => {
       expect(requestNamed(nameOf(each))).toEqual(each);
     }),
+    { seed: 1 },
   );
 });
