@@ -67,7 +67,9 @@ export function diagnoseMismatch(
   for (const history of [one, other]) requireRepeatable(stepper, extendHistory(history, input));
   const [first, second] = [runTrial(one), runTrial(other)];
   const isRepeatable = [first, second].every(({ history, digest }) => runTrial(history).digest === digest);
-  const hasMismatchVanished = first.digest === second.digest;
+  // It takes equal views with different results to blame the view.
+  const hasMismatchVanished =
+    first.digest === second.digest || computeStateKey(first.view) !== computeStateKey(second.view);
   // The trials call `view` less often than the engine did, so those calls may have caused the mismatch.
   if (hasMismatchVanished)
     for (const history of [one, other]) requireReadOnlyView(stepper, extendHistory(history, input));

@@ -171,6 +171,25 @@ describe("an incomplete view", () => {
     expect(hint).toMatch(/leaves log\.log = …x+a,b\n.*leaves log\.log = …x+b,a\n/);
   });
 
+  test("is not blamed if a step hides something in the object only once", async () => {
+    const codes = new Set();
+    for (let jammingCall = 1; jammingCall <= 10; jammingCall++) {
+      let calls = 0;
+      const counter = objectNode({
+        view: ({ count, isShaken = false }) => ({ count, isShaken }),
+        actions: {
+          shake: {
+            enabled: ({ isShaken }) => !isShaken,
+            run: (self) => void Object.assign(self, { isShaken: true, isJammed: ++calls === jammingCall }),
+          },
+          add: { enabled: ({ count }) => count < 3, run: (self) => void (self.isJammed || self.count++) },
+        },
+      });
+      await check(modelWith([counter])).catch(({ code }) => codes.add(code));
+    }
+    expect([...codes]).toEqual(["SYN013"]);
+  });
+
   const tally = (wrapsAt) =>
     objectNode({
       create: () => ({ sent: 0, confirmed: 0 }),
