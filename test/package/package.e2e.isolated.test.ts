@@ -147,7 +147,8 @@ test("the matchers are typed in a consumer project with Vitest 4", LONG, () => e
 test("the installed package checks `async` code, and names its lines in traces and errors", LONG, async () => {
   const folder = join(consumer, "services");
   cpSync(join(consumer, "node_modules/synod/starter/services"), folder, { recursive: true });
-  expect(await printedBy(["vitest", "run", "services"], consumer)).toMatch(/select table concerts .* (shop\.ts)?:29/);
+  const printed = await printedBy(["vitest", "run", "services", "--testTimeout=600000"], consumer);
+  expect(printed).toMatch(/select table concerts .* (shop\.ts)?:29/);
   const shop = readFileSync(join(folder, "shop.ts"), "utf8");
   const checkedWith = (code: string) => {
     writeFileSync(join(folder, "shop.ts"), shop.replace("const left =", `${code}; const left =`));
