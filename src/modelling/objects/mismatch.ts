@@ -45,14 +45,15 @@ export function requireView(stepper: ObjectStepper, history: ObjectHistory, live
 }
 
 /**
- * Returns the error for an input that has different results after two histories. It repeats both steps on new objects,
- * so that the view is blamed only if the histories alone make the difference.
+ * Returns the error for an input that has different results after two histories, which have both led to the view `key`.
+ * It repeats them on new objects, so that the view is blamed only if the histories alone make the difference.
  */
 export function diagnoseMismatch(
   stepper: ObjectStepper,
   input: ObjectInput,
   one: ObjectHistory,
   other: ObjectHistory,
+  key: string,
 ): SynodError {
   function runTrial(history: ObjectHistory): MismatchTrial {
     const before = rebuildObject(stepper, history);
@@ -64,12 +65,13 @@ export function diagnoseMismatch(
     return { history, view, result, digest: `${computeStateKey(view)} ${digest}` };
   }
 
-  for (const history of [one, other]) requireRepeatable(stepper, extendHistory(history, input));
+  for (const history of [one, other]) {
+    requireRepeatable(stepper, extendHistory(history, input));
+    stepper.dispose(requireView(stepper, history, rebuildObject(stepper, history), key));
+  }
   const [first, second] = [runTrial(one), runTrial(other)];
   const isRepeatable = [first, second].every(({ history, digest }) => runTrial(history).digest === digest);
-  // It takes equal views with different results to blame the view.
-  const hasMismatchVanished =
-    first.digest === second.digest || computeStateKey(first.view) !== computeStateKey(second.view);
+  const hasMismatchVanished = first.digest === second.digest;
   // The trials call `view` less often than the engine did, so those calls may have caused the mismatch.
   if (hasMismatchVanished)
     for (const history of [one, other]) requireReadOnlyView(stepper, extendHistory(history, input));

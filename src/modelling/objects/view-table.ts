@@ -333,7 +333,7 @@ export class ViewTable {
     }
     // If the same history gives two results, the object is not deterministic. The purity audit explains that better.
     if (known.digest !== step.digest && known.history !== step.history)
-      throw diagnoseMismatch(this.stepper, step.input, known.history, step.history);
+      throw diagnoseMismatch(this.stepper, step.input, known.history, step.history, entry.key);
   }
 
   /** Adds an alternate to a view, and queues the view's known steps for it. Returns whether it was added. */
