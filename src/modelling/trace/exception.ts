@@ -247,7 +247,8 @@ function* reproduceExceptions<State>(
     ({ after }) => findException(after) !== undefined,
   );
   if (next === undefined) return;
-  // The run may not replay a second time: once an object node has shown a mismatch, each of its steps throws.
+  // An impure step may not throw again. The run may not even replay, since every step of an object node throws once it
+  // has shown a mismatch.
   const extended = replayToException(catchingSystem, initial, [...steps, next]);
   const recurrence = findException(extended?.states.at(-1) ?? []);
   if (extended === undefined || recurrence === undefined) return;

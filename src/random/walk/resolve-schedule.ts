@@ -26,7 +26,10 @@ export function resolveSchedule(system: System<unknown>, schedule: Schedule): Ev
   return { initial, steps };
 }
 
-/** Like `resolveSchedule`, but it audits every step, and also returns the states and what reports show of the run. */
+/**
+ * Like `resolveSchedule`, but it keeps the times of the steps, and also returns the states and what reports show of the
+ * run. A fresh system audits every step.
+ */
 export function replaySchedule(system: System<unknown>, { initial, steps }: Schedule): Replay {
   try {
     return replay(system, initial, steps, undefined, "own events");

@@ -50,8 +50,10 @@ export function createDepartureError(
 ): SynodError & { readonly departure: Departure } {
   const { model } = role;
   const { mismatch, originalLength, notes, stderr = "" } = found;
-  const { initial, steps } = found.run;
-  const run = addStepHistories(model.system, undefined, replaySchedule(model.system.fresh(), found.run));
+  const { initial } = found.run;
+  // The times of a saved trace may rest on steps that have been cut off, so the report shows the earliest ones.
+  const steps = found.run.steps.map(({ event, choice }) => ({ event, choice }));
+  const run = addStepHistories(model.system, undefined, replaySchedule(model.system.fresh(), { initial, steps }));
   const evidence = { message: describeMismatch(mismatch), details: { role: role.name } };
   const counterexample = { property: CONFORMS, initial, start: run.start, steps: run.steps, evidence };
   const { failure, ...files } = writeDepartureFiles(role, counterexample, run, stderr);

@@ -9,10 +9,10 @@ import { instantiateDraw, pickParameterFields } from "../../modelling/define/ins
 import { type Checkable, prepareForCheck } from "../../modelling/define/model.ts";
 import type { ParameterValues } from "../../modelling/define/parameters.ts";
 import { attachTrace } from "../../modelling/trace/exception.ts";
-import { replay } from "../../modelling/trace/replay.ts";
 import { ChunkSequence } from "../../random/simulate/chunks.ts";
 import { DrawSequence } from "../../random/simulate/draws/sequence.ts";
 import { RandomRunner, type RunnerFailure } from "../../random/simulate/runner.ts";
+import { replaySchedule } from "../../random/walk/resolve-schedule.ts";
 import { reproduceViolation } from "../../search/analysis/counterexample.ts";
 import type { Counterexample } from "../../search/analysis/result.ts";
 
@@ -68,7 +68,7 @@ export function playChunk(
 /** Replays a failure with the purity checks that its run has skipped. */
 function confirmFailure(instance: Checkable, { property, schedule, loop }: RunnerFailure<unknown>): Counterexample {
   const system = instance.system.fresh();
-  const course = replay(system, schedule.initial, schedule.steps, undefined, "own events");
+  const course = replaySchedule(system, schedule);
   const events = { initial: schedule.initial, steps: course.steps, loop };
   return { ...reproduceViolation(system, property, events, course), ...pickParameterFields(instance) };
 }
