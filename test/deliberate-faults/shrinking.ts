@@ -108,7 +108,7 @@ export const shrinkingFaults: readonly CaughtByTest[] = [
   },
   {
     what: "an event that was no longer enabled was replaced with the least similar one",
-    file: "src/random/shrink/candidate-runner.ts",
+    file: "src/random/walk/step-matcher.ts",
     right: "each < distances[best]!",
     wrong: "each > distances[best]!",
     test: "test/random/shrink/shrink.test.ts",

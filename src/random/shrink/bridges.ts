@@ -8,9 +8,9 @@
  */
 import type { InternedEvent } from "../walk/interned-event.ts";
 import { Random } from "../walk/random.ts";
+import { getSimilarityKey } from "../walk/similarity.ts";
 import type { CandidateRun, CandidateRunner, ShrinkStep } from "./candidate-runner.ts";
 import { listPermutations, renameNodes } from "./lower-numbers.ts";
-import { getSimilarityKey } from "./similarity.ts";
 
 /** The maximum number of deliveries after the last original step. They let the violation surface in another way. */
 const MAX_TRAILING_DELIVERIES = 40;
@@ -69,7 +69,8 @@ export class BridgeSearch<State> {
     const { runs, random } = this;
     const sent = new Set<string>();
     for (const step of steps) {
-      const others = isSpontaneous(step) || sent.has(getSimilarityKey(step.event)) ? [] : runs.listSimilarSteps(step);
+      const others =
+        isSpontaneous(step) || sent.has(getSimilarityKey(step.event)) ? [] : runs.matcher.listSimilar(step);
       yield others.length === 0 ? step : random.pick(others);
       for (const { event } of runs.walk.sent) sent.add(getSimilarityKey(event));
     }

@@ -8,7 +8,6 @@
  */
 
 import { getOrCompute } from "../../base/memo.ts";
-import { sendHeartbeat } from "../../base/thread-status.ts";
 import type { Event } from "../../modelling/define/event.ts";
 import { hasObjects } from "../../modelling/define/host.ts";
 import { type EvaluableProperty, isEvaluable, isRecovery, isUnderLoad } from "../../modelling/define/property.ts";
@@ -20,9 +19,9 @@ import { RunLivenessChecker, type RunProperty } from "../simulate/checking/liven
 import { WalkEvaluator } from "../walk/evaluator.ts";
 import type { InternedEvent } from "../walk/interned-event.ts";
 import { WALK_PRICE } from "../walk/prices.ts";
-import { listOutcomes, type WalkCells, type WalkStep } from "../walk/step.ts";
+import type { WalkCells } from "../walk/step.ts";
+import { type EnabledWalkStep, StepMatcher } from "../walk/step-matcher.ts";
 import { RandomWalk } from "../walk/walk.ts";
-import { computeEventDistance, getSimilarityKey } from "./similarity.ts";
 
 /** A step whose event is the walk's interned event object. See `internSteps`. */
 export type ShrinkStep = TraceStep;
@@ -53,13 +52,6 @@ interface CandidateRunnerOptions {
   readonly onException?: ((thrown: unknown) => void) | undefined;
 }
 
-/** A step that is enabled in the walk's current state, with its position there. */
-interface EnabledShrinkStep extends ShrinkStep {
-  readonly group: number;
-  readonly index: number;
-  readonly outcome: WalkStep;
-}
-
 /** What happens to a step that is not enabled: with "exact" it is skipped, with "similar" another may replace it. */
 type StepMatching = "exact" | "similar";
 
@@ -73,6 +65,7 @@ export const STEP_WORK = 10;
 /** All methods share one walk. Each that executes steps restarts it, and leaves it in the state after the last step. */
 export class CandidateRunner<State> {
   readonly walk: RandomWalk<State>;
+  readonly matcher: StepMatcher;
   /** The index of the initial state in which candidates start. */
   initial: number;
   /** The number of schedules executed. */
@@ -81,8 +74,6 @@ export class CandidateRunner<State> {
   stepsTried = 0;
   readonly onException: (thrown: unknown) => void;
   private readonly wants: "failing" | "any";
-  /** Caches each event's similarity key (see `getSimilarityKey`). */
-  private readonly kinds = new Map<Event, string>();
   /** The one object for each step, by event and choice (see `toCanonicalStep`). */
   private readonly canonicalSteps = new Map<Event, ShrinkStep[]>();
   /** For each property, a function that returns its violation in the walk's current state, if there is one. */
@@ -100,6 +91,7 @@ export class CandidateRunner<State> {
     { wants = "failing", onException = rethrow }: CandidateRunnerOptions = {},
   ) {
     this.walk = new RandomWalk(system);
+    this.matcher = new StepMatcher(this.walk);
     this.initial = initial;
     this.wants = wants;
     this.onException = onException;
@@ -198,7 +190,7 @@ export class CandidateRunner<State> {
     readonly now: readonly ShrinkStep[];
   } {
     const { walk } = this;
-    const enabled = () => this.listEnabled(() => true).map((each) => this.toCanonicalStep(each));
+    const enabled = () => this.matcher.listEnabled(() => true).map((each) => this.toCanonicalStep(each));
     walk.start(this.initial);
     let before: ShrinkStep[] = [];
     for (const [at, step] of steps.entries()) {
@@ -215,7 +207,7 @@ export class CandidateRunner<State> {
     return steps.map((step) => {
       // `plain` is the event without its outcome, such as the values that it has chosen.
       const { plain } = walk.toMove(step.event);
-      const outcomes = this.listEnabled((event) => walk.toMove(event).plain === plain, step.event);
+      const outcomes = this.matcher.listEnabled((event) => walk.toMove(event).plain === plain, step.event);
       this.take(step);
       return outcomes.map((each) => this.toCanonicalStep(each));
     });
@@ -248,49 +240,21 @@ export class CandidateRunner<State> {
   }
 
   private take(step: ShrinkStep): void {
-    const { group, index, outcome } = this.findExact(step)!;
+    const { group, index, outcome } = this.matcher.findExact(step)!;
     this.walk.take(group, index, outcome);
   }
 
-  /**
-   * Returns the enabled steps of the wanted events in definition order. Only their reducers are run. `like` only saves
-   * time: it lets the walk skip the events of other kinds and other nodes.
-   */
-  private listEnabled(isWanted: (event: Event) => boolean, like?: Event): EnabledShrinkStep[] {
-    const enabled: EnabledShrinkStep[] = [];
-    this.walk.someMove((move, group, index) => {
-      const step = isWanted(move.event) ? this.walk.getStep(group, index) : null;
-      for (const outcome of step === null ? [] : listOutcomes(step)) {
-        // If a move has several outcomes, as when its handler chooses, `traced` has the event and choice by which a
-        // trace records this one.
-        const { event } = outcome.traced ?? move;
-        // A choice numbers the steps that have the same event.
-        const choice = outcome.traced?.choice ?? enabled.filter((each) => each.event === event).length;
-        enabled.push({ event, choice, group, index, outcome });
-      }
-    }, like);
-    return enabled;
-  }
-
-  private toCanonicalStep({ event, choice }: EnabledShrinkStep): ShrinkStep {
+  private toCanonicalStep({ event, choice }: EnabledWalkStep): ShrinkStep {
     // Equal steps must be one object. The causal order, and thus a saved failure's name, relies on it.
     const steps = getOrCompute(this.canonicalSteps, event, () => []);
     steps[choice] ??= { event, choice };
     return steps[choice];
   }
 
-  private findMatch(step: ShrinkStep, matching: StepMatching): EnabledShrinkStep | undefined {
-    const exact = this.findExact(step);
+  private findMatch(step: ShrinkStep, matching: StepMatching): EnabledWalkStep | undefined {
+    const exact = this.matcher.findExact(step);
     if (exact !== undefined || matching === "exact") return exact;
-    return this.findMostSimilar(step);
-  }
-
-  private findExact({ event, choice }: ShrinkStep): EnabledShrinkStep | undefined {
-    // Tells the supervising thread that this one is not stuck.
-    sendHeartbeat();
-    // The arguments for `walk.take`: the step's group, its index in that group, and the outcome to take.
-    const place = this.walk.findStep({ event, choice });
-    return place && { event, choice, group: place[0], index: place[1], outcome: place[2] };
+    return this.matcher.findMostSimilar(step);
   }
 
   /**
@@ -298,26 +262,12 @@ export class CandidateRunner<State> {
    * For example, once an earlier request is removed, a proposal for slot 3 becomes one for slot 2, and a message for
    * slot 3 belongs to another request.
    */
-  private findCounterpart(step: ShrinkStep, sent: readonly InternedEvent[] = []): EnabledShrinkStep | undefined {
-    if (sent.length === 0 || sent.includes(this.walk.toMove(step.event).plain)) return this.findExact(step);
-    return this.findMostSimilar(step, (other) => sent.some(({ event }) => event === other)) ?? this.findExact(step);
-  }
-
-  /** Returns the steps of the same kind that are enabled in the walk's current state. */
-  listSimilarSteps({ event }: ShrinkStep, isAllowed = (_: Event) => true): EnabledShrinkStep[] {
-    const kind = getOrCompute(this.kinds, event, getSimilarityKey);
-    return this.listEnabled(
-      (other) => isAllowed(other) && getOrCompute(this.kinds, other, getSimilarityKey) === kind,
-      event,
+  private findCounterpart(step: ShrinkStep, sent: readonly InternedEvent[] = []): EnabledWalkStep | undefined {
+    if (sent.length === 0 || sent.includes(this.walk.toMove(step.event).plain)) return this.matcher.findExact(step);
+    return (
+      this.matcher.findMostSimilar(step, (other) => sent.some(({ event }) => event === other)) ??
+      this.matcher.findExact(step)
     );
-  }
-
-  private findMostSimilar(step: ShrinkStep, isAllowed?: (event: Event) => boolean): EnabledShrinkStep | undefined {
-    const { event } = step;
-    const similar = this.listSimilarSteps(step, isAllowed);
-    if (similar.length <= 1) return similar[0];
-    const distances = similar.map((each) => computeEventDistance(each.event, event));
-    return similar[distances.reduce((best, each, at) => (each < distances[best]! ? at : best), 0)];
   }
 
   private createStateMonitor(property: EvaluableProperty<State>) {

@@ -6,9 +6,9 @@
 import { getOrCompute } from "../../base/memo.ts";
 import type { Event } from "../../modelling/define/event.ts";
 import { getEventType } from "../../search/engine/event-attributes.ts";
+import { getSimilarityKey } from "../walk/similarity.ts";
 import type { CandidateRun, CandidateRunner, CausedStep } from "./candidate-runner.ts";
 import type { ShrinkCoroutine } from "./shorter-run.ts";
-import { getSimilarityKey } from "./similarity.ts";
 
 type CausedStepGroup = readonly CausedStep[];
 

@@ -1,6 +1,6 @@
 /**
- * Measures the similarity of events. When the shrinker's edit of a run makes an event impossible, the most similar
- * enabled event takes its place (candidate-runner.ts).
+ * Measures the similarity of events. When an edit of a run or of the model makes an event impossible, the most similar
+ * enabled event takes its place (step-matcher.ts).
  */
 
 import { type Event, listCutLinks, stripOutcome } from "../../modelling/define/event.ts";
