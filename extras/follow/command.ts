@@ -8,7 +8,6 @@ import {
   awaitSignal,
   type CommandOptions,
   createLayout,
-  createMethodsPredicate,
   EXIT,
   findDuplicateName,
   formatJsonDocument,
@@ -21,12 +20,13 @@ import {
   toPrintable,
   toSafeFileName,
   writeAtomically,
-} from "../../src/internal.ts";
+} from "../internal.ts";
 import { followJournals } from "../log/host/follow-journals.ts";
 import type { HostedSystem } from "../log/host/hosted-node.ts";
 import { type LogDefinition, validateDefinition } from "./definition.ts";
 import { followInputs } from "./files.ts";
 import type { FollowOptions, FollowProgress } from "./limits.ts";
+import { createMethodsPredicate } from "./methods.ts";
 import { fileInput, type Input } from "./read.ts";
 import {
   dataOf,

@@ -1,6 +1,6 @@
 /** Derives the verdict on a log by searching for runs with and without a violation. */
 
-import { pluralise, SynodError, sum } from "../../src/internal.ts";
+import { pluralise, SynodError, sum } from "../internal.ts";
 import { placeText } from "./lines.ts";
 import type { Followed } from "./result.ts";
 import { type Point, Search, type Subject } from "./search.ts";

@@ -12,7 +12,7 @@ import {
   requireKind,
   SynodError,
   suggestName,
-} from "../../src/internal.ts";
+} from "../internal.ts";
 import { isPartial } from "./matching.ts";
 
 /** A partial description of a step. An omitted field matches any value. */

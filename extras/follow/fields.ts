@@ -1,6 +1,6 @@
 /** Tracks which fields the step descriptions of a log specify and which they leave undefined. */
 import { types } from "node:util";
-import { SynodError } from "../../src/internal.ts";
+import { SynodError } from "../internal.ts";
 import type { Told } from "./definition.ts";
 import { isPartial } from "./matching.ts";
 

@@ -1,6 +1,6 @@
 /** Trace validation for log files. Lines are parsed with the definition's `parse`, or as JSON. */
 
-import { callUserCode, parseJson, pluralise, requireKind, SynodError, sum } from "../../src/internal.ts";
+import { callUserCode, parseJson, pluralise, requireKind, SynodError, sum } from "../internal.ts";
 import { errorAt, type LogDefinition, validateDefinition } from "./definition.ts";
 import { followLogs } from "./follow.ts";
 import { type FollowOptions, Limits, REASONS } from "./limits.ts";

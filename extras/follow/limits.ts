@@ -1,13 +1,6 @@
 /** Resource limits for trace validation. A single instance covers reading, searching and replaying a log. */
 import { performance } from "node:perf_hooks";
-import {
-  createLimitCheck,
-  isStopRequested,
-  requireKind,
-  resolveLimits,
-  SynodError,
-  suggestName,
-} from "../../src/internal.ts";
+import { createLimitCheck, isStopRequested, requireKind, resolveLimits, SynodError, suggestName } from "../internal.ts";
 
 /** The progress of trace validation, as passed to `onProgress`. */
 export interface FollowProgress {

@@ -1,6 +1,6 @@
 /** The lines of one or more logs, and the step descriptions that the definition derives from them. */
 import { isDeepStrictEqual } from "node:util";
-import { callUserCode, type StateVector, type System, sum } from "../../src/internal.ts";
+import { callUserCode, type StateVector, type System, sum } from "../internal.ts";
 import { errorAt, type LogDefinition, requireStep, type Told } from "./definition.ts";
 import { Fields } from "./fields.ts";
 import type { LinePosition, Source } from "./result.ts";

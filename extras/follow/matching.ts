@@ -1,5 +1,5 @@
 /** Matches values against partial descriptions. */
-import { isObject, sameValue, type Value } from "../../src/internal.ts";
+import { isObject, sameValue, type Value } from "../internal.ts";
 
 /** A field whose value differs between the log and the model. */
 export interface Difference {

@@ -3,14 +3,7 @@
  * tests, adds or deletes specific names behaves the same on every Set that agrees on that size and those names, so a
  * single execution covers them all.
  */
-import {
-  type AnyNodeDefinition,
-  actsOn,
-  callUserCode,
-  type Environment,
-  type Event,
-  type Value,
-} from "../../src/internal.ts";
+import { type AnyNodeDefinition, actsOn, callUserCode, type Environment, type Event, type Value } from "../internal.ts";
 
 type Fields = Readonly<Record<string, Value>>;
 

@@ -14,7 +14,7 @@ import {
   type Step,
   type System,
   type TrackedViews,
-} from "../../src/internal.ts";
+} from "../internal.ts";
 import type { Trail } from "./trail.ts";
 
 interface Tally<State> {

@@ -1,7 +1,7 @@
 /** Reads a log from a file or stream, decompresses it if necessary, and splits it into lines. */
 import { createReadStream } from "node:fs";
 import { clearInterval, setInterval } from "node:timers";
-import { createReadError, detectEncoding, SynodError } from "../../src/internal.ts";
+import { createReadError, detectEncoding, SynodError } from "../internal.ts";
 
 /** The subset of a readable stream used here. The published types must compile without Node's type definitions. */
 interface ByteStream extends AsyncIterable<Uint8Array> {

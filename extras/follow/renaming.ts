@@ -1,5 +1,5 @@
 /** Permutes node names in values and in the states of an actor system. */
-import { type Component, freeze, type Inbox, mapParts, type StateVector, type Value } from "../../src/internal.ts";
+import { type Component, freeze, type Inbox, mapParts, type StateVector, type Value } from "../internal.ts";
 import { isPartial } from "./matching.ts";
 
 /** Maps a node name to its new name, and returns any other string unchanged. */

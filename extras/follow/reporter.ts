@@ -15,7 +15,7 @@ import {
   toPrintable,
   toShortText,
   wrapIndented,
-} from "../../src/internal.ts";
+} from "../internal.ts";
 import type { FollowProgress } from "./limits.ts";
 import type { Followed, LinePosition, Unexplained, Violation } from "./result.ts";
 

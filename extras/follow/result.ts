@@ -1,5 +1,5 @@
 /** The result types of trace validation. */
-import type { Address, Checkable, Evidence, Replay } from "../../src/internal.ts";
+import type { Address, Checkable, Evidence, Replay } from "../internal.ts";
 import type { Difference } from "./matching.ts";
 
 /** A line of a file. */

@@ -12,7 +12,7 @@ import {
   pluralise,
   type StateVector,
   sameValue,
-} from "../../src/internal.ts";
+} from "../internal.ts";
 import { errorAt } from "./definition.ts";
 import { type Limits, REASONS } from "./limits.ts";
 import type { Lines } from "./lines.ts";

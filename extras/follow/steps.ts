@@ -11,7 +11,7 @@ import {
   type StateVector,
   SynodError,
   type System,
-} from "../../src/internal.ts";
+} from "../internal.ts";
 import type { LogDefinition, Told } from "./definition.ts";
 import { matcherOf, matches } from "./matching.ts";
 

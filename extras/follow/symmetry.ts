@@ -14,19 +14,20 @@ import {
   canonicalText,
   createFilterForEvent,
   type EnabledTransition,
+  EVENT_KINDS,
   type Event,
   freeze,
   getInitialValues,
   type Inbox,
   listEnabledSteps,
-  MESSAGE_FAULTS,
+  type MessageFault,
   NODE_FAULTS,
   roleOf,
   type StateVector,
   type System,
   sameValue,
   type Value,
-} from "../../src/internal.ts";
+} from "../internal.ts";
 import type { Limits } from "./limits.ts";
 import type { Lines } from "./lines.ts";
 import { isPartial } from "./matching.ts";
@@ -35,6 +36,10 @@ import { namesIn, type Renaming, renamed, renamedState, renaming } from "./renam
 import type { Wanted } from "./steps.ts";
 
 type NodeEvent = Exclude<Event, { kind: "action" }>;
+
+const MESSAGE_FAULTS = Object.entries(EVENT_KINDS).flatMap(([kind, { target }]) =>
+  target === "message" ? (kind as MessageFault) : [],
+);
 
 /** The maximum number of name assignments under which one step is executed. */
 const MOST_ASSIGNMENTS = 1000;

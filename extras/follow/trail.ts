@@ -13,7 +13,7 @@ import {
   sameValue,
   startSystemAt,
   type TraceStep,
-} from "../../src/internal.ts";
+} from "../internal.ts";
 import type { Limits } from "./limits.ts";
 
 /** A result includes at most this many steps from the end of the run. */

@@ -6,7 +6,7 @@ import {
   type System,
   showValue,
   suggestName,
-} from "../../src/internal.ts";
+} from "../internal.ts";
 import { type Difference, differences, matches } from "./matching.ts";
 import type { Unexplained } from "./result.ts";
 import { headsOf, type Point, type Position, type Subject } from "./search.ts";

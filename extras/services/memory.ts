@@ -1,10 +1,11 @@
 /** The part of a process's state that tracks its flows, and the pending steps derived from it. */
-import type { Address, Pending } from "synod";
+import type { Address } from "synod";
 import type { Settlement } from "./outcome.ts";
 import type { Sending } from "./replay/awaitable.ts";
 import { decoded, type Entry, encoded } from "./replay/history.ts";
 import type { Positions, Vertex } from "./replay/positions.ts";
 import type { Wait } from "./replay/run.ts";
+import type { Pending } from "./sequential/pending.ts";
 
 export interface Memory {
   /** The running flows by name. Each is an encoded `Root`. */

@@ -1,6 +1,6 @@
 /** Rejects the words that a component does not know. `synod check` does not check types, so it would ignore them. */
 import { SynodError } from "synod";
-import { findNearestName } from "../../src/internal.ts";
+import { findNearestName } from "../internal.ts";
 
 /** Throws SYN006. */
 export function refuse(sentence: string, hint: string): never {

@@ -1,5 +1,6 @@
 import { defineNode, initialTransition, transition } from "synod";
 import { expect, test } from "vitest";
+import { defineSequential } from "../../extras/services/sequential/define.ts";
 
 type Counter = { total: number; seen: Set<string>; isOpen: boolean };
 type Message = { type: "add" | "sort"; amounts: number[] } | { type: "read" | "back" | "closed" };
@@ -99,7 +100,7 @@ test("a running timer has expired only if the caller says so", () => {
 });
 
 test("a node with sequential code is refused", () => {
-  const sequential = { pending: () => [], resume() {} };
+  const sequential = defineSequential({ pending: () => [], resume() {} });
   expect(() => initialTransition({ ...counter, sequential })).toThrow("runs sequential code");
 });
 

@@ -1,7 +1,7 @@
 /** Decides from a node's journal and options how the node begins, and to which system it belongs. */
 import { createHash } from "node:crypto";
 import { resolve } from "node:path";
-import { type Address, canonicalText, SynodError, type Value } from "../../../src/internal.ts";
+import { type Address, canonicalText, SynodError, type Value } from "../../internal.ts";
 import { IDENTIFIED } from "./connection.ts";
 import type { HostedNode } from "./hosted-node.ts";
 import { type Credentials, Identity, newIdentity, RESTORED } from "./identity.ts";

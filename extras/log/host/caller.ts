@@ -4,7 +4,7 @@
  */
 import { performance } from "node:perf_hooks";
 import { setTimeout } from "node:timers";
-import { type Address, fromJson, isObject, type Message, toJson } from "../../../src/internal.ts";
+import { type Address, fromJson, isObject, type Message, toJson } from "../../internal.ts";
 import { Connection, NEWEST, type Party, SILENCE_TIMEOUT } from "./connection.ts";
 import { type Credentials, Identity } from "./identity.ts";
 import { Network, type NetworkOptions } from "./network.ts";

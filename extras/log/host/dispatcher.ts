@@ -1,7 +1,7 @@
 /** Turns incoming messages, timers and enabled actions into steps of a node, and passes each step to the outbox. */
 import { performance } from "node:perf_hooks";
 import { setImmediate } from "node:timers";
-import { type AnyNodeDefinition, type Message, roleOf } from "../../../src/internal.ts";
+import { type AnyNodeDefinition, type Message, roleOf } from "../../internal.ts";
 import type { Letter } from "./caller.ts";
 import type { CompactionPolicy } from "./compaction.ts";
 import type { FailStop } from "./fail-stop.ts";

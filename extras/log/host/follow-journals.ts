@@ -4,6 +4,9 @@
  */
 import { statSync } from "node:fs";
 import { crc32 } from "node:zlib";
+import { type FollowOptions, Limits, REASONS } from "../../follow/limits.ts";
+import { differences } from "../../follow/matching.ts";
+import type { Followed, Unexplained } from "../../follow/result.ts";
 import {
   type Address,
   findDuplicateName,
@@ -13,10 +16,7 @@ import {
   SynodError,
   sameValue,
   summariseError,
-} from "../../../src/internal.ts";
-import { type FollowOptions, Limits, REASONS } from "../../follow/limits.ts";
-import { differences } from "../../follow/matching.ts";
-import type { Followed, Unexplained } from "../../follow/result.ts";
+} from "../../internal.ts";
 import type { Letter } from "./caller.ts";
 import { digestOf, HostedNode, type HostedSystem, isLost, writerOf } from "./hosted-node.ts";
 import { type JournalLine, JournalReader } from "./journal.ts";

@@ -1,5 +1,5 @@
 /** A gate sees each message before the node does, so that duplicates and overload never reach the journal. */
-import type { Message, Value } from "../../../src/internal.ts";
+import type { Message, Value } from "../../internal.ts";
 import type { Letter } from "./caller.ts";
 
 /**

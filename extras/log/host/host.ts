@@ -15,7 +15,7 @@ import {
   SynodError,
   summariseError,
   type Value,
-} from "../../../src/internal.ts";
+} from "../../internal.ts";
 import { type Beginning, beginningAfter, identityAfter, START_MESSAGES } from "./beginning.ts";
 import type { Letter } from "./caller.ts";
 import { CompactionPolicy, Compactor, isLargeState } from "./compaction.ts";

@@ -20,7 +20,7 @@ import {
   type Stimulus,
   toJson,
   type Value,
-} from "../../../src/internal.ts";
+} from "../../internal.ts";
 import type { Letter } from "./caller.ts";
 import { IDENTIFIED } from "./connection.ts";
 import { reactInPlace } from "./in-place.ts";

@@ -10,7 +10,7 @@
  */
 import { randomBytes } from "node:crypto";
 import { setTimeout } from "node:timers";
-import type { Address } from "../../../src/internal.ts";
+import type { Address } from "../../internal.ts";
 
 /** How many milliseconds to wait for more nodes before believing a minority of them. */
 const PATIENCE = 1000;

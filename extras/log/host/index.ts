@@ -1,6 +1,6 @@
 /** `synod/host`: runs the nodes of a model as processes, and reads their journals. */
 
-export { asKept, detached, freeze, fromJson, toJson } from "../../../src/internal.ts";
+export { asKept, detached, freeze, fromJson, toJson } from "../../internal.ts";
 export { Caller, type CallerEvents, type Letter } from "./caller.ts";
 export { followJournals } from "./follow-journals.ts";
 export type { Admission, Gate } from "./gate.ts";

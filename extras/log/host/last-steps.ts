@@ -1,4 +1,6 @@
 /** Converts the last steps of validated journals into a run of the model, for use in reports. */
+
+import { SHOWN } from "../../follow/trail.ts";
 import {
   type Address,
   type AnyNodeDefinition,
@@ -17,8 +19,7 @@ import {
   type TraceStep,
   toJson,
   type Value,
-} from "../../../src/internal.ts";
-import { SHOWN } from "../../follow/trail.ts";
+} from "../../internal.ts";
 import { type HostedEvent, HostedNode, type HostedSystem } from "./hosted-node.ts";
 
 /** The number of steps between snapshots of all node states, which may be large. */

@@ -9,7 +9,7 @@ import { readdirSync, rmSync, symlinkSync, unlinkSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { SynodError, summariseError } from "../../../src/internal.ts";
+import { SynodError, summariseError } from "../../internal.ts";
 
 const NAME = "lock-";
 /** The maximum length of a socket path in bytes. Operating systems truncate longer paths. */

@@ -5,7 +5,7 @@
 import { X509Certificate } from "node:crypto";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import * as tls from "node:tls";
-import { type Address, SynodError, summariseError } from "../../../src/internal.ts";
+import { type Address, SynodError, summariseError } from "../../internal.ts";
 
 /** The endpoints of the nodes, and how to connect to them. */
 export interface NetworkOptions {

@@ -1,5 +1,5 @@
 /** The options of a host. */
-import { type Address, type AnyNodeDefinition, type Message, SynodError, type Value } from "../../../src/internal.ts";
+import { type Address, type AnyNodeDefinition, type Message, SynodError, type Value } from "../../internal.ts";
 import type { Gate } from "./gate.ts";
 import type { JournalLine } from "./journal.ts";
 import { Network, type NetworkOptions } from "./network.ts";

@@ -3,7 +3,7 @@
  * always written before the messages of its step are sent, and by default it is synced first too.
  */
 import { clearTimeout, setTimeout } from "node:timers";
-import { fromJson } from "../../../src/internal.ts";
+import { fromJson } from "../../internal.ts";
 import type { Letter } from "./caller.ts";
 import type { Compactor } from "./compaction.ts";
 import { flush } from "./connection.ts";

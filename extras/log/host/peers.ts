@@ -1,6 +1,6 @@
 /** What a host knows about the other nodes: whether they respond, and whether they run on their latest disk. */
 import { performance } from "node:perf_hooks";
-import type { Address } from "../../../src/internal.ts";
+import type { Address } from "../../internal.ts";
 import { RENEWED } from "./hosted-node.ts";
 import type { JournalLine } from "./journal.ts";
 import type { Wire } from "./wire.ts";

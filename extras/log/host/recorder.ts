@@ -1,5 +1,5 @@
 /** Decides what the journal records about each step of a node, and about its state in a snapshot. */
-import { detached, type Value } from "../../../src/internal.ts";
+import { detached, type Value } from "../../internal.ts";
 import { isLargeState } from "./compaction.ts";
 import {
   digestOf,

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
-import { type AnyNodeDefinition, SynodError } from "../../../src/internal.ts";
+import { type AnyNodeDefinition, SynodError } from "../../internal.ts";
 import { restoredOrigin } from "./beginning.ts";
 import { type HostedNode, JOURNAL_FORMAT } from "./hosted-node.ts";
 import { JOURNAL, type Journal, type JournalLine, textOf } from "./journal.ts";

@@ -1,7 +1,7 @@
 /** Restores a node's state from the lines of its journal. */
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { type Address, type AnyNodeDefinition, roleOf, SynodError, type Value } from "../../../src/internal.ts";
+import { type Address, type AnyNodeDefinition, roleOf, SynodError, type Value } from "../../internal.ts";
 import { digestOf, HostedNode, type HostedSystem, JOURNAL_FORMAT, type Posted } from "./hosted-node.ts";
 import { JOURNAL, type JournalLine, JournalReader } from "./journal.ts";
 import { ProgressFile } from "./progress.ts";

@@ -1,5 +1,5 @@
 /** Serializes large values a slice at a time, so that the process can handle other events in between. */
-import { toJson } from "../../../src/internal.ts";
+import { toJson } from "../../internal.ts";
 
 /** The approximate length of a slice in characters. */
 const SLICE = 1 << 17;

@@ -5,7 +5,7 @@
  */
 import type { Socket } from "node:net";
 import { setImmediate } from "node:timers";
-import { type Address, toJson } from "../../../src/internal.ts";
+import { type Address, toJson } from "../../internal.ts";
 import { type Letter, letterIn } from "./caller.ts";
 import { Connection, IDENTIFIED, type Party, SILENCE_TIMEOUT } from "./connection.ts";
 import { slicesOf } from "./slices.ts";

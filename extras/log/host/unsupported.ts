@@ -9,7 +9,7 @@ import {
   type EnvironmentAnswers,
   type EnvironmentRequests,
   SynodError,
-} from "../../../src/internal.ts";
+} from "../../internal.ts";
 
 const HINTS: Readonly<Record<keyof Environment, string>> = {
   choose: "Make the handler deterministic, or pass the choice in a message.",

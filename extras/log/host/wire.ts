@@ -2,7 +2,7 @@
 import type { Server, Socket } from "node:net";
 import { performance } from "node:perf_hooks";
 import { setTimeout } from "node:timers";
-import type { Address } from "../../../src/internal.ts";
+import type { Address } from "../../internal.ts";
 import { Caller, type Letter, letterIn } from "./caller.ts";
 import { Connection, type Party } from "./connection.ts";
 import { offerIn, Transfers } from "./transfers.ts";

@@ -2,10 +2,13 @@
 
 import { existsSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { exitCodeOf, followLogs } from "../../follow/command.ts";
+import type { FollowOptions } from "../../follow/limits.ts";
+import { createMethodsPredicate } from "../../follow/methods.ts";
+import { dataOf, type Finding, type FollowedLog, VERDICT_OUTPUT } from "../../follow/reporter.ts";
 import {
   type CommandOptions,
   createLayout,
-  createMethodsPredicate,
   EXIT,
   formatCount,
   formatJsonDocument,
@@ -21,10 +24,7 @@ import {
   toPrintable,
   wrapIndented,
   wrapText,
-} from "../../../src/internal.ts";
-import { exitCodeOf, followLogs } from "../../follow/command.ts";
-import type { FollowOptions } from "../../follow/limits.ts";
-import { dataOf, type Finding, type FollowedLog, VERDICT_OUTPUT } from "../../follow/reporter.ts";
+} from "../../internal.ts";
 import type { Torturable } from "../host/torturable.ts";
 import { isLoss } from "./faults.ts";
 import { journalsAtLoss, journalsIn, lossFolder } from "./lost-journals.ts";

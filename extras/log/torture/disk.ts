@@ -6,7 +6,7 @@
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { basename, join } from "node:path";
-import type { Random } from "../../../src/internal.ts";
+import type { Random } from "../../internal.ts";
 
 /** The unit of atomic disk writes, in bytes. */
 const SECTOR = 512;

@@ -1,5 +1,5 @@
 /** Generates the fault schedule for a torture test from a seed. */
-import { Random } from "../../../src/internal.ts";
+import { Random } from "../../internal.ts";
 
 /** The faults after which a server restarts with an empty folder. */
 const LOSSES = ["lost folder", "truncated journal", "zeroed tail"] as const;

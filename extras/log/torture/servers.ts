@@ -3,7 +3,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join, relative } from "node:path";
 import { clearTimeout, setTimeout } from "node:timers";
-import { type Random, resolveThreadFile } from "../../../src/internal.ts";
+import { type Random, resolveThreadFile } from "../../internal.ts";
 import type { TorturedServer } from "../host/torturable.ts";
 import { damage, losePower } from "./disk.ts";
 import { type Fault, isLoss } from "./faults.ts";

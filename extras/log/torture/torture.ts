@@ -5,7 +5,7 @@
 import { setMaxListeners } from "node:events";
 import { performance } from "node:perf_hooks";
 import { setTimeout as wait } from "node:timers/promises";
-import { deriveRunSeed, Random, recordCurrentModel, SEED_LIMIT, SynodError } from "../../../src/internal.ts";
+import { deriveRunSeed, Random, recordCurrentModel, SEED_LIMIT, SynodError } from "../../internal.ts";
 import type { Torturable, Used } from "../host/torturable.ts";
 import { type Fault, faultsFrom, isLoss } from "./faults.ts";
 import { startServers, TIMEOUT } from "./servers.ts";

@@ -1,6 +1,6 @@
 /** A child process of `synod torture`. It runs one server until the parent disconnects. */
 import { setTimeout as wait } from "node:timers/promises";
-import { SynodError, summariseError } from "../../../src/internal.ts";
+import { SynodError, summariseError } from "../../internal.ts";
 import type { Torturable } from "../host/torturable.ts";
 import { torturableIn } from "./command.ts";
 import { recordSyncs, writeBack } from "./disk.ts";

@@ -3,7 +3,7 @@
  * runner decides whether to await them.
  */
 import type { Node } from "@babel/types";
-import { type Insertion, loadBabelTypes } from "../../../src/internal.ts";
+import { type Insertion, loadBabelTypes } from "../../internal.ts";
 import { argumentsOf, scopeOf, startOf, wrapped } from "./syntax.ts";
 
 /** The prototypes, keyed by the bundler's helper that runs the body of such a function. */

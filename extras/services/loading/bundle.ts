@@ -3,7 +3,7 @@ import { SourceMap } from "node:module";
 import { dirname, resolve } from "node:path";
 import type { BuildOptions, Message } from "esbuild";
 import { SynodError } from "synod";
-import { bundleSync } from "../../../src/internal.ts";
+import { bundleSync } from "../../internal.ts";
 import { bundles, type Mapped, packageOf, placeText } from "../replay/stack.ts";
 import { type Compiled, compiled, isJavaScript } from "./compile.ts";
 

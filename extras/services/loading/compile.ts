@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { compileFunction } from "node:vm";
 import type { Identifier, Node, ObjectMethod, Program } from "@babel/types";
-import { createInsertionReader, loadBabelTypes, parse } from "../../../src/internal.ts";
+import { createInsertionReader, loadBabelTypes, parse } from "../../internal.ts";
 import type { Mapped } from "../replay/stack.ts";
 import { insertionsFor } from "./instrument.ts";
 import { argumentsOf, bindingsOf, scopeOf, targetOf } from "./syntax.ts";

@@ -1,6 +1,6 @@
 /** Instruments a bundle with calls to the functions in `Probes`. No insertion contains a line break. */
 import type { Class, Node, Program } from "@babel/types";
-import { type Insertion, loadBabelTypes, visitFunctionBody } from "../../../src/internal.ts";
+import { type Insertion, loadBabelTypes } from "../../internal.ts";
 import type { Mapped } from "../replay/stack.ts";
 import { forAsyncFunctions } from "./async-functions.ts";
 import { HELPERS } from "./async-generators.ts";
@@ -134,4 +134,10 @@ function forPrivateFields(node: Node): Insertion[] {
     const probe = `$probes.privateFields?.(this, () => [${fields.join(", ")}]);`;
     return fields.length === 0 ? [] : [[startOf(node), isStatic ? `static { ${probe} }` : `#$probe = ${probe}`]];
   });
+}
+
+/** Visits the nodes of a function's body, except those in nested functions. */
+function visitFunctionBody(body: Node, visit: (node: Node) => void): void {
+  const { traverseFast, isFunction } = loadBabelTypes();
+  traverseFast(body, (node) => (isFunction(node) ? traverseFast.skip : visit(node)));
 }

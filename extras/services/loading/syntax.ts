@@ -1,6 +1,6 @@
 /** Reads the syntax tree of a bundle, and describes insertions into its code. */
 import type { Identifier, Node } from "@babel/types";
-import { type Insertion, loadBabelTypes } from "../../../src/internal.ts";
+import { type Insertion, loadBabelTypes } from "../../internal.ts";
 
 /** Returns the names that a declaration declares, or that a pattern binds. */
 export const bindingsOf = (node: Node): Identifier[] =>

@@ -7,7 +7,7 @@
  * with nothing skipped. Every step from the position must have the same result for each of them.
  */
 import { SynodError } from "synod";
-import { runWithShiftedClocks } from "../../../src/internal.ts";
+import { runWithShiftedClocks } from "../../internal.ts";
 import { CONNECTION_LOST } from "../outcome.ts";
 import type { Instance } from "./event-loop.ts";
 import { decoded, type Entry, encoded, type History, isInside, plainText, reversed } from "./history.ts";

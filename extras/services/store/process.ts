@@ -1,7 +1,7 @@
 /** The store as a process. */
 import { type Draft, SynodError } from "synod";
-import { trusted } from "../../../src/internal.ts";
 import { defineProcess, type Handling } from "../process.ts";
+import { trusted } from "../trusted.ts";
 import { requireOptions } from "../words.ts";
 import type { Changing, Id, Row } from "./rows.ts";
 import { requireDeclared, requireSameTypes, requireSchema, type Schema, suspicionsOf } from "./schema.ts";

@@ -24,9 +24,3 @@ export function listChildren(node: Node, skipped: readonly string[]): Node[] {
   // An optional child may be missing, and an array may have holes.
   return fields.flatMap((field): Node | Node[] => Reflect.get(node, field)).filter(Boolean);
 }
-
-/** Visits the nodes of a function's body, except those in nested functions. */
-export function visitFunctionBody(body: Node, visit: (node: Node) => void): void {
-  const { traverseFast, isFunction } = loadBabelTypes();
-  traverseFast(body, (node) => (isFunction(node) ? traverseFast.skip : visit(node)));
-}

@@ -49,9 +49,9 @@ import { ActorLayers } from "./layers.ts";
 import { createNodeGroups } from "./node-groups.ts";
 import { NodeSteps } from "./node-steps.ts";
 import { observesMessages, wrapMeasure } from "./observations.ts";
-import { findOversights, warnOfUnknownBounds, warnOfUnknownTypes, warnOfUnusedLossBudget } from "./oversights.ts";
+import { findOversights, warnOfUnknownBounds, warnOfUnknownTypes } from "./oversights.ts";
 import { computeInitialState, handlesAtOnce } from "./reaction.ts";
-import { createCallGroups } from "./sequential/call-groups.ts";
+import { compileSequentialCode } from "./sequential.ts";
 import type { ReducerFindings } from "./shared-context.ts";
 import { createSplitting, createWiring, describeInboxes, listInPlaceReducers } from "./shortcuts.ts";
 import { runStartHandlers, START_EVENT } from "./start.ts";
@@ -124,7 +124,6 @@ function compileActorSystem<R extends NodesByRole, O extends ObserversByName>(
   const budgets = createFaultBudgets(faults, network, 2 * nodes.length + observers.length);
   const timeoutsMayStop = budgets.some(({ fair }) => fair === false);
   const firstLayerComponent = 2 * nodes.length + observers.length + budgets.length;
-  const allBounds = { ...collectSequentialBounds(nodes), ...bounds };
   const findings: ReducerFindings = { reached: new Set(), stoppingTime: new Set(), warnings: new DistinctWarnings() };
   const typesRead = new Set<string>();
   const envelopes = new EnvelopeReads();
@@ -151,6 +150,8 @@ function compileActorSystem<R extends NodesByRole, O extends ObserversByName>(
     ...variant,
   };
   const steps = nodes.map((node) => new NodeSteps(node, shared));
+  const sequential = compileSequentialCode({ steps, budgets, hasLayers: layers.components.length > 0 });
+  const allBounds = { ...sequential?.bounds, ...bounds };
   const valuesBeforeStart = [
     ...nodes.map(({ initial }) => initial),
     ...nodes.map(() => []),
@@ -160,7 +161,7 @@ function compileActorSystem<R extends NodesByRole, O extends ObserversByName>(
   ];
   const start = runStartHandlers(steps, valuesBeforeStart);
   const nodeGroups = steps.flatMap((each) => createNodeGroups(each, budgets));
-  const layered = [...layers.wrapGroups(nodeGroups), ...createCallGroups(steps, budgets), ...start.groups];
+  const layered = [...layers.wrapGroups(nodeGroups), ...(sequential?.groups ?? []), ...start.groups];
   const groups = isSynchronous ? layered.map(addCutOffEffects) : layered;
   const splittable = isBuiltIn(network) && layers.areMessagesIndependent ? nodes : [];
   const system: System<ActorState<R, O>> = {
@@ -214,7 +215,7 @@ function compileActorSystem<R extends NodesByRole, O extends ObserversByName>(
       ...envelopes.listWarnings(),
       ...findings.warnings.values(),
       ...warnOfUnknownBounds([...findings.reached], definition.bounds && Object.keys(allBounds)),
-      ...(hasSeenAll ? warnOfUnusedLossBudget(nodes, budgets, valuesOf) : []),
+      ...(sequential?.listWarnings(valuesOf, hasSeenAll) ?? []),
     ],
     misreadings: () => envelopes.listWarnings(),
 
@@ -239,12 +240,7 @@ function compileActorSystem<R extends NodesByRole, O extends ObserversByName>(
     // For reports.
     show: (value, to) =>
       hideFields(nodes.find(({ identity }) => identity.address === to)?.definition.hidden, show)(value),
-    ...(nodes.some(({ definition }) => definition.sequential !== undefined) && {
-      pendingIn(values, address) {
-        const node = nodes.find(({ identity }) => identity.address === address);
-        return node?.definition.sequential?.pending(values[node.local] as object) ?? [];
-      },
-    }),
+    ...(sequential && { requests: sequential.requests }),
 
     // Copies of the system. `noop` is about steps that change nothing, which normally do not count as steps. With
     // "consume", such a delivery counts on any network. With "take all", so does a crash or replacement.
@@ -310,13 +306,6 @@ function consumeIgnoredMessages<R extends NodesByRole, O extends ObserversByName
   definition: ActorSystem<R, O>,
 ): ActorSystem<R, O> {
   return { ...definition, network: { ...definition.network, noop: "consume" } };
-}
-
-/** Returns the bounds that the sequential code of the nodes declares. */
-function collectSequentialBounds(nodes: readonly ActorNode[]): Record<string, number> {
-  const bounds = nodes.flatMap(({ definition }) => Object.entries(definition.sequential?.bounds ?? {}));
-  // If nodes differ, only the smallest limit covers them all. The last entry for a name wins.
-  return Object.fromEntries(bounds.toSorted(([, one], [, other]) => other - one));
 }
 
 /** Returns a function that strips the hidden fields and then applies `show`. */

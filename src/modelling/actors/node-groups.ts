@@ -17,7 +17,6 @@ import { canAffectNode, type FaultBudget } from "./faults.ts";
 import { type ActorGroup, markNoExternalEvents } from "./layer.ts";
 import type { NodeSteps } from "./node-steps.ts";
 import { createResultGroup, type EventResult, spendBudget } from "./results.ts";
-import { findBudgetStoppingTimers, warnOfStoppedTimers } from "./sequential/stopped-timers.ts";
 
 /** A group of one node. `kinds` lists the kinds of its events, and is undefined for lost or duplicated messages. */
 export interface NodeGroup extends ActorGroup {
@@ -39,13 +38,9 @@ function createUnbudgetedGroups(steps: NodeSteps, budgets: readonly FaultBudget[
     ([self, messages], filter) => steps.computeDeliveries(self, messages as Inbox, filter),
     steps.handlesAtOnce,
   );
-  // If the timeout budget never lets this node's timers fire, a sleep in its sequential code deserves a warning.
-  const stoppingBudget = findBudgetStoppingTimers(budgets, identity.address);
   const createGroup = (name: string, kinds: readonly ("act" | "timeout")[]): NodeGroup => {
-    const computeResults = ([self]: readonly Value[], filter?: EventFilter) => {
-      if (stoppingBudget !== undefined) warnOfStoppedTimers(steps, self, stoppingBudget);
-      return steps.computeSpontaneous(kinds, self, filter);
-    };
+    const computeResults = ([self]: readonly Value[], filter?: EventFilter) =>
+      steps.computeSpontaneous(kinds, self, filter);
     return {
       group: createResultGroup(`${name} of ${identity.address}`, [local], computeResults, steps.handlesAtOnce),
       node,
@@ -145,7 +140,7 @@ function createSpendingGroup(steps: NodeSteps, budget: LocalBudget): Group {
         return computeFaultResults(steps, budget, value, filter).map((result) =>
           spendBudget(result, component, remaining),
         );
-      if (fault === "timeout" && limit > 0) warnOfStoppedTimers(steps, value, budget);
+      if (fault === "timeout" && limit > 0) steps.internalSteps?.noteSpentBudget(value);
       return [];
     },
     enablesMore,

@@ -16,15 +16,14 @@ import { createWarning } from "../../base/warning.ts";
 import type { Address, Event, Message } from "../define/event.ts";
 import { EVENT_KINDS, type MessageFault, type NodeFault } from "../define/event-kinds.ts";
 import { type Inbox, type InboxEnvelope, listDistinctPositions } from "../define/network.ts";
-import type { Pending, Spontaneous } from "../define/node.ts";
+import type { Spontaneous } from "../define/node.ts";
 import type { Effect, EventFilter, TimerChanges, Update } from "../define/system.ts";
 import { callUserCode } from "../values/purity/call.ts";
 import { describeResultDifference } from "../values/purity/diagnosis.ts";
-import { freeze } from "../values/purity/freeze.ts";
 import { callHandler } from "../values/purity/handler-calls.ts";
 import { PlainAudit } from "../values/purity/plain-audit.ts";
 import { watchBytes } from "../values/purity/private-bytes.ts";
-import { asKept, sameValue, type Value } from "../values/value.ts";
+import { sameValue, type Value } from "../values/value.ts";
 import type { ActorNode, AnyNodeDefinition, Crash } from "./actors.ts";
 import { createWriteUpdate } from "./disk.ts";
 import {
@@ -66,7 +65,11 @@ export interface SpontaneousStep {
   readonly definition: Spontaneous<object, Message>;
 }
 
-const createSpontaneousEvent = (kind: "act" | "timeout", node: Address, name: string): SpontaneousStep["event"] =>
+export const createSpontaneousEvent = (
+  kind: "act" | "timeout",
+  node: Address,
+  name: string,
+): SpontaneousStep["event"] =>
   Object.freeze(kind === "act" ? { kind, node, action: name } : { kind, node, timer: name });
 
 const describeSpontaneousEvent = (event: SpontaneousStep["event"]) =>
@@ -82,17 +85,14 @@ interface Arrival {
   readonly faults: { [Kind in MessageFault]?: Event };
 }
 
-/** A call on which sequential code is blocked. */
-export type PendingCall = Extract<Pending, { readonly message: unknown }>;
-
-interface PendingWork {
-  readonly calls: readonly PendingCall[];
-  readonly steps: readonly SpontaneousStep[];
+/** The steps that a node's sequential code takes by itself, which count as actions and timers of the node. */
+export interface InternalSteps {
+  list(local: Value): readonly SpontaneousStep[];
+  /** Receives each state in which the timeout budget is spent. */
+  noteSpentBudget(local: Value): void;
 }
 
 const isAlwaysExpired = () => true;
-
-const NOTHING_PENDING: PendingWork = { calls: [], steps: [] };
 
 /** Computes and caches the results of one node's events. */
 export class NodeSteps {
@@ -110,7 +110,8 @@ export class NodeSteps {
   readonly spontaneousSteps: readonly SpontaneousStep[];
   readonly faults: Readonly<Record<NodeFault, Event>>;
   readonly outcomes: HandlerOutcomes;
-  private readonly pendingWorkCache: Cache<object, PendingWork>;
+  /** Set when the node's sequential code is compiled (sequential.ts), if it has any. */
+  internalSteps: InternalSteps | undefined;
   private readonly arrivalsByInbox: Cache<Inbox, readonly Arrival[]>;
   private readonly arrivals = new WeakMap<InboxEnvelope, Arrival>();
 
@@ -124,7 +125,6 @@ export class NodeSteps {
     this.outbox = new Outbox(node, shared);
     const isCached = shared.mode !== "uncached";
     this.outcomes = new HandlerOutcomes(node.local, shared.findings.stoppingTime, isCached);
-    this.pendingWorkCache = isCached ? new WeakMap() : new SingleEntryCache();
     this.arrivalsByInbox = isCached ? new WeakMap() : new SingleEntryCache();
     const { mode, findings, skippedAudits, messages } = shared;
     this.audit = mode === "checked" ? new PlainAudit(findings.warnings.add, skippedAudits, messages) : undefined;
@@ -164,8 +164,8 @@ export class NodeSteps {
   /** Returns the results of the enabled timers or actions, or of both. */
   computeSpontaneous(kinds: readonly ("timeout" | "act")[], local: Value, filter?: EventFilter): EventResult[] {
     const results: EventResult[] = [];
-    const { steps } = this.getPendingWork(local);
-    const all = steps.length === 0 ? this.spontaneousSteps : [...this.spontaneousSteps, ...steps];
+    const internal = this.internalSteps?.list(local);
+    const all = internal === undefined ? this.spontaneousSteps : [...this.spontaneousSteps, ...internal];
     for (const kind of kinds)
       for (const step of all)
         if (step.event.kind === kind && filter?.(step.event) !== false)
@@ -280,14 +280,14 @@ export class NodeSteps {
   respond(local: Value, stimulus: Stimulus, answers?: EnvironmentAnswers): NodeResponse {
     const { findings, messages } = this.shared;
     // Synod's own reducers need no audit, unless the step may also run other handlers for self-addressed messages.
-    const isExempt = stimulus.isTrusted && !this.handlesAtOnce;
-    const reaction = isExempt
-      ? computeTrustedReaction(this.node.identity, local, stimulus, answers)
+    const produce = this.handlesAtOnce ? undefined : stimulus.produce;
+    const reaction = produce
+      ? computeTrustedReaction(this.node.identity, local, stimulus, produce, answers)
       : callHandler(stimulus.what, stimulus.handler, () =>
           reactInFull(this.node, local, stimulus, this.audit, answers),
         );
     // Later audits need to know how each message was written. An audited call has recorded that already.
-    if (isExempt || this.audit === undefined)
+    if (produce || this.audit === undefined)
       messages.recordSent(stimulus.what, this.node.identity.address, reaction.sent);
     for (const bound of reaction.reached) findings.reached.add(bound);
     for (const each of reaction.warnings) findings.warnings.add(each);
@@ -316,37 +316,6 @@ export class NodeSteps {
   /** Returns the action names of the handlers that ran inline for messages that the node sent to itself. */
   listInlineHandlers({ reaction: { handledAtOnce = [] } }: NodeResponse): string[] {
     return handledAtOnce.map((type) => this.shared.nameStep(this.node.role, "message", type));
-  }
-
-  /**
-   * Returns the pending calls and internal steps of the node's sequential code (sequential/calls.ts), if it has any.
-   */
-  getPendingWork(local: Value): PendingWork {
-    const { definition, identity, role } = this.node;
-    const { sequential } = definition;
-    if (sequential === undefined) return NOTHING_PENDING;
-    const node = identity.address;
-    return getOrCompute(this.pendingWorkCache, local as object, () => {
-      const calls: PendingCall[] = [];
-      const steps: SpontaneousStep[] = [];
-      for (const each of sequential.pending(local as object)) {
-        if ("to" in each) {
-          this.outbox.getInbox(each.to, "calls"); // Only to throw if the callee does not exist.
-          // A request reaches its handler in the form that it would have in an inbox.
-          calls.push({ ...each, message: freeze(asKept(each.message), true) });
-          continue;
-        }
-        const { kind, name, key, flow } = each;
-        const run: SpontaneousStep["definition"]["run"] = (draft, context) =>
-          sequential.resume(draft, key, undefined, context);
-        steps.push({
-          event: createSpontaneousEvent(kind, node, name),
-          action: `${role}: ${flow}`,
-          definition: { run },
-        });
-      }
-      return { calls, steps };
-    });
   }
 
   private getArrival(envelope: InboxEnvelope): Arrival {

@@ -15,7 +15,6 @@ import { FACTS, type LikelyMistake, type TentativeWarning } from "../define/tent
 import { isBytes } from "../values/bytes.ts";
 import { collectFieldNames, sameValue, toShortText } from "../values/value.ts";
 import type { ActorNode, ObserverInstance } from "./actors.ts";
-import type { FaultBudget } from "./faults.ts";
 
 type ActorNodes = readonly ActorNode[];
 type ObserverInstances = readonly ObserverInstance[];
@@ -37,28 +36,6 @@ export function findOversights(
     ...roles.flatMap((role) => warnOfUnhandledMessages(role, listMembers(role), valuesOf, hasSeenAll)),
     ...roles.flatMap((role) => warnOfMissingDurableFields(role, listMembers(role), valuesOf, hasSeenAll)),
     ...(hasSeenAll ? warnOfConstantObservers(observers, valuesOf) : []),
-  ];
-}
-
-/** Returns a warning if an exhaustive search never spent a loss budget that could have applied to calls. */
-export function warnOfUnusedLossBudget(
-  nodes: ActorNodes,
-  budgets: readonly FaultBudget[],
-  valuesOf: SeenValuesLookup,
-): string[] {
-  const loss = budgets.find(({ fault }) => fault === "loss");
-  if (loss === undefined || loss.calls) return [];
-  const wasSpent = valuesOf(loss.component).some((remaining) => remaining !== loss.limit);
-  if (wasSpent) return [];
-  // Only sequential code makes calls, and they can fail only if it can be notified of that.
-  const canCallsFail = nodes.some(({ definition }) => definition.sequential?.notify !== undefined);
-  if (!canCallsFail) return [];
-  return [
-    createWarning(
-      "ineffective-option",
-      [loss.name],
-      `the loss budget applies to calls only with \`loss: { times: ${loss.limit}, calls: true }\``,
-    ),
   ];
 }
 

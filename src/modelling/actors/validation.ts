@@ -115,14 +115,6 @@ export function validateActorSystem(definition: ActorSystem<NodesByRole, Observe
   for (const [name, observer] of Object.entries(observers ?? {})) {
     warnings.push(...validateFields(`observer ${name}`, observer, OBSERVER_FIELDS));
     if (typeof observer.of === "string") warnings.push(...validateAddress(`observer ${name}`, observer.of, addresses));
-    if (observer.observeMessage && Object.values(nodes).some((members) => members.some((each) => each.sequential)))
-      throw new SynodError(
-        "badDefinition",
-        `observer ${name} observes messages, but would miss the calls of sequential code`,
-        {
-          hint: "Remove the observer, or write the nodes with handlers that send messages.",
-        },
-      );
   }
   warnings.push(...warnOfUnexpectedFields("`bounds`", bounds || {}, isNonPrimitive));
   const types = Object.values(nodes).flatMap((members) => members.flatMap(({ on }) => Object.keys(on)));

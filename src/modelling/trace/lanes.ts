@@ -1,6 +1,6 @@
 /**
  * Names the lanes that reports show. A node that runs several requests concurrently has a lane for each of them, named
- * like `api 0·b`, so that a reader can tell which request takes a step. requests.ts assigns the steps to lanes.
+ * like `api 0·b`, so that a reader can tell which request takes a step.
  *
  * In a text report, extra dots give each letter its own column. Steps of the whole node, such as a crash, have no
  * letter. Requests with the same name share a lane, and once a node has six lanes, a new request reuses that of a
@@ -9,16 +9,7 @@
  * A location such as `:19` is in the same file as the one above it.
  */
 import { type Address, type Event, findSender } from "../define/event.ts";
-
-export interface NodeLane {
-  /** The lane's position among those of its node, from 0. */
-  readonly index: number;
-  /** The name of the request that occupies the lane during this step. */
-  readonly request: string;
-}
-
-/** The lanes of an event's sender and `node`. Each is absent if the step belongs to that node as a whole. */
-export type StepLanes = { readonly from?: NodeLane; readonly node?: NodeLane };
+import type { NodeLane, StepLanes } from "../define/requests.ts";
 
 export interface StepInLanes {
   readonly event: Event;

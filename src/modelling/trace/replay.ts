@@ -14,6 +14,7 @@ import { isCrash } from "../define/event-kinds.ts";
 import type { Evidence } from "../define/evidence.ts";
 import type { ConfirmationExtent } from "../define/host.ts";
 import { isEnding, isLiveness, type Property } from "../define/property.ts";
+import type { RequestAttribution } from "../define/requests.ts";
 import type { Effect, System } from "../define/system.ts";
 import { runWithFullAudits } from "../values/purity/sampling.ts";
 import type { Value } from "../values/value.ts";
@@ -32,7 +33,6 @@ import {
   type StateVector,
 } from "./interpret.ts";
 import { describeDrops, describeSends, listBlockedMessages, MessageTracker } from "./message-tracker.ts";
-import { attributeSteps, type RequestAttribution } from "./requests.ts";
 import { computeTimerSpans, describeTimerChanges, groupSpansByStep, type TimerSpan } from "./timers.ts";
 import { Timetable } from "./timetable.ts";
 import { checkDeadlock, checkGoalReachable, checkLiveness } from "./whole-run.ts";
@@ -176,9 +176,10 @@ export function replay(
     steps.push({ event, choice, shown, changes, ...messages, ...disk, ...(observed.length > 0 && { observed }) });
   }
   confirmRun(system, { initial, steps, loop });
+  const attributions = system.requests?.attribute(states, steps);
   const run = {
     states,
-    steps: attributeSteps(system, states, steps),
+    steps: attributions ? steps.map((step, at) => ({ ...step, ...attributions[at] })) : steps,
     start: describeInitialState(system, initial),
     loop,
   };

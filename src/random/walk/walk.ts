@@ -293,7 +293,7 @@ export class RandomWalk<State> implements WalkPosition {
   /** Returns the groups in which an event may be pending. Listing all groups would dominate a step's time. */
   private listGroupsForEvent(event: Event): readonly number[] {
     const inbox = event.kind === "action" ? undefined : this.tables.mailboxes.get(event.node);
-    const hasSequentialCode = this.system.pendingIn !== undefined;
+    const hasSequentialCode = this.system.requests !== undefined;
     if (inbox === undefined || hasSequentialCode) return this.allGroups;
     const { deliveries } = this.tables.wiring!.inboxes.find(({ component }) => component === inbox)!;
     if (event.kind === "deliver") return [deliveries];

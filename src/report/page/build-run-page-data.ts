@@ -11,16 +11,11 @@ import { type Evidence, listFollowUpSections } from "../../modelling/define/evid
 import { pickParameterFields } from "../../modelling/define/instances.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import type { Property } from "../../modelling/define/property.ts";
+import type { NodeLane } from "../../modelling/define/requests.ts";
 import type { Component, System } from "../../modelling/define/system.ts";
 import { describeChanges } from "../../modelling/trace/change-text.ts";
 import { toEventColumns } from "../../modelling/trace/describe.ts";
-import {
-  applyLaneNames,
-  formatLaneName,
-  listUsedLanes,
-  type NodeLane,
-  type UsedLane,
-} from "../../modelling/trace/lanes.ts";
+import { applyLaneNames, formatLaneName, listUsedLanes, type UsedLane } from "../../modelling/trace/lanes.ts";
 import { type MessageCopy, toMessageColumns, trackMessages } from "../../modelling/trace/message-tracker.ts";
 import type { Replay, ReplayedStep } from "../../modelling/trace/replay.ts";
 import { addStepHistories, HistoryDescriber } from "../../modelling/trace/step-history.ts";

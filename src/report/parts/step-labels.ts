@@ -6,8 +6,9 @@
  */
 
 import { actsOn } from "../../modelling/define/event-kinds.ts";
+import type { NodeLane } from "../../modelling/define/requests.ts";
 import { formatStepTime, toEventColumns } from "../../modelling/trace/describe.ts";
-import { formatLaneName, listUsedLanes, type NodeLane, toLaneLetter } from "../../modelling/trace/lanes.ts";
+import { formatLaneName, listUsedLanes, toLaneLetter } from "../../modelling/trace/lanes.ts";
 import type { ReplayedStep } from "../../modelling/trace/replay.ts";
 import type { TextLayout } from "./layout.ts";
 import { flowParts, measureWidest, measureWidth, padToWidth, toPrintable, truncateToWidth } from "./layout.ts";

@@ -129,8 +129,8 @@ function createRoleNode({ components }: System<unknown>, address: Address, index
 }
 
 function requireDrivable(model: Checkable, nodes: readonly RoleNode[]): void {
-  const { components, isContinued, pendingIn } = model.system;
-  if (pendingIn !== undefined)
+  const { components, isContinued, requests } = model.system;
+  if (requests !== undefined)
     throw createUndrivableError(model, "it has sequential code", "Only handlers can be driven.");
   // A system that continues another's run is a wrapper. So is one that still has exact inboxes, which keep a message
   // that the node ignores: it has not passed "take all" on to the system inside.

@@ -15,6 +15,7 @@ import {
   violation,
 } from "synod";
 import { expect, test } from "vitest";
+import { defineSequential } from "../../../extras/services/sequential/define.ts";
 import { actorIn, checkBothWays, never, type Play, type Script, type ScriptState } from "./scripts.ts";
 
 /** Only one of the two nodes ever goes up and then on to the top. */
@@ -183,13 +184,13 @@ test.each([0, 1])(
         on: { poke: (self) => void Object.assign(self, { at: "poked" }) },
         optional: ["poke"],
         timers: { tick: { run: (self) => void Object.assign(self, { at: "up" }) } },
-        sequential: {
+        sequential: defineSequential({
           pending: (self) =>
             index === caller && "at" in self && self.at === "up"
               ? [{ key: "poke", connection: "own", to: `x ${index}`, message: { type: "poke" } }]
               : [],
           resume: () => undefined,
-        },
+        }),
       });
     const system = actorSystem({ nodes: { x: [node(0), node(1)] }, network: bag({ noop: "leave" }), ...once });
     const model = { name: "calls", parameters: {}, system, properties: [never(`x ${caller}`, "poked")] };

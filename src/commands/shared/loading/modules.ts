@@ -22,12 +22,6 @@ export async function loadNamedExports(path: string, name: string, origin: strin
   });
 }
 
-/** Returns a predicate that checks whether a value has all of the given methods. */
-export const createMethodsPredicate =
-  (...names: readonly string[]) =>
-  (value: unknown): boolean =>
-    isObject(value) && names.every((name) => typeof value[name] === "function");
-
 const require = createRequire(import.meta.url);
 
 /** Loads a TypeScript or JavaScript module, in either ESM or CommonJS format, and returns its exports. */

@@ -65,10 +65,10 @@ export class Propagation {
     const { system, tables } = run.walk;
     const inboxes = tables.wiring?.inboxes ?? [];
     const faults = inboxes.flatMap((inbox) => inbox.faults.map(({ group }) => group));
-    // Without built-in inboxes, all groups are opaque. With sequential code (`pendingIn`), all but the deliveries are.
+    // Without built-in inboxes, all groups are opaque. With sequential code (`requests`), all but the deliveries are.
     const isOpaque = (group: number) =>
       inboxes.length === 0 ||
-      (inboxes.every(({ deliveries }) => deliveries !== group) && system.pendingIn !== undefined);
+      (inboxes.every(({ deliveries }) => deliveries !== group) && system.requests !== undefined);
     this.run = run;
     this.roles = groupNodesByRole(run.participants);
     this.inboxes = inboxes;

@@ -17,7 +17,7 @@ export function findSimulatorObstacle(system: System<unknown>): string | undefin
   const { components, initial } = system;
   if (!hasNodes(system)) return "it needs an actorSystem with nodes";
   if (system.assumptions !== undefined) return "it does not support `time`";
-  if (system.pendingIn !== undefined) return "it does not support sequential code";
+  if (system.requests !== undefined) return "it does not support sequential code";
   const actors = getCompiledActors(system);
   if (actors === undefined)
     return "it needs a built-in network, a system whose steps have not been replaced, and this version of Synod";

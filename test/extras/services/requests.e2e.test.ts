@@ -2,37 +2,39 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Ajv2020 } from "ajv/dist/2020.js";
-import { actorSystem, bag, check, defineNode, type Pending, scenario, stepsText } from "synod";
+import { actorSystem, bag, check, defineNode, scenario, stepsText } from "synod";
+import { defineSequential } from "../../../extras/services/sequential/define.ts";
+import type { Pending } from "../../../extras/services/sequential/pending.ts";
 import "synod/vitest";
 import { describe, expect, test, vi } from "vitest";
-import { isUserCode } from "../../src/base/site.ts";
-import { startSystemAt } from "../../src/modelling/define/system.ts";
-import { toMermaid } from "../../src/report/trace/mermaid.ts";
-import { toShiviz } from "../../src/report/trace/shiviz.ts";
-import { adders } from "../fixtures/adders.ts";
-import { bankWith } from "../modelling/define/paying.ts";
-import { drawn } from "../modelling/trace/mermaid-reader.ts";
-import { readShiviz } from "../modelling/trace/shiviz-reader.ts";
-import { walk } from "../modelling/trace/walk.ts";
-import { temporaryFolder } from "../support/folder.ts";
-import { run } from "../support/run-cli.ts";
-import { replay } from "../support/steps.ts";
-import { drawn as pictured } from "./browser/runs.ts";
+import { isUserCode } from "../../../src/base/site.ts";
+import { startSystemAt } from "../../../src/modelling/define/system.ts";
+import { toMermaid } from "../../../src/report/trace/mermaid.ts";
+import { toShiviz } from "../../../src/report/trace/shiviz.ts";
+import { adders } from "../../fixtures/adders.ts";
+import { drawn } from "../../modelling/trace/mermaid-reader.ts";
+import { readShiviz } from "../../modelling/trace/shiviz-reader.ts";
+import { walk } from "../../modelling/trace/walk.ts";
+import { drawn as pictured } from "../../report/browser/runs.ts";
+import { temporaryFolder } from "../../support/folder.ts";
+import { run } from "../../support/run-cli.ts";
+import { replay } from "../../support/steps.ts";
+import { bankWith } from "./paying.ts";
 
-const root = join(import.meta.dirname, "../..");
+const root = join(import.meta.dirname, "../../..");
 const file = "test/fixtures/adders.ts";
 
 const LOST_UPDATE = `\
    #  api 0·a = add for client 0; api 0·b = add for client 1
-   1  client 0 → api 0·a   add                            adders.ts:18
-   2  client 1 → api 0·b   add                            adders.ts:18
-   3  api 0·a  → db 0      read returns 0                 adders.ts:19
-   4  api 0·a              think                          adders.ts:20
-   5  api 0··b → db 0      read returns 0                 adders.ts:19
-   6  api 0··b             think                          adders.ts:20
-   7  api 0·a  → db 0      write count 1    count: 0 → 1  adders.ts:21
+   1  client 0 → api 0·a   add                            adders.ts:10
+   2  client 1 → api 0·b   add                            adders.ts:10
+   3  api 0·a  → db 0      read returns 0                 adders.ts:11
+   4  api 0·a              think                          adders.ts:12
+   5  api 0··b → db 0      read returns 0                 adders.ts:11
+   6  api 0··b             think                          adders.ts:12
+   7  api 0·a  → db 0      write count 1    count: 0 → 1  adders.ts:13
    8  api 0·a  → client 0  done
-   9  api 0··b → db 0      write count 1                  adders.ts:21
+   9  api 0··b → db 0      write count 1                  adders.ts:13
   10  api 0··b → client 1  done`;
 /** A report has a heading between the lanes and the steps. */
 const WITH_HEADING = LOST_UPDATE.replace("\n", "\n   #  from → to            event, and its effect on the receiver\n");
@@ -101,7 +103,10 @@ describe("lanes", () => {
       name: "front",
       initial: () => ({ names: ["left", "right"] }),
       on: { left: () => {}, right: () => {} },
-      sequential: { pending: (self) => (self as Names).names.map((name) => call(name, "back 0", name)), resume },
+      sequential: defineSequential({
+        pending: (self) => (self as Names).names.map((name) => call(name, "back 0", name)),
+        resume,
+      }),
     });
     const serve = (self: Names, { type }: { type: string }, { call }: { call?: { answer(answer: object): void } }) => {
       self.names.push(type);
@@ -111,7 +116,10 @@ describe("lanes", () => {
       name: "back",
       initial: () => ({ names: [] }),
       on: { left: serve, right: serve },
-      sequential: { pending: (self) => (self as Names).names.map((name) => call(name, "front 0", name)), resume },
+      sequential: defineSequential({
+        pending: (self) => (self as Names).names.map((name) => call(name, "front 0", name)),
+        resume,
+      }),
     });
     const system = actorSystem({ nodes: { front: [front], back: [back] }, network: bag({ noop: "leave" }) });
     const text = "front 0 → back 0 left\nfront 0 → back 0 right\nback 0 → front 0 right\nback 0 → front 0 left";
@@ -133,7 +141,11 @@ describe("lanes", () => {
       initial: () => ({ open: ["one", "two"] }),
       on: {},
       hidden: ["open"],
-      sequential: { pending: (self) => (self as Calls).open.map(charge), resume: close, notify: close },
+      sequential: defineSequential({
+        pending: (self) => (self as Calls).open.map(charge),
+        resume: close,
+        notify: close,
+      }),
     });
     const faults = { loss: { times: 1, calls: true }, restart: 1 };
     const system = actorSystem({
@@ -195,7 +207,7 @@ function walker(stacks: readonly (() => string)[], name = "step") {
     initial: () => ({ at: 0 }),
     on: {},
     hidden: ["at"],
-    sequential: {
+    sequential: defineSequential({
       pending(self) {
         const stack = stacks[(self as { at: number }).at];
         return stack === undefined ? [] : [{ key: "main", kind: "timeout", name, flow: "main", stack }];
@@ -203,7 +215,7 @@ function walker(stacks: readonly (() => string)[], name = "step") {
       resume(self) {
         (self as { at: number }).at += 1;
       },
-    },
+    }),
   });
   return actorSystem({ nodes: { walker: [node] }, network: bag({ noop: "leave" }) });
 }
@@ -246,7 +258,7 @@ describe("source lines", () => {
   });
 
   test("stay beside their step if its changes can move to the next line instead", () => {
-    expect(stepsText(lostUpdate.steps, 56)).toMatch(/ 7 .*write count 1 +adders\.ts:21\n +count: 0 → 1\n/);
+    expect(stepsText(lostUpdate.steps, 56)).toMatch(/ 7 .*write count 1 +adders\.ts:13\n +count: 0 → 1\n/);
   });
 
   test("are left out if the stack trace cannot be had", () => {
@@ -266,7 +278,7 @@ describe("source lines", () => {
   });
 
   test("appear in the message of a failed matcher", async () => {
-    await expect(expect(model).toHold()).rejects.toThrow(/api 0··b → db 0 +read returns 0 +\S*adders\.ts:19/);
+    await expect(expect(model).toHold()).rejects.toThrow(/api 0··b → db 0 +read returns 0 +\S*adders\.ts:11/);
   });
 });
 
@@ -285,7 +297,7 @@ describe("the commands", () => {
   test("replay lists the request and location of each step in valid JSON", async () => {
     await checked;
     const report = JSON.parse((await run(root, ["replay", trace, file, "--reporter", "json"])).stdout);
-    expect(report.steps[4]).toMatchObject({ request: "add for client 1", calledAt: `${file}:19:15` });
+    expect(report.steps[4]).toMatchObject({ request: "add for client 1", calledAt: `${file}:11:15` });
     const schema = JSON.parse(readFileSync(join(root, "schemas/report.schema.json"), "utf8"));
     expect(new Ajv2020({ strict: true, allowUnionTypes: true }).validate(schema, report)).toBe(true);
   });

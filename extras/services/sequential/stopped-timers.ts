@@ -4,21 +4,17 @@
  * code after that sleep then goes unchecked.
  */
 import { basename } from "node:path";
-import { findUserSite } from "../../../base/site.ts";
-import { createWarning } from "../../../base/warning.ts";
-import type { Address } from "../../define/event.ts";
-import type { Value } from "../../values/value.ts";
-import type { FaultBudget } from "../faults.ts";
-import type { NodeSteps } from "../node-steps.ts";
-
-/** Returns the budget under which the timers of a node never fire, if there is one. */
-export const findBudgetStoppingTimers = (budgets: readonly FaultBudget[], node: Address): FaultBudget | undefined =>
-  budgets.find(({ fault, limit, allows }) => fault === "timeout" && (limit === 0 || !allows(node)));
+import { createWarning, type FaultBudget, findUserSite, type NodeSteps } from "../../internal.ts";
+import type { Pending } from "./pending.ts";
 
 /** Warns of each pending timer that may be a sleep. Call it for a state in which the budget lets no timer fire. */
-export function warnOfStoppedTimers({ node, shared }: NodeSteps, local: Value, { limit, allows }: FaultBudget): void {
-  const { role, definition, identity } = node;
-  for (const step of definition.sequential?.pending(local as object) ?? []) {
+export function warnOfStoppedTimers(
+  { node, shared }: NodeSteps,
+  pending: readonly Pending[],
+  { limit, allows }: FaultBudget,
+): void {
+  const { role, identity } = node;
+  for (const step of pending) {
     if ("to" in step || step.kind !== "timeout" || !step.mayBeSleep) continue;
     const site = findUserSite(step.stack?.());
     const timer = site === undefined ? "a timer" : `the timer at ${basename(site.file)}:${site.line}`;

@@ -6,13 +6,10 @@
  * Like an answer, the notification of a crash may also be delayed. Throughout, `self` is the state of the caller.
  */
 
-import type { Event } from "../../define/event.ts";
-import type { EventFilter } from "../../define/system.ts";
-import { sameValue, type Value } from "../../values/value.ts";
-import { attachChoices } from "../environment.ts";
-import type { NodeResponse, PendingCall } from "../node-steps.ts";
-import type { EventResult } from "../results.ts";
+import { type Event, sameValue } from "synod";
+import { attachChoices, type EventFilter, type EventResult, type NodeResponse, type Value } from "../../internal.ts";
 import { type CallChannel, createJointResult, type ReducerTurn, toDelayedEvent } from "./calls.ts";
+import type { PendingCall } from "./pending.ts";
 
 /** The name under which dropped calls are counted. It is not among the actions that must be enabled. */
 const DROPPED = "dropped call";

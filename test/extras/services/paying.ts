@@ -6,11 +6,11 @@ import {
   defineNode,
   type Faults,
   type HandlerContext,
-  type Incident,
   type Message,
   type NodeDefinition,
-  type Pending,
 } from "synod";
+import { defineSequential } from "../../../extras/services/sequential/define.ts";
+import type { Incident, Pending } from "../../../extras/services/sequential/pending.ts";
 
 type Messages = { readonly type: "charge"; readonly amount: number } | { readonly type: "receipt" | "back" };
 
@@ -66,12 +66,12 @@ export function clientWith(habits: Habits = {}): NodeDefinition<Client, Messages
     name: "client",
     initial: () => ({ calls: 1, isWaiting: true, late: [], heard: [] }),
     on: {},
-    sequential: {
+    sequential: defineSequential({
       pending: (self) => pending(self as Client),
       resume: (self, key, answer, context) => hear(self as Client, key, answer ? "answer" : "timeout", context),
       ...(hasNotify && { notify }),
       ...(retries !== undefined && { bounds: { retries } }),
-    },
+    }),
   });
 }
 

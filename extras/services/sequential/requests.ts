@@ -1,52 +1,47 @@
 /**
- * Attributes the steps of a run to the requests of sequential code and to their source lines, for replay.ts. Sequential
- * code, such as a node written with `async` and `await`, may serve several requests at once, and reports then show a
- * lane for each (lanes.ts). States and events record neither requests nor lines, so both are derived from what each
- * node is waiting for (its pending calls and timers) before and after a step.
+ * Attributes the steps of a run to the requests of sequential code and to their source lines. A node may serve several
+ * requests at once, and reports then show a lane for each. States and events record neither requests nor lines, so both
+ * are derived from what each node is waiting for (its pending calls and timers) before and after a step.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
-import { findUserSite, type Site } from "../../base/site.ts";
-import { tryOrUndefined } from "../../base/try-or-undefined.ts";
-import { type Address, type Event, findCall, findSender } from "../define/event.ts";
-import { isCrash } from "../define/event-kinds.ts";
-import type { Pending } from "../define/node.ts";
-import type { System } from "../define/system.ts";
-import { sameValue } from "../values/value.ts";
-import type { StateVector } from "./interpret.ts";
-import { formatLaneName, type NodeLane, type StepLanes } from "./lanes.ts";
+import { type Address, type Event, sameValue } from "synod";
+import {
+  type AttributableStep,
+  findCall,
+  findSender,
+  findUserSite,
+  formatLaneName,
+  getOrCompute,
+  isCrash,
+  type NodeLane,
+  type RequestAttribution,
+  type RequestTracing,
+  type StateVector,
+  tryOrUndefined,
+} from "../../internal.ts";
+import type { Pending } from "./pending.ts";
 
-export interface RequestAttribution {
-  /** The request whose sequential code takes the step. */
-  readonly request?: string;
-  /** Where that code waits for the step. */
-  readonly calledAt?: Site;
-  /** Set only if the step belongs to a request of a node whose requests overlap in this run. */
-  readonly lanes?: StepLanes;
+/** Returns the events that a node's sequential code is waiting for. */
+type PendingLookup = (values: StateVector, node: Address) => readonly Pending[];
+
+export function createRequestTracing(listPending: PendingLookup): RequestTracing {
+  return {
+    attribute: (states, steps) => attributeSteps(trackRequests(listPending, states, steps)),
+    listLastStepLanes: (states, steps) => listLastStepLanes(trackRequests(listPending, states, steps)),
+  };
 }
 
-/** `choice` tells apart the steps of one state that have the same event, by numbering them. */
-type AttributableStep = { readonly event: Event; readonly choice: number };
-
-/** Adds an attribution to each step. `states` starts with the initial state. */
-export function attributeSteps<S extends AttributableStep>(
-  system: System<unknown>,
-  states: readonly StateVector[],
-  steps: readonly S[],
-): readonly (S & RequestAttribution)[] {
-  if (system.pendingIn === undefined) return steps;
-  const trackedSteps = trackRequests(system, states, steps);
-  const overlapping = findOverlappingNodes(trackedSteps.flatMap(listTurns));
+function attributeSteps(steps: readonly TrackedStep[]): RequestAttribution[] {
+  const overlapping = findOverlappingNodes(steps.flatMap(listTurns));
   const lanes = new LaneAllocator();
   const allocateLane = (turn: RequestTurn | undefined) =>
     turn && overlapping.has(turn.node) ? lanes.allocate(turn) : undefined;
-  return trackedSteps.map(({ step, pending, ...ends }) => {
+  return steps.map(({ pending, ...ends }) => {
     const request = pending?.request;
     const calledAt = findUserSite(tryOrUndefined(() => pending?.stack?.()));
     const from = allocateLane(ends.from);
     const node = allocateLane(ends.node);
     return {
-      ...step,
       ...(request !== undefined && { request }),
       ...(calledAt && { calledAt }),
       ...((from ?? node) && { lanes: { ...(from && { from }), ...(node && { node }) } }),
@@ -54,29 +49,20 @@ export function attributeSteps<S extends AttributableStep>(
   });
 }
 
-/**
- * Names the lanes of a run's last step, such as `server 0·b`, as if every node had lanes. Whether a node gets any
- * depends on the whole run, but a request's lane depends only on the steps so far. So the names stay valid if the run
- * goes on.
- */
-export function listLastStepLanes(
-  system: System<unknown>,
-  states: readonly StateVector[],
-  steps: readonly AttributableStep[],
-): string[] {
+function listLastStepLanes(steps: readonly TrackedStep[]): string[] {
   const lanes = new LaneAllocator();
   const listLaneNames = (step: TrackedStep) =>
     listTurns(step).map((turn) => formatLaneName(turn.node, lanes.allocate(turn)));
-  return trackRequests(system, states, steps).map(listLaneNames).at(-1) ?? [];
+  return steps.map(listLaneNames).at(-1) ?? [];
 }
 
-function trackRequests<S extends AttributableStep>(
-  system: System<unknown>,
+function trackRequests(
+  listPending: PendingLookup,
   states: readonly StateVector[],
-  steps: readonly S[],
-) {
-  const requests = new RequestTracker(system);
-  return steps.map((step, at) => ({ step, ...requests.advance(step, states[at] ?? [], states[at + 1] ?? []) }));
+  steps: readonly AttributableStep[],
+): TrackedStep[] {
+  const requests = new RequestTracker(listPending);
+  return steps.map((step, at) => requests.advance(step, states[at] ?? [], states[at + 1] ?? []));
 }
 
 /** A request's part in one step. */
@@ -110,11 +96,11 @@ interface OpenCall {
 
 /** Follows one run, and must be given its steps in order, because it remembers the calls that still await answers. */
 class RequestTracker {
-  private readonly system: System<unknown>;
+  private readonly lookUpPending: PendingLookup;
   private open: readonly OpenCall[] = [];
 
-  constructor(system: System<unknown>) {
-    this.system = system;
+  constructor(lookUpPending: PendingLookup) {
+    this.lookUpPending = lookUpPending;
   }
 
   /**
@@ -179,7 +165,7 @@ class RequestTracker {
 
   private listPending(values: StateVector, node: Address): readonly Pending[] {
     // A run may end because the model throws. That error is reported by the step that causes it.
-    return tryOrUndefined(() => this.system.pendingIn?.(values, node)) ?? [];
+    return tryOrUndefined(() => this.lookUpPending(values, node)) ?? [];
   }
 }
 

@@ -22,19 +22,23 @@
  *   await a call could have infinitely many states.
  */
 
-import { getOrCompute } from "../../../base/memo.ts";
-import { SynodError } from "../../../errors.ts";
-import type { Answer, Event } from "../../define/event.ts";
-import { suggestName } from "../../define/names.ts";
-import type { Incident } from "../../define/node.ts";
-import type { EventFilter } from "../../define/system.ts";
-import { toPrivateBytes } from "../../values/purity/private-bytes.ts";
-import { isTrusted } from "../../values/purity/trusted.ts";
-import { canonicalText, sameValue, type Value } from "../../values/value.ts";
-import { attachChoices } from "../environment.ts";
-import type { NodeResponse, NodeSteps, PendingCall } from "../node-steps.ts";
-import { createDeliveryStimulus, type Stimulus } from "../reaction.ts";
-import type { EventResult } from "../results.ts";
+import { type Answer, canonicalText, type Event, SynodError, sameValue } from "synod";
+import {
+  attachChoices,
+  createDeliveryStimulus,
+  type EventFilter,
+  type EventResult,
+  getOrCompute,
+  type NodeResponse,
+  type NodeSteps,
+  type Stimulus,
+  suggestName,
+  TRUSTED,
+  toPrivateBytes,
+  type Value,
+} from "../../internal.ts";
+import type { SequentialNode } from "./node.ts";
+import type { Incident, PendingCall } from "./pending.ts";
 
 /** One of the reducers that run in a step, given by its node and its response. */
 export type ReducerTurn = readonly [steps: NodeSteps, response: NodeResponse];
@@ -47,23 +51,22 @@ export class CallChannel {
   private readonly served = new WeakMap<object, Map<string, readonly NodeResponse[]>>();
   /** Caches the caller's responses by its state, the request, and the answer or incident. */
   private readonly resumed = new WeakMap<object, Map<string, NodeResponse>>();
-  /** Whether the timeout budget lets the caller's timers fire at all. */
-  private readonly hasTimeouts: boolean;
+  private readonly sequential: SequentialNode;
 
-  constructor(caller: NodeSteps, callee: NodeSteps, hasTimeouts: boolean) {
-    this.caller = caller;
+  constructor(caller: SequentialNode, callee: NodeSteps) {
+    this.caller = caller.steps;
     this.callee = callee;
-    this.hasTimeouts = hasTimeouts;
+    this.sequential = caller;
   }
 
   /** Returns whether delaying the outcome of a request can make a difference. */
   mayBeOvertaken({ overtakenBy }: PendingCall): boolean {
-    return overtakenBy === "any" || (overtakenBy === "timeout" && this.hasTimeouts);
+    return overtakenBy === "any" || (overtakenBy === "timeout" && this.sequential.hasTimeouts);
   }
 
   /** Returns the requests to the callee that are pending in a state of the caller. */
   listPending(self: Value): PendingCall[] {
-    return this.caller.getPendingWork(self).calls.filter(({ to }) => to === this.callee.node.identity.address);
+    return this.sequential.listCalls(self).filter(({ to }) => to === this.callee.node.identity.address);
   }
 
   /** Returns the results of delivering a request, for each sequence of the handler's choices. */
@@ -99,7 +102,7 @@ export class CallChannel {
 
   /** Whether the caller can be notified of incidents, such as a broken connection or a crash of the callee. */
   get hasFaults(): boolean {
-    return this.caller.node.definition.sequential?.notify !== undefined;
+    return this.sequential.code.notify !== undefined;
   }
 
   /** Returns the callee's responses, one for each sequence of choices. */
@@ -122,22 +125,22 @@ export class CallChannel {
 
   /** Notifies the caller's sequential code of an incident. */
   notify(self: Value, key: string, incident: Incident): NodeResponse {
-    const { sequential } = this.caller.node.definition;
-    return this.runCaller(self, key, incident, (draft, context) => sequential?.notify?.(draft, key, incident, context));
+    const { code } = this.sequential;
+    return this.runCaller(self, key, incident, (draft, context) => code.notify?.(draft, key, incident, context));
   }
 
   /** Makes the caller's sequential code receive the outcome of a call in a later step. */
   delay(self: Value, key: string, outcome: Answer | "crashed"): NodeResponse {
-    const { sequential } = this.caller.node.definition;
-    const run: Stimulus["run"] = (draft, context) => sequential?.delay?.(draft, key, outcome, context);
+    const { code } = this.sequential;
+    const run: Stimulus["run"] = (draft, context) => code.delay?.(draft, key, outcome, context);
     return this.runCaller(self, key, { delayed: outcome }, run);
   }
 
   /** Resumes the caller's sequential code. */
   private resume(self: Value, key: string, answer: Answer): NodeResponse {
-    const { sequential } = this.caller.node.definition;
+    const { code } = this.sequential;
     return this.runCaller(self, key, answer, (draft, context) =>
-      sequential?.resume(draft, key, toPrivateBytes(answer), context),
+      code.resume(draft, key, toPrivateBytes(answer), context),
     );
   }
 
@@ -145,7 +148,7 @@ export class CallChannel {
     const { caller } = this;
     const cache = getOrCompute(this.resumed, self as object, () => new Map());
     const what = `${caller.node.identity.address}: ${key}`;
-    const stimulus = { what, hasOtherInput: true, run, isTrusted: isTrusted(caller.node.definition.sequential) };
+    const stimulus = { what, hasOtherInput: true, run, produce: Reflect.get(this.sequential.code, TRUSTED) };
     return getOrCompute(cache, canonicalText([key, input]), () => caller.respond(self, stimulus));
   }
 }

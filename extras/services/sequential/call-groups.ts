@@ -1,32 +1,37 @@
 /**
  * Arranges calls (calls.ts) and their faults (call-faults.ts) into groups, which are sets of steps that read the same
- * parts of the state. Only sequential code, such as a node written with `async` and `await`, makes calls, so other
- * systems have no such groups.
+ * parts of the state.
  *
  * A request is late if its caller has crashed or abandoned the call. Throughout, `self` is the state of the caller.
  */
 
-import type { Group } from "../../define/system.ts";
-import { canAffectNode, type FaultBudget } from "../faults.ts";
-import { markNoExternalEvents } from "../layer.ts";
-import type { NodeSteps } from "../node-steps.ts";
-import { createResultGroup, spendBudget } from "../results.ts";
+import type { Group } from "synod";
+import {
+  canAffectNode,
+  createResultGroup,
+  type FaultBudget,
+  markNoExternalEvents,
+  type NodeSteps,
+  spendBudget,
+} from "../../internal.ts";
 import { computeCallCrashes, computeCallLosses } from "./call-faults.ts";
 import { CallChannel } from "./calls.ts";
-import { findBudgetStoppingTimers } from "./stopped-timers.ts";
+import type { SequentialNode } from "./node.ts";
 
 /** Returns the groups for each node with sequential code and the nodes that it might call. */
-export function createCallGroups(steps: readonly NodeSteps[], budgets: readonly FaultBudget[]): Group[] {
-  const callers = steps.filter(({ node }) => node.definition.sequential !== undefined);
-  const channels = callers.flatMap((caller) => {
-    const hasTimeouts = findBudgetStoppingTimers(budgets, caller.node.identity.address) === undefined;
-    return steps.map((callee) => new CallChannel(caller, callee, hasTimeouts));
-  });
+export function createCallGroups(
+  callers: readonly SequentialNode[],
+  steps: readonly NodeSteps[],
+  budgets: readonly FaultBudget[],
+): Group[] {
+  const channels = callers.flatMap((caller) => steps.map((callee) => new CallChannel(caller, callee)));
   const faultGroups = budgets.flatMap((budget) => {
     const affected = channels.filter(({ hasFaults, callee }) => hasFaults && canAffectNode(budget, callee.node));
     // A loss budget with `calls` breaks connections, and a restart budget crashes callees.
     if (budget.calls)
-      return callers.flatMap((caller) => createDisconnectionGroups(caller, affected, budget)).map(markNoExternalEvents);
+      return callers
+        .flatMap((caller) => createDisconnectionGroups(caller.steps, affected, budget))
+        .map(markNoExternalEvents);
     if (budget.fault !== "restart") return [];
     return affected.filter(({ caller, callee }) => caller !== callee).map((calls) => createCrashGroup(calls, budget));
   });

@@ -4,20 +4,15 @@
  * the user. So a trusted reducer runs only once per call, on a plain copy of the state, and is audited in Synod's tests
  * instead.
  */
-import { deepCopy, isObject, type Value } from "../value.ts";
-
-/** A registered symbol, because a model may import another copy of Synod than the one that runs it. */
-const TRUSTED = Symbol.for("synod.trusted");
+import { deepCopy, isObject, TRUSTED, type Value } from "../internal.ts";
 
 /** Marks a reducer as trusted, and returns it. If `like` is given, marks it only if `like` is trusted. */
 export function trusted<Reducer extends object>(reducer: Reducer, like?: object): Reducer {
-  return like === undefined || isTrusted(like) ? Object.assign(reducer, { [TRUSTED]: true }) : reducer;
+  return like === undefined || TRUSTED in like ? Object.assign(reducer, { [TRUSTED]: applyToCopy }) : reducer;
 }
 
-export const isTrusted = (reducer: object | undefined): boolean => reducer !== undefined && TRUSTED in reducer;
-
 /** Returns the state that results from changing a copy of `base`. Unchanged parts keep their identity. */
-export function applyToCopy(base: object, change: (copy: object) => void): Value {
+function applyToCopy(base: object, change: (copy: object) => void): Value {
   const copy = deepCopy(base) as object;
   change(copy);
   return shareUnchangedParts(base, copy);
