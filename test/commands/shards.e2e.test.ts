@@ -159,7 +159,7 @@ test("uses the costs from an earlier run to balance the next one", async () => {
 });
 
 // Shards in the earliest form of format version 2, for two-phase-commit and two-phase-commit/seven with rms=2.
-const written = join(import.meta.dirname, "shards-of-format-2");
+const written = join(import.meta.dirname, "../stored/shards/format-2");
 const writtenBy = (command: string) => readdirSync(written).filter((name) => name.startsWith(command));
 
 test("still merges shards in format version 2", async () => {

@@ -6,6 +6,9 @@ import { type ConnectOptions, connect, replicatedLog, type ServeOptions, serve }
 import { unpacked } from "../../../extras/log/sharing.ts";
 import { freeEndpoints } from "../../support/ports.ts";
 
+/** The journals that earlier versions wrote, by format. */
+export const STORED_JOURNALS = join(import.meta.dirname, "../../stored/journals");
+
 export const store = replicatedLog({
   initial: {} as Readonly<Record<string, unknown>>,
   commands: {

@@ -1,5 +1,5 @@
-// The files in format-1/ are the journals of three servers that were killed after three calls, without the zeros that
-// follow the last line. The leader's disk was slow, so it decided slots before its own vote, as format 1 allowed.
+// The files in format-1/slow-disk/ are the journals of three servers that were killed after three calls, without the
+// zeros after the last line. The leader decided slots before its own vote was on disk, as format 1 allowed.
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -7,6 +7,7 @@ import { followJournals } from "../../../extras/log/host/follow-journals.ts";
 import { connect, journalsOf, replicatedLog, serve } from "../../../extras/log/index.ts";
 import { temporaryFolder } from "../../support/folder.ts";
 import { freeEndpoints } from "../../support/ports.ts";
+import { STORED_JOURNALS } from "./cluster.ts";
 
 const log = replicatedLog({ initial: 0, commands: { draw: (drawn) => ({ state: drawn + 1, reply: drawn + 1 }) } });
 const parent = temporaryFolder("format-1");
@@ -16,7 +17,7 @@ const journals = numbers.map((self) => join(folderOf(self), "journal.ndjson"));
 
 test("servers continue from killed journals of format 1, and the mixed journals are a run of the model", async () => {
   for (const [self, journal] of journals.entries())
-    cpSync(join(import.meta.dirname, `format-1/server-${self}.ndjson`), journal);
+    cpSync(join(STORED_JOURNALS, `format-1/slow-disk/server-${self}.ndjson`), journal);
   const servers = await freeEndpoints(3);
   const hosts = numbers.map((self) => serve(log, { servers, self, folder: folderOf(self) }));
   const client = connect(log, { servers });

@@ -12,9 +12,9 @@ import { SIZES, serverOf } from "../../../extras/log/log.ts";
 import { type Message, NOOP } from "../../../models/paxos/messages.ts";
 import { addressesOf } from "../../../models/replicated-log/extensions/assembly.ts";
 import type { Server } from "../../../models/replicated-log/server.ts";
-import { dataOf, store } from "./cluster.ts";
+import { dataOf, STORED_JOURNALS, store } from "./cluster.ts";
 
-const fixture = join(import.meta.dirname, "e3dbeff8/killed");
+const fixture = join(STORED_JOURNALS, "format-4/killed");
 const replayed = (self: number) => lastStateIn(journalsOf(store), join(fixture, `server-${self}.ndjson`));
 
 test("every server replays to the promise, votes and results that it had", () => {

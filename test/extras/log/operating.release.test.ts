@@ -5,7 +5,7 @@ import { expect, test, vi } from "vitest";
 import { followJournals } from "../../../extras/log/host/index.ts";
 import { journalsOf, replicatedLog } from "../../../extras/log/index.ts";
 import { temporaryFolder } from "../../support/folder.ts";
-import { clustersIn, store, until } from "./cluster.ts";
+import { clustersIn, STORED_JOURNALS, store, until } from "./cluster.ts";
 import { authority, canIssueCertificates } from "./host/certificates.ts";
 
 const parent = temporaryFolder("operating");
@@ -230,11 +230,10 @@ test("TLS works with a host name, and a server refuses an expired certificate", 
   }
 });
 
-test.each(["closed", "killed"])("the journals of %s servers of f1964df2 open with all their data", async (how) => {
+test.each(["closed", "killed"])("the journals of %s servers of 0.1.0 open with all their data", async (how) => {
   const log = await cluster(how);
   const all = [0, 1, 2];
-  for (const self of all)
-    cpSync(join(import.meta.dirname, `f1964df2/${how}/server-${self}.ndjson`), log.journalOf(self));
+  for (const self of all) cpSync(join(STORED_JOURNALS, `format-1/${how}/server-${self}.ndjson`), log.journalOf(self));
   const followed = () => followJournals(journalsOf(store), all.map(log.journalOf)).verdict;
   expect(followed()).toBe("explained");
   const hosts = all.map((self) => log.start(self));

@@ -1,13 +1,15 @@
-// Each fixture has the files of three servers of a release, which were closed or killed after a few calls. The zeros
-// after the last line of a journal are left out.
+// Each fixture has the files of three servers, which were closed or killed after a few calls. The zeros after the last
+// line of a journal are left out. Format 1 was written by 0.1.0, format 2 by ba510125 (no release has it), format 3 by
+// 0.2.0, format 4 by 0.5.0, and format 5 by a5c0877a.
 import { cpSync, existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { describe, expect, test } from "vitest";
+import { JOURNAL_FORMAT } from "../../../extras/log/host/hosted-node.ts";
 import { followJournals } from "../../../extras/log/host/index.ts";
 import { journalsOf } from "../../../extras/log/index.ts";
 import { temporaryFolder } from "../../support/folder.ts";
-import { closeAll, clustersIn, copyFiles, dataOf, store, until } from "./cluster.ts";
+import { closeAll, clustersIn, copyFiles, dataOf, STORED_JOURNALS, store, until } from "./cluster.ts";
 
 const parent = temporaryFolder("released-folders");
 const { cluster } = clustersIn(parent);
@@ -15,13 +17,21 @@ const all = [0, 1, 2];
 const DATA = { "1a": "Edsger", "2a": new Map([[1, 2n]]), "3a": "Grace" };
 const changed = { ...store, initial: { "0a": "Crew" } };
 
-const FIXTURES = ["f1964df2/closed", "f1964df2/killed", "1075dcb0/closed", "1075dcb0/killed", "e3dbeff8/killed"];
+const FORMATS = Array.from({ length: JOURNAL_FORMAT }, (_, index) => index + 1);
+const FIXTURES = ["format-1/closed", "format-3/closed", ...FORMATS.map((version) => `format-${version}/killed`)];
+
+test.each(FORMATS)("there is a journal in format %i", (version) => {
+  const [first = ""] = readFileSync(join(STORED_JOURNALS, `format-${version}/killed/server-0.ndjson`), "utf8").split(
+    "\n",
+  );
+  expect(JSON.parse(first)).toMatchObject({ version });
+});
 
 describe.each(FIXTURES)("%s", (fixture) => {
   async function released(name: string) {
     const log = await cluster(`${fixture}-${name}`);
     for (const self of all) {
-      const files = join(import.meta.dirname, fixture, `server-${self}`);
+      const files = join(STORED_JOURNALS, fixture, `server-${self}`);
       cpSync(`${files}.ndjson`, log.journalOf(self));
       if (existsSync(`${files}.progress`)) cpSync(`${files}.progress`, join(log.folderOf(self), "progress"));
     }
