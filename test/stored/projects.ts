@@ -1,0 +1,47 @@
+/**
+ * Restores the projects that `synod init` wrote at a5c0877a. Each line of a file in projects/ is a file of one starter.
+ * They stand for the code that users have written by following the docs, so never edit them to make a test pass.
+ */
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { createProject } from "../models/paxos/project.ts";
+
+export const STARTERS = ["lock", "paxos", "raft", "replication", "services"] as const;
+
+interface StoredFile {
+  readonly file: string;
+  readonly text: string;
+}
+
+export function restoreProject(starter: (typeof STARTERS)[number]) {
+  const lines = readFileSync(join(import.meta.dirname, `projects/${starter}.jsonl`), "utf8")
+    .trim()
+    .split("\n");
+  return createProject((folder) => {
+    for (const { file, text } of lines.map((line): StoredFile => JSON.parse(line))) {
+      mkdirSync(dirname(join(folder, file)), { recursive: true });
+      writeFileSync(join(folder, file), text);
+    }
+  });
+}
+
+/** Applies the changelog's upgrade step for a project from `init --paxos`, which changes only a type. */
+export function upgradePaxosProject(folder: string): void {
+  const line = "export type Incoming<Sent extends { type: string } = Message> = MessageContext<Sent, Recorded>;";
+  replaceInFile(join(folder, "paxos/state.ts"), /^export type Incoming<[^;]+;/m, line);
+}
+
+/** Fixes the race with which the starter for services begins, by selling each ticket in a transaction. */
+export function fixServicesProject(folder: string): void {
+  const sale = `await db.transaction(async (tx) => {
+    const left = await tx.countLeft({ lock: true });
+    if (left === 0) return;
+    await tx.setLeft(left - 1);
+    await tx.addTicket(body.order);
+  });`;
+  replaceInFile(join(folder, "services/shop.ts"), /const left = .*?\n {2}\}/s, sale);
+}
+
+function replaceInFile(path: string, pattern: RegExp, replacement: string): void {
+  writeFileSync(path, readFileSync(path, "utf8").replace(pattern, replacement));
+}
