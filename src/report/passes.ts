@@ -8,6 +8,7 @@ import { groupBy } from "../base/group-by.ts";
 import { getOrCompute } from "../base/memo.ts";
 import { type ConfigurationResult, isSimulation } from "../job/result/outcome.ts";
 import { formatAcceptedWarnings } from "../modelling/define/accepted-warnings.ts";
+import type { CheckResult } from "../search/analysis/result.ts";
 import { isExamined } from "../verdict/ledger.ts";
 import { isExercisedBy } from "../verdict/vacuity.ts";
 import { describeDraws, describeNeverDrawn, describeUntriedValues, listUnsearchedValues } from "./draws.ts";
@@ -94,6 +95,10 @@ function listCommonOmissions(results: readonly ConfigurationResult[]): string[] 
 
 const getShortName = ({ name }: ConfigurationResult): string => name.replace(/^.*?\//, "");
 
+/** Returns whether `--reduce` has done less than the user would expect. */
+const isReductionLimited = ({ notReduced, reduction }: CheckResult): boolean =>
+  notReduced !== undefined || reduction?.leftOut !== undefined;
+
 /**
  * Lists the assumptions and limits of the passes. Each is stated once, after the names of its configurations unless it
  * applies to all.
@@ -110,7 +115,7 @@ function describeConditions(passes: readonly ConfigurationResult[], verbose: boo
           !hasSearch && describeDraws(draws),
           ...(verbose ? describeUntriedValues(draws) : [describeNeverDrawn(draws)]),
         )
-      : compact(result.notReduced !== undefined && describeReduction(result), formatAssumptions(result));
+      : compact(isReductionLimited(result) && describeReduction(result), formatAssumptions(result));
     // If only some configurations leave a property out, the table of properties says what covers it.
     const unchecked = (result.unchecked ?? []).filter(
       ({ name, reason }) => verbose || reason === "needs-search" || !checked.includes(name),

@@ -311,10 +311,11 @@ export function describeReduction({ reduction, notReduced, notReducedFor, engine
   const advice = isAvoidable ? " (select other properties with --property)" : "";
   if (notReduced !== undefined) return toPrintable(`not reduced: ${notReduced}${advice}`, 300);
   if (reduction === undefined) return "";
-  const { messages, alike, standsFor } = reduction;
+  const { messages, alike, leftOut, standsFor } = reduction;
   const parts = compact(
     messages.length > 0 && `messages that can no longer have an effect are dropped: ${messages.join(", ")}`,
     ...alike.map((nodes) => `${formatNodeList(nodes)} are symmetric`),
+    leftOut && `the symmetry reduction reached its size limit, and left out ${leftOut.join(", ")}`,
     standsFor !== undefined && `equivalent to ${pluralise(standsFor, "state")}`,
   );
   return parts.map((part) => toPrintable(part, 300)).join("; ") || "there was nothing to reduce";

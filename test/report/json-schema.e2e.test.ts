@@ -47,6 +47,7 @@ const runs: readonly (readonly [what: string, args: readonly string[]])[] = [
   ["a bound that may stop time", ["check", fixture("stopped.ts"), "--set", "accepted=true"]],
   ["random runs that trigger nothing", ["simulate", fixture("stopped.ts"), "--seed", "1", "--runs", "5"]],
   ["a refinement", ["check", "commit-refinement/"]],
+  ["a reduced search that leaves out a symmetric node", ["check", fixture("lamps.ts"), "--reduce"]],
   ["a reduced search", ["check", "basic-paxos/alone", "--reduce"]],
   ["a reduced search that falls back to all states", ["check", fixture("key.ts"), "--reduce"]],
   ["bounds and `possible` properties", ["check", "basic-paxos/alone"]],

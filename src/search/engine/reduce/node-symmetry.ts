@@ -25,12 +25,12 @@ const MAX_KEYS = 1 << 18;
 export function findSymmetry<State>(reactions: ReactionRecorder, differences: Map<string, string>) {
   // An `Automorphism` compares the initial states at once. If a pair differs there, try again without that pair.
   for (;;) {
-    const { transpositions, orbits } = findTranspositions(reactions.space.system, differences);
+    const { transpositions, ...nodes } = findTranspositions(reactions.space.system, differences);
     if (transpositions.length === 0) return undefined;
     const automorphisms = transpositions.map((each) => new Automorphism(each, reactions));
     const countBefore = differences.size;
     recordDifferences(automorphisms, differences);
-    if (differences.size === countBefore) return new NodeSymmetry<State>(reactions, automorphisms, orbits, differences);
+    if (differences.size === countBefore) return new NodeSymmetry<State>(reactions, automorphisms, nodes, differences);
   }
 }
 
@@ -39,9 +39,11 @@ function recordDifferences(automorphisms: readonly Automorphism[], differences: 
     if (difference !== undefined) differences.set(transposition.pair, difference);
 }
 
+/** The names of the symmetric nodes, grouped by orbit, and of those that the size limit has left out. */
+type SymmetricNodes = Pick<ReturnType<typeof findTranspositions>, "orbits" | "leftOut">;
+
 export class NodeSymmetry<State> {
-  /** The names of the symmetric nodes, grouped by orbit. */
-  readonly orbits: readonly (readonly string[])[];
+  readonly nodes: SymmetricNodes;
   readonly permutations: Permutations;
   private readonly space: StateSpace<unknown>;
   private readonly automorphisms: readonly Automorphism[];
@@ -64,13 +66,13 @@ export class NodeSymmetry<State> {
   constructor(
     reactions: ReactionRecorder,
     automorphisms: readonly Automorphism[],
-    orbits: readonly (readonly string[])[],
+    nodes: SymmetricNodes,
     differences: Map<string, string>,
   ) {
     const { space } = reactions;
     this.space = space;
     this.automorphisms = automorphisms;
-    this.orbits = orbits;
+    this.nodes = nodes;
     this.differences = differences;
     // A live log of *reactions*: what a node did in one local state on one input. Each is compared only once.
     const recorded = reactions.startRecording();
@@ -183,7 +185,8 @@ export class NodeSymmetry<State> {
       this.isRefuted = true;
       // It is not known which pair of nodes the goal distinguishes, so all are ruled out. The keys must match the
       // labels that transpositions.ts looks up, such as `server 0 and server 1`. Any surplus keys match no label.
-      const pairs = this.orbits.flatMap((orbit) => orbit.flatMap((one) => orbit.map((other) => `${one} and ${other}`)));
+      const { orbits } = this.nodes;
+      const pairs = orbits.flatMap((orbit) => orbit.flatMap((one) => orbit.map((other) => `${one} and ${other}`)));
       for (const pair of pairs) this.differences.set(pair, `${pair} are not symmetric for ${goal}`);
     });
   }

@@ -34,6 +34,8 @@ export interface ReductionResult {
   readonly alike: readonly (readonly string[])[];
   /** Why other nodes of the same role are not symmetric, with one sentence for each pair compared. */
   readonly notAlike: readonly string[];
+  /** The nodes that may be symmetric to others, but would have made the number of permutations too large. */
+  readonly leftOut?: readonly string[];
   /** The number of states that a full search would find. It is known only if no messages were removed. */
   readonly standsFor?: number;
 }
@@ -130,8 +132,9 @@ export class Reduction<State> {
     if (symmetry !== undefined && messages.length === 0 && isComplete)
       for (let state = 0; state < visited.size; state++)
         standsFor += symmetry.permutations.computeOrbitSize(space.layout.unpack(visited.rows, state * words, this.ids));
-    const alike = symmetry?.orbits ?? [];
-    return { messages, alike, notAlike: [...this.differences.values()], ...(standsFor > 0 && { standsFor }) };
+    const { orbits: alike = [], leftOut = [] } = symmetry?.nodes ?? {};
+    const notAlike = [...this.differences.values()];
+    return { messages, alike, notAlike, ...(leftOut.length > 0 && { leftOut }), ...(standsFor > 0 && { standsFor }) };
   }
 
   /** Replaces a state's ids with those of its representative. */

@@ -26,7 +26,7 @@ const MAX_TABLE_SIZE = 100_000;
 /**
  * Returns transpositions that generate all permutations of the candidates (adjacent nodes first), the number of those
  * permutations, and the node names grouped by orbit. It omits the pairs in `differences`, which are known to be
- * asymmetric, and nodes that would make the table of permutations (permutations.ts) too large.
+ * asymmetric. `leftOut` names the candidates that would have made the table of permutations (permutations.ts) too large.
  */
 export function findTranspositions(system: System<unknown>, differences?: ReadonlyMap<string, string>) {
   const { components, groups } = system;
@@ -37,6 +37,7 @@ export function findTranspositions(system: System<unknown>, differences?: Readon
   });
   const pairs = nodes.flatMap((one) => nodes.filter((other) => other > one).map((other) => [one, other] as const));
   const transpositions: Transposition[] = [];
+  const leftOut = new Set<number>();
   let orbits = nodes.map((node) => [node]);
   const getDistance = ([one, other]: readonly [number, number]) => other - one;
   for (const [one, other] of pairs.sort((a, b) => getDistance(a) - getDistance(b))) {
@@ -45,16 +46,27 @@ export function findTranspositions(system: System<unknown>, differences?: Readon
     const isAlreadyOneOrbit = merged.length === 1;
     if (isAlreadyOneOrbit) continue;
     const nextOrbits = [...orbits.filter((orbit) => !merged.includes(orbit)), merged.flat()];
-    if (countPermutations(nextOrbits) * components.length > MAX_TABLE_SIZE) continue;
+    const isTooLarge = countPermutations(nextOrbits) * components.length > MAX_TABLE_SIZE;
+    // It is the smaller orbit that cannot join the other. Two single nodes are both left out.
+    const smallest = Math.min(...merged.map(({ length }) => length));
+    const joining = merged.filter(({ length }) => length === smallest).flat();
+    if (isTooLarge && joining.every((node) => leftOut.has(node))) continue;
     const transposition = createTransposition(system, one, other);
     if (transposition === undefined || differences?.has(transposition.pair)) continue;
-    orbits = nextOrbits;
-    transpositions.push(transposition);
+    if (isTooLarge) {
+      for (const node of joining) leftOut.add(node);
+    } else {
+      orbits = nextOrbits;
+      transpositions.push(transposition);
+    }
   }
-  const names = orbits
-    .filter(({ length }) => length > 1)
-    .map((orbit) => orbit.map((at) => components[at]!.name).sort());
-  return { transpositions, permutations: countPermutations(orbits), orbits: names };
+  const getName = (node: number) => components[node]!.name;
+  return {
+    transpositions,
+    permutations: countPermutations(orbits),
+    orbits: orbits.filter(({ length }) => length > 1).map((orbit) => orbit.map(getName).sort()),
+    leftOut: nodes.filter((node) => leftOut.has(node)).map(getName),
+  };
 }
 
 const factorial = (n: number): number => (n <= 1 ? 1 : n * factorial(n - 1));
