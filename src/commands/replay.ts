@@ -288,24 +288,7 @@ export type TraceWithModel = Awaited<ReturnType<typeof loadTraceWithModel>>;
  * SYN001 to SYN005, and the errors of `readTrace`.
  */
 export async function loadTraceWithModel(command: string, folder: string, options: CommandOptions) {
-  const isJson = (word = "") => word.endsWith(".json");
-  const traces = options.words.filter(isJson);
-  if (traces.length > 1)
-    throw new SynodError("unknownOption", `${command} takes one trace, but was given ${traces.length}`, {
-      hint: `Run it once for each. \`synod check\` replays all the traces in ${SAVED_FOLDER}/.`,
-    });
-  const [first, second] = options.words;
-  const words = isJson(second) && !isJson(first) ? options.words.toReversed() : options.words;
-  const [path, file, ...rest] = words;
-  if (path === undefined || rest.length > 0)
-    throw new SynodError("unknownOption", `${command} takes one trace, and its model file if package.json names none`, {
-      hint: `Example: synod ${command} reports/traces/primary-backup.agreement.json`,
-    });
-  const trace = readTrace(resolve(folder, path));
-  if (isDeparture(trace))
-    throw new SynodError("unknownProperty", `${path} is a run of an implementation, which no command can drive`, {
-      hint: "Pass it to `conforms` as the option `trace`. Its HTML report was saved next to it.",
-    });
+  const { path, file, trace } = readNamedTrace(command, folder, options);
   const modelSelector = { file, name: trace.model };
   const models = await loadModels(folder, modelSelector);
   // "after the trace" is for the hints, which say where the file of the model goes on the command line.
@@ -330,6 +313,29 @@ export async function loadTraceWithModel(command: string, folder: string, option
     whole,
     subject: resolveTraceSubject(whole, current),
   };
+}
+
+/** Reads the trace at the `path` on the command line. `file` is the model's file, if one is given too. */
+export function readNamedTrace(command: string, folder: string, options: CommandOptions) {
+  const isJson = (word = "") => word.endsWith(".json");
+  const traces = options.words.filter(isJson);
+  if (traces.length > 1)
+    throw new SynodError("unknownOption", `${command} takes one trace, but was given ${traces.length}`, {
+      hint: `Run it once for each. \`synod check\` replays all the traces in ${SAVED_FOLDER}/.`,
+    });
+  const [first, second] = options.words;
+  const words = isJson(second) && !isJson(first) ? options.words.toReversed() : options.words;
+  const [path, file, ...rest] = words;
+  if (path === undefined || rest.length > 0)
+    throw new SynodError("unknownOption", `${command} takes one trace, and its model file if package.json names none`, {
+      hint: `Example: synod ${command} reports/traces/primary-backup.agreement.json`,
+    });
+  const trace = readTrace(resolve(folder, path));
+  if (isDeparture(trace))
+    throw new SynodError("unknownProperty", `${path} is a run of an implementation, which no command can drive`, {
+      hint: "Pass it to `conforms` as the option `trace`. Its HTML report was saved next to it.",
+    });
+  return { path, file, trace };
 }
 
 /** Prints a note if the model comes from another file than the one in which the trace was found. */

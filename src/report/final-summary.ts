@@ -230,9 +230,10 @@ export function renderModelLine(
   layout: TextLayout,
 ) {
   const { style, width } = narrowLayout(layout);
-  const { problemGroups } = tallyOutcomes(summary.outcomes);
+  const { problemGroups, lost } = tallyOutcomes(summary.outcomes);
   const isFailed = problemGroups.some(({ colour }) => colour === "red");
-  const isOpen = problemGroups.length + summary.left > 0;
+  // A model that is gone has only its saved failures, and nothing of it was checked.
+  const isOpen = problemGroups.length + summary.left > 0 || lost === summary.outcomes.length;
   const markWithoutFailure = isOpen ? "?" : "✓";
   const mark = isFailed ? "✗" : markWithoutFailure;
   const counts = [

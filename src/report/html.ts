@@ -61,10 +61,11 @@ function toCheckPageConfiguration(outcome: AnyOutcome): CheckPageConfiguration {
   }
   const { result } = outcome;
   // `points` has the verdict of each property and witness. Below, a `picture` is the path of a trace's page.
-  const { words, failures, points } = summariseResult(result);
+  const { mark, words, failures, points } = summariseResult(result);
   return {
     ...subject,
-    status: getResultStatus(result),
+    // A saved failure that cannot be replayed does not fail the check, but has not held either.
+    status: mark === "?" ? "open" : getResultStatus(result),
     words,
     extent: formatScopeSuffix(result),
     ...(!isSimulation(result) && getSearchFigures(result)),

@@ -19,6 +19,7 @@ interface PropertyPanelProps {
 
 export function PropertyPanel({ run, at, select }: PropertyPanelProps) {
   const { judgements, property } = run;
+  if (judgements.length === 0) return null;
   const checked = judgements.filter(({ kind }) => kind !== "sometimes");
   const violated = listViolatedProperties(run);
   const unviolated = checked.filter((each) => !violated.includes(each));

@@ -111,7 +111,7 @@ export function buildRunPageData<State>(input: RunPageInput<State>): RunPageData
   };
 }
 
-function toRequestLane({ name, node, requests, first, last }: UsedLane, lanes: readonly string[]): RequestLane {
+export function toRequestLane({ name, node, requests, first, last }: UsedLane, lanes: readonly string[]): RequestLane {
   return { lane: lanes.indexOf(name), node, about: requests.join(", "), first, last };
 }
 

@@ -7,7 +7,10 @@ import { isOfLastingFault } from "../../modelling/define/event-kinds.ts";
 import type { RunPath } from "../../modelling/trace/interpret.ts";
 import type { LinkCutPeriod, PausePeriod, RunPageData, StepPeriod } from "./run-page-data.ts";
 
-export function collectOutages({ steps }: RunPath, lanes: readonly string[]): Pick<RunPageData, "pauses" | "cuts"> {
+export function collectOutages(
+  { steps }: Pick<RunPath, "steps">,
+  lanes: readonly string[],
+): Pick<RunPageData, "pauses" | "cuts"> {
   let pauses: PausePeriod[] = [];
   let cuts: LinkCutPeriod[] = [];
   for (const [index, { event }] of steps.entries()) {

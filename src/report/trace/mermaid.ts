@@ -62,12 +62,18 @@ export function toMermaid({ start, steps, loop = steps.length, ending }: Mermaid
 const SYSTEM = "system";
 const OTHERS = "others";
 
-/**
- * Maps the name of each participant to its ID in the diagram, such as `p0`. Orders participants by role, in order of
- * appearance, and then by number. A node is followed by its concurrent requests. Participants beyond the limit share
- * one lane.
- */
+/** Maps the name of each participant to its ID in the diagram, such as `p0`. Those beyond the limit share one lane. */
 function assignLanes(steps: readonly StepInLanes[]): ReadonlyMap<string, string> {
+  const all = listLaneNames(steps);
+  const shown = all.length <= MAX_PARTICIPANTS ? all : [...all.slice(0, MAX_PARTICIPANTS - 1), OTHERS];
+  return new Map((shown.length === 0 ? [SYSTEM] : shown).map((name, index) => [name, `p${index}`]));
+}
+
+/**
+ * Lists the participants of some steps by role, in order of appearance, and then by number. A node is followed by its
+ * concurrent requests.
+ */
+export function listLaneNames(steps: readonly StepInLanes[]): string[] {
   const listParticipants = (event: Event) => {
     if (event.kind === "action") return [SYSTEM];
     if (event.kind === "heal") return [];
@@ -84,11 +90,9 @@ function assignLanes(steps: readonly StepInLanes[]): ReadonlyMap<string, string>
   const requests = listUsedLanes(steps);
   // A node keeps its own lane only if it takes part in some step outside of its requests.
   const used = new Set(steps.flatMap(({ event, lanes }) => listParticipants(applyLaneNames(event, lanes))));
-  const sorted = nodes
+  return nodes
     .flatMap((node) => [node, ...requests.filter((lane) => lane.node === node).map(({ name }) => name)])
     .filter((name) => used.has(name));
-  const shown = sorted.length <= MAX_PARTICIPANTS ? sorted : [...sorted.slice(0, MAX_PARTICIPANTS - 1), OTHERS];
-  return new Map((shown.length === 0 ? [SYSTEM] : shown).map((name, index) => [name, `p${index}`]));
 }
 
 const ARROW = { deliver: "->>", lose: "-x", duplicate: "-->>", reset: "-x" } as const;

@@ -48,7 +48,8 @@ export function describeEnd(result: ConfigurationResult): string {
     const isMissed = failure === undefined || result.expected !== undefined;
     return isMissed ? "not the expected result" : `${toPrintable(failure.counterexample.property)} is violated`;
   }
-  if (getReplayedPath(result) !== undefined) return "the saved failure was replayed";
+  if (getReplayedPath(result) !== undefined)
+    return `the saved failure ${result.verdict === "held" ? "was replayed" : "could not be replayed"}`;
   const extent = isSimulation(result) ? pluralise(countRunsMade(result), "random run") : formatStates(result);
   return `no violation in ${extent}`;
 }
