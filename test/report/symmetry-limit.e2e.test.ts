@@ -1,4 +1,4 @@
-// `--reduce` names the nodes that its limit on permutations leaves out. Otherwise they would seem to behave differently.
+// `--reduce` names the nodes that its limit on permutations leaves out. Otherwise they would seem to be asymmetric.
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../support/folder.ts";

@@ -26,7 +26,7 @@ const MAX_TABLE_SIZE = 100_000;
 /**
  * Returns transpositions that generate all permutations of the candidates (adjacent nodes first), the number of those
  * permutations, and the node names grouped by orbit. It omits the pairs in `differences`, which are known to be
- * asymmetric. `leftOut` names the candidates that would have made the table of permutations (permutations.ts) too large.
+ * asymmetric. `leftOut` names the candidates that would make the table of permutations (permutations.ts) too large.
  */
 export function findTranspositions(system: System<unknown>, differences?: ReadonlyMap<string, string>) {
   const { components, groups } = system;
