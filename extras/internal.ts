@@ -16,11 +16,13 @@ export {
   computeInitialState,
   createDeliveryStimulus,
   createLifecycleStimulus,
+  createRecordingContext,
   handlesAtOnce,
   type NodeReaction,
   reactInFull,
   type Stimulus,
   TRUSTED,
+  toReaction,
 } from "../src/modelling/actors/reaction.ts";
 export { computeStateAfterCrash } from "../src/modelling/actors/variants.ts";
 export { ALL_MEMBERS, evaluateSpan, hasNoMembers, type TrackedViews } from "../src/modelling/define/evaluate.ts";
@@ -44,7 +46,7 @@ export type { Environment, MessageContext, NodeDefinition, ReducerReturn } from 
 export type { Always, Step } from "../src/modelling/define/property.ts";
 export { type Component, type EventFilter, type System, startSystemAt } from "../src/modelling/define/system.ts";
 export { describeEvent, showValue } from "../src/modelling/trace/describe.ts";
-export { fromJson, parseJson, toJson } from "../src/modelling/trace/encoding.ts";
+export { decodeJson, parseJson, toJson } from "../src/modelling/trace/encoding.ts";
 export {
   applyEffect,
   createStepViews,
@@ -85,11 +87,11 @@ export { createLimitCheck, resolveLimits } from "../src/search/engine/limits.ts"
 // the types of Node, esbuild or Babel.
 
 /** @internal */
-export { bundleSync } from "../src/base/rewrite/bundler.ts";
+export { COMMON_OPTIONS, createBundleError } from "../src/base/rewrite/bundler.ts";
 /** @internal */
 export { createInsertionReader, type Insertion } from "../src/base/rewrite/insertions.ts";
 /** @internal */
-export { loadBabelTypes } from "../src/base/rewrite/tools.ts";
+export { loadBabelTypes, loadEsbuild } from "../src/base/rewrite/tools.ts";
 /** @internal */
 export { parse } from "../src/base/rewrite/tree.ts";
 /** @internal */
@@ -116,6 +118,7 @@ export { canAffectNode, type FaultBudget } from "../src/modelling/actors/faults.
 export { markNoExternalEvents } from "../src/modelling/actors/layer.ts";
 /** @internal */
 export {
+  collectResponses,
   createSpontaneousEvent,
   type InternalSteps,
   type NodeResponse,
@@ -138,6 +141,6 @@ export type { SeenValuesLookup } from "../src/modelling/define/system.ts";
 /** @internal */
 export { formatLaneName } from "../src/modelling/trace/lanes.ts";
 /** @internal */
-export { toPrivateBytes } from "../src/modelling/values/purity/private-bytes.ts";
+export { toPrivateBytes, toSnapshotBytes } from "../src/modelling/values/purity/private-bytes.ts";
 /** @internal */
 export { resolveThreadFile } from "../src/threads/thread.ts";

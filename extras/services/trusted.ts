@@ -4,19 +4,31 @@
  * the user. So a trusted reducer runs only once per call, on a plain copy of the state, and is audited in Synod's tests
  * instead.
  */
-import { deepCopy, isObject, TRUSTED, type Value } from "../internal.ts";
+import {
+  callUserCode,
+  createRecordingContext,
+  deepCopy,
+  freeze,
+  isObject,
+  type Stimulus,
+  TRUSTED,
+  toReaction,
+  toSnapshotBytes,
+  type Value,
+} from "../internal.ts";
 
 /** Marks a reducer as trusted, and returns it. If `like` is given, marks it only if `like` is trusted. */
 export function trusted<Reducer extends object>(reducer: Reducer, like?: object): Reducer {
-  return like === undefined || TRUSTED in like ? Object.assign(reducer, { [TRUSTED]: applyToCopy }) : reducer;
+  return like === undefined || TRUSTED in like ? Object.assign(reducer, { [TRUSTED]: reactOnCopy }) : reducer;
 }
 
-/** Returns the state that results from changing a copy of `base`. Unchanged parts keep their identity. */
-function applyToCopy(base: object, change: (copy: object) => void): Value {
-  const copy = deepCopy(base) as object;
-  change(copy);
-  return shareUnchangedParts(base, copy);
-}
+/** Runs a reducer on a plain copy of the state. Unchanged parts keep their identity. */
+const reactOnCopy: Stimulus["react"] = (identity, local, stimulus, answers) => {
+  const { context, finishWith } = createRecordingContext(identity, stimulus, answers, () => local);
+  const copy = deepCopy(local) as object;
+  callUserCode(stimulus.what, () => stimulus.run(copy, context));
+  return toReaction(local, finishWith(toSnapshotBytes(freeze(shareUnchangedParts(local, copy), true))));
+};
 
 /** Returns `before` if `after` is equal to it. Otherwise returns `after`, reusing the unchanged parts of `before`. */
 function shareUnchangedParts(before: Value, after: Value): Value {

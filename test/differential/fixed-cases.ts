@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { fromJson, toJson } from "../../src/modelling/trace/encoding.ts";
+import { decodeJson, toJson } from "../../src/modelling/trace/encoding.ts";
 
 export const CASES = join(import.meta.dirname, "cases");
 
@@ -21,7 +21,7 @@ export function fixedCaseNames(): string[] {
 }
 
 export function readFixedCase(name: string, directory = CASES): FixedCase {
-  return fromJson(readFileSync(join(directory, `${name}.json`), "utf8")) as FixedCase;
+  return decodeJson(JSON.parse(readFileSync(join(directory, `${name}.json`), "utf8"))) as FixedCase;
 }
 
 /** Returns the path of the new file. */

@@ -4,9 +4,10 @@
  */
 import { performance } from "node:perf_hooks";
 import { setTimeout } from "node:timers";
-import { type Address, fromJson, isObject, type Message, toJson } from "../../internal.ts";
+import { type Address, isObject, type Message, toJson } from "../../internal.ts";
 import { Connection, NEWEST, type Party, SILENCE_TIMEOUT } from "./connection.ts";
 import { type Credentials, Identity } from "./identity.ts";
+import { fromJson } from "./json.ts";
 import { Network, type NetworkOptions } from "./network.ts";
 
 /** The maximum number of messages buffered for a node that is down. */

@@ -33,8 +33,9 @@ import { dirname, resolve } from "node:path";
 import { performance } from "node:perf_hooks";
 import { setImmediate } from "node:timers/promises";
 import { crc32 } from "node:zlib";
-import { type Address, fromJson, SynodError, summariseError, toJson, type Value } from "../../internal.ts";
+import { type Address, SynodError, summariseError, toJson, type Value } from "../../internal.ts";
 import type { HostedEvent } from "./hosted-node.ts";
+import { fromJson } from "./json.ts";
 import { slicesOf } from "./slices.ts";
 
 /** A sync that takes longer than this many milliseconds counts as slow. */

@@ -8,7 +8,6 @@ import {
   bag,
   describeEvent,
   type Event,
-  fromJson,
   type Inbox,
   listEnabledSteps,
   listStepsForEvent,
@@ -21,6 +20,7 @@ import {
   type Value,
 } from "../../internal.ts";
 import { type HostedEvent, HostedNode, type HostedSystem } from "./hosted-node.ts";
+import { fromJson } from "./json.ts";
 
 /** The number of steps between snapshots of all node states, which may be large. */
 const INTERVAL = 5000;

@@ -3,13 +3,13 @@
  * always written before the messages of its step are sent, and by default it is synced first too.
  */
 import { clearTimeout, setTimeout } from "node:timers";
-import { fromJson } from "../../internal.ts";
 import type { Letter } from "./caller.ts";
 import type { Compactor } from "./compaction.ts";
 import { flush } from "./connection.ts";
 import type { FailStop } from "./fail-stop.ts";
 import { type HostedEvent, type HostedNode, isBeginning, type Posted } from "./hosted-node.ts";
 import { type Journal, type JournalLine, lineIn } from "./journal.ts";
+import { fromJson } from "./json.ts";
 import type { HostOptions } from "./options.ts";
 import type { ProgressFile } from "./progress.ts";
 import type { Wire } from "./wire.ts";

@@ -3,7 +3,7 @@ import { SourceMap } from "node:module";
 import { dirname, resolve } from "node:path";
 import type { BuildOptions, Message } from "esbuild";
 import { SynodError } from "synod";
-import { bundleSync } from "../../internal.ts";
+import { COMMON_OPTIONS, createBundleError, loadEsbuild } from "../../internal.ts";
 import { bundles, type Mapped, packageOf, placeText } from "../replay/stack.ts";
 import { type Compiled, compiled, isJavaScript } from "./compile.ts";
 
@@ -91,7 +91,12 @@ function built(path: string, replaced: readonly string[], entry: Pick<BuildOptio
     sourcemap: "external",
     sourcesContent: false,
   } satisfies BuildOptions;
-  return bundleSync(options, (first) => cannotLoad(path, first));
+  const { buildSync } = loadEsbuild();
+  try {
+    return buildSync({ ...options, ...COMMON_OPTIONS, metafile: true });
+  } catch (failure) {
+    throw createBundleError(failure, (first) => cannotLoad(path, first));
+  }
 }
 
 function cannotLoad(path: string, { text, location }: Message): SynodError {

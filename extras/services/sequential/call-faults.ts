@@ -7,12 +7,23 @@
  */
 
 import { type Event, sameValue } from "synod";
-import { attachChoices, type EventFilter, type EventResult, type NodeResponse, type Value } from "../../internal.ts";
+import {
+  attachChoices,
+  type EventFilter,
+  type EventResult,
+  type NodeResponse,
+  type NodeSteps,
+  type Value,
+} from "../../internal.ts";
 import { type CallChannel, createJointResult, type ReducerTurn, toDelayedEvent } from "./calls.ts";
 import type { PendingCall } from "./pending.ts";
 
 /** The name under which dropped calls are counted. It is not among the actions that must be enabled. */
 const DROPPED = "dropped call";
+
+/** Returns the responses of a node when it crashes in a state and restarts. */
+const crashAndRestart = (steps: NodeSteps, before: Value): NodeResponse[] =>
+  steps.computeRestarts(before).map((response) => steps.addCrashObservations(before, response));
 
 const isIgnored = ({ reaction }: NodeResponse) => reaction.isNoop && reaction.reached.length === 0;
 
@@ -58,7 +69,7 @@ export function computeCallCrashes(
     const handlesNow = isHandled && !request.isHandled;
     const sequences = handlesNow
       ? listHandledThenCrashed(calls, calleeState, request)
-      : callee.crashAndRestart(calleeState).map((each) => [each]);
+      : crashAndRestart(callee, calleeState).map((each) => [each]);
     return sequences.flatMap((responses) => {
       const turns = responses.map((response): ReducerTurn => [callee, response]);
       const choices = responses.flatMap(({ reaction }) => reaction.requests?.choices ?? []);
@@ -82,14 +93,14 @@ function listHandledThenCrashed(
   request: PendingCall,
 ): (readonly NodeResponse[])[] {
   const { callee } = calls;
-  const seen = callee.crashAndRestart(calleeState).map((each) => summariseResponses([each]));
+  const seen = crashAndRestart(callee, calleeState).map((each) => summariseResponses([each]));
   return calls.serve(calleeState, request).flatMap((handled) => {
     const { local, answer = {}, reached } = handled.reaction;
     // The handler has put off its answer, so the request does not count as handled.
     if ("waits" in answer || "follows" in answer) return [];
     // The state that a handler leaves at a bound is not part of the model.
     const sequences =
-      reached.length > 0 ? [[handled]] : callee.crashAndRestart(local).map((restarted) => [handled, restarted]);
+      reached.length > 0 ? [[handled]] : crashAndRestart(callee, local).map((restarted) => [handled, restarted]);
     return sequences.filter((responses) => {
       const summary = summariseResponses(responses);
       if (seen.some((each) => sameValue(each, summary))) return false;

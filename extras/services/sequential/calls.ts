@@ -25,6 +25,7 @@
 import { type Answer, canonicalText, type Event, SynodError, sameValue } from "synod";
 import {
   attachChoices,
+  collectResponses,
   createDeliveryStimulus,
   type EventFilter,
   type EventResult,
@@ -114,11 +115,10 @@ export class CallChannel {
       throw new SynodError("badDefinition", `${from} calls ${message.type} of ${node}, which has no such handler`, {
         hint: suggestName(message.type, Object.keys(definition.on)),
       });
-    const respond = () =>
-      callee.listRunningResponses(calleeState, {
-        ...createDeliveryStimulus(node, definition, { from, message }),
-        call: { connection },
-      });
+    const respond = () => {
+      const stimulus = { ...createDeliveryStimulus(node, definition, { from, message }), call: { connection } };
+      return collectResponses(stimulus, (path) => callee.respondWhileRunning(calleeState, stimulus, path));
+    };
     const cache = getOrCompute(this.served, calleeState as object, () => new Map());
     return getOrCompute(cache, canonicalText([connection, message]), respond);
   }
@@ -148,7 +148,7 @@ export class CallChannel {
     const { caller } = this;
     const cache = getOrCompute(this.resumed, self as object, () => new Map());
     const what = `${caller.node.identity.address}: ${key}`;
-    const stimulus = { what, hasOtherInput: true, run, produce: Reflect.get(this.sequential.code, TRUSTED) };
+    const stimulus = { what, hasOtherInput: true, run, react: Reflect.get(this.sequential.code, TRUSTED) };
     return getOrCompute(cache, canonicalText([key, input]), () => caller.respond(self, stimulus));
   }
 }

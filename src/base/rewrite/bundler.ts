@@ -3,7 +3,7 @@ import type { BuildFailure, BuildOptions, Message } from "esbuild";
 import { SynodError, summariseError } from "../../errors.ts";
 import { loadEsbuild } from "./tools.ts";
 
-const COMMON_OPTIONS = {
+export const COMMON_OPTIONS = {
   bundle: true,
   write: false,
   platform: "node",
@@ -28,17 +28,7 @@ export async function bundle(options: BundleOptions, createError: BundleErrorFac
   }
 }
 
-/** Like `bundle`, but always returns the metafile. esbuild cannot run plugins synchronously. */
-export function bundleSync(options: Omit<BundleOptions, "plugins" | "metafile">, createError: BundleErrorFactory) {
-  const { buildSync } = loadEsbuild();
-  try {
-    return buildSync({ ...options, ...COMMON_OPTIONS, metafile: true });
-  } catch (failure) {
-    throw createBundleError(failure, createError);
-  }
-}
-
-function createBundleError(failure: unknown, createError: BundleErrorFactory): SynodError {
+export function createBundleError(failure: unknown, createError: BundleErrorFactory): SynodError {
   const [first] = (failure as Partial<BuildFailure>).errors ?? [];
   if (first === undefined)
     return new SynodError("noModels", `cannot run esbuild: ${summariseError(failure)}`, { cause: failure });

@@ -38,7 +38,6 @@ import { Observations } from "./observations.ts";
 import { Outbox } from "./outbox.ts";
 import { HandlerOutcomes, type PreparedHandler } from "./outcomes.ts";
 import {
-  computeTrustedReaction,
   createDeliveryStimulus,
   createLifecycleStimulus,
   type NodeReaction,
@@ -179,11 +178,6 @@ export class NodeSteps {
     return results;
   }
 
-  /** Returns the responses of the node when it crashes in a state and restarts. */
-  crashAndRestart(before: Value): NodeResponse[] {
-    return this.computeRestarts(before).map((response) => this.addCrashObservations(before, response));
-  }
-
   /** Adds the updates that tell the observers of a crash to the response of the `restart` handler. */
   addCrashObservations(before: Value, response: NodeResponse): NodeResponse {
     const seen = this.observations.observeCrash(() => this.createCrash(before, response.reaction.local));
@@ -197,7 +191,7 @@ export class NodeSteps {
     return { before: [before], after, isBlank, hasUnsyncedWrites: false };
   }
 
-  /** Like `crashAndRestart`, but leaves it to the caller to notify the observers of the crash. */
+  /** Returns the responses of the node when it crashes and restarts. The caller must notify the observers. */
   computeRestarts(before: Value): NodeResponse[] {
     const { definition, identity } = this.node;
     return this.listStartResponses(
@@ -251,15 +245,10 @@ export class NodeSteps {
     return runWithAnswers(path, isAlwaysExpired, (answers) => this.respond(local, stimulus, answers));
   }
 
-  /** Like `listStartResponses`, for a node whose timers are running. */
-  listRunningResponses(local: Value, stimulus: Stimulus): NodeResponse[] {
-    return collectResponses(stimulus, (path) => this.respondWhileRunning(local, stimulus, path));
-  }
-
   /**
    * Runs a reducer along one choice path, and adds its changes to timers. `firing` names the timer that fires, if any.
    */
-  private respondWhileRunning(local: Value, stimulus: Stimulus, path: ChoicePath, firing?: string): NodeResponse {
+  respondWhileRunning(local: Value, stimulus: Stimulus, path: ChoicePath, firing?: string): NodeResponse {
     const { timers } = this;
     // Answers `context.expired(name)`. With undefined, both answers are explored.
     const isExpired = (name: string) => {
@@ -280,14 +269,14 @@ export class NodeSteps {
   respond(local: Value, stimulus: Stimulus, answers?: EnvironmentAnswers): NodeResponse {
     const { findings, messages } = this.shared;
     // Synod's own reducers need no audit, unless the step may also run other handlers for self-addressed messages.
-    const produce = this.handlesAtOnce ? undefined : stimulus.produce;
-    const reaction = produce
-      ? computeTrustedReaction(this.node.identity, local, stimulus, produce, answers)
+    const react = this.handlesAtOnce ? undefined : stimulus.react;
+    const reaction = react
+      ? react(this.node.identity, local, stimulus, answers)
       : callHandler(stimulus.what, stimulus.handler, () =>
           reactInFull(this.node, local, stimulus, this.audit, answers),
         );
     // Later audits need to know how each message was written. An audited call has recorded that already.
-    if (produce || this.audit === undefined)
+    if (react || this.audit === undefined)
       messages.recordSent(stimulus.what, this.node.identity.address, reaction.sent);
     for (const bound of reaction.reached) findings.reached.add(bound);
     for (const each of reaction.warnings) findings.warnings.add(each);
@@ -434,7 +423,7 @@ export class NodeSteps {
 }
 
 /** Calls `respond` once for each choice path of a reducer. */
-function collectResponses({ what }: Stimulus, respond: (path: ChoicePath) => NodeResponse): NodeResponse[] {
+export function collectResponses({ what }: Stimulus, respond: (path: ChoicePath) => NodeResponse): NodeResponse[] {
   const responses: NodeResponse[] = [];
   forEachChoicePath(what, (path) => {
     const response = respond(path);

@@ -88,12 +88,6 @@ function isJson(value: unknown): boolean {
   return true;
 }
 
-export function fromJson(text: string): unknown {
-  const json: unknown = JSON.parse(text);
-  // Most input contains no tagged values.
-  return text.includes('"#') ? decodeJson(json) : json;
-}
-
 /** Parses JSON. If the text is invalid, throws the error that `createError` creates from the reason. */
 export function parseJson(text: string, createError: (reason: string) => Error): unknown {
   try {
