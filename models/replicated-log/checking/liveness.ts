@@ -3,10 +3,10 @@
  * Most of these runs have no elections, because a new leader repeats nearly everything and would hide a feature that
  * does nothing.
  */
-import { always, faultFreeRuns, type Property, violation } from "synod";
-import type { Feature } from "../extensions/assembly.ts";
+import { extendNode, over, type Property, recovers } from "synod";
+import type { Feature, ServerNode } from "../extensions/assembly.ts";
 import { CHANGE, has, isCutOff, losesMessages, losesVotes, nextMembersOf, type Options } from "./parameters.ts";
-import { LEADER_TIMERS, systemOf } from "./system.ts";
+import { LEADER_TIMERS, serverIn, systemOf } from "./system.ts";
 import { type LogState, type LogView, type ServerView, viewOf } from "./view.ts";
 
 interface Goal {
@@ -18,11 +18,14 @@ interface Goal {
   readonly isReached: (view: LogView, options: Options) => boolean;
 }
 
+const hasClients = ({ clients }: Options): boolean => clients > 0;
+
 const goals: readonly Goal[] = [
   {
     name: "clients-finish",
     about: "Every request is answered or refused.",
     needsElections: true,
+    appliesTo: hasClients,
     isReached: clientsHaveFinished,
   },
   {
@@ -68,6 +71,7 @@ const goals: readonly Goal[] = [
     about: "Some server discards the replies of all clients that have finished.",
     feature: "sessions",
     needsElections: true,
+    appliesTo: hasClients,
     isReached: (view) =>
       clientsHaveFinished(view) &&
       view.learners.some(({ caches }) => caches.every(({ replies }) => replies.length === 0)),
@@ -86,6 +90,7 @@ const goals: readonly Goal[] = [
     about: "After a membership change, one of the new members leads.",
     feature: "members",
     needsElections: true,
+    appliesTo: (options) => hasClients(options) && options.servers > 1,
     isReached: (view, options) => {
       const { leaders } = view;
       const next = nextMembersOf(options).join();
@@ -102,7 +107,6 @@ const goals: readonly Goal[] = [
   },
 ];
 
-/** Fault-free runs do not update observers, so this reads the clients instead of the replies that they recorded. */
 function clientsHaveFinished({ clients }: LogView): boolean {
   return clients.every(({ outstanding }) => outstanding.length === 0);
 }
@@ -112,8 +116,12 @@ export function isLatest(phase: ServerView["phase"], { leaders }: LogView): bool
   return leaders.some((server) => server.phase === phase && server.epoch === latest);
 }
 
-/** Enough for every timer to fire several times. */
-const TIMEOUTS = 40;
+/** Returns the server of a fault-free run, which takes only fair actions. */
+export function buildFairServer(options: Options): ServerNode {
+  const server = serverIn(options);
+  if (!has(options, "snapshots")) return server;
+  return extendNode(server, { actions: { "take a snapshot": { fair: true, run: (_, __, plain) => plain() } } });
+}
 
 /** Returns the parameters of a fault-free run. A cut link stays cut. */
 export function calm(options: Options): Options {
@@ -127,32 +135,21 @@ export function livenessIn(options: Options): readonly Property<LogState>[] {
   const applying = goals.filter(
     ({ feature, appliesTo = () => true }) => (feature === undefined || has(options, feature)) && appliesTo(options),
   );
-  return [true, false].flatMap((hasElections) => {
-    const some = applying.filter(({ needsElections = false }) => needsElections === hasElections);
-    return propertiesFor(some, hasElections, options);
-  });
+  const buildSystem = (stopped: readonly string[]) =>
+    systemOf(calm(options), { stopped, server: buildFairServer(options) });
+  // A leader hands over only when it is closed. Its other timers would hide an idle feature, as elections do.
+  const withElections = { system: buildSystem(["hand over"]) };
+  // These goals may be true until the messages in flight arrive, so they must last. Elections would interrupt them.
+  const withoutElections = { system: buildSystem(["timeout", ...LEADER_TIMERS]), lasting: 1 };
+  const properties = applying.map(({ name, about, needsElections, isReached }) =>
+    recovers<LogView>(name, (view) => isReached(view, options), {
+      about: `In a fault-free run from any state: ${about}`,
+      ...(needsElections ? withElections : withoutElections),
+    }),
+  );
+  return overSeparateViews(properties, options);
 }
 
-function propertiesFor(some: readonly Goal[], hasElections: boolean, options: Options): Property<LogState>[] {
-  const view = viewOf(options);
-  // A leader hands over only when it is closed. Its other timers would hide an idle feature, as elections do.
-  const stopped = hasElections ? ["hand over"] : ["timeout", ...LEADER_TIMERS];
-  const runsTo = (wanted: readonly Goal[]) =>
-    faultFreeRuns(systemOf(calm(options), { stopped }), {
-      timeouts: TIMEOUTS,
-      until: (state) => wanted.every(({ isReached }) => isReached(view(state), options)) || undefined,
-    });
-  // The goals share one run, because each run has its own cache of steps. They are told apart only if it fails.
-  let toAll: ReturnType<typeof runsTo> | undefined;
-  return some.map((goal) => {
-    let toOwn: ReturnType<typeof runsTo> | undefined;
-    const check = (state: LogState) => {
-      toAll ??= runsTo(some);
-      if (toAll(state)) return undefined;
-      toOwn ??= runsTo([goal]);
-      if (toOwn(state)) return undefined;
-      return violation("a fault-free run from here does not reach the goal", { afterwards: toOwn.steps(state) });
-    };
-    return always<LogState>(goal.name, check, { about: `In a fault-free run from any state: ${goal.about}` });
-  });
-}
+/** A view is cached for only two states, and each `recovers` has states of its own, so they would evict each other's. */
+export const overSeparateViews = (properties: readonly Property<LogView>[], options: Options) =>
+  properties.flatMap((property) => over<LogState, LogView>(viewOf(options), [property]));
