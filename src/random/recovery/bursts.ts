@@ -16,6 +16,8 @@ import type { EnabledMove } from "./run-state.ts";
 
 export const MAX_BURST_STEPS = 200;
 
+const isFair = (move: InternedEvent) => move.fairness !== undefined;
+
 export class BurstScheduler {
   /**
    * Whether steps are picked in a random order. A fixed order lets runs share their steps and outcomes, but might
@@ -26,20 +28,17 @@ export class BurstScheduler {
   actionBound: string | undefined;
   private readonly groups: Survivors["groups"];
   private readonly random: Random;
-  private readonly mayAct: (move: InternedEvent) => boolean;
   /** The messages that have stayed in flight because their node ignored them, with the state in which it did. */
   private readonly ignored = new Map<InternedEvent, WalkCell>();
 
-  /** `mayAct` selects the actions that may be taken. By default, these are the fair ones. */
-  constructor({ groups }: Survivors, random: Random, mayAct = (move: InternedEvent) => move.fairness !== undefined) {
+  constructor({ groups }: Survivors, random: Random) {
     this.groups = groups;
     this.random = random;
-    this.mayAct = mayAct;
   }
 
   /** Returns the next step of a burst that has `count` steps so far, or undefined if only timers are enabled. */
   findNextStep(cells: WalkCells, count: number): EnabledMove | undefined {
-    const { ignored, mayAct } = this;
+    const { ignored } = this;
     // A long burst may never end, so no step must starve in it.
     const isLong = count >= MAX_BURST_STEPS / 2;
     const find = (kind: "deliver" | "act", isWanted: (move: InternedEvent) => boolean) =>
@@ -49,11 +48,11 @@ export class BurstScheduler {
     if (isLong) {
       // Deliveries usually go first, but at regular intervals an action does.
       const isTurnOfActions = count % (MAX_BURST_STEPS / 10) === 0;
-      const action = isTurnOfActions ? find("act", mayAct) : undefined;
-      return action ?? findAnyDelivery() ?? find("act", mayAct);
+      const action = isTurnOfActions ? find("act", isFair) : undefined;
+      return action ?? findAnyDelivery() ?? find("act", isFair);
     }
     // Most ignored messages are obsolete, so they come last.
-    return find("deliver", (move) => !ignored.has(move)) ?? findAnyDelivery() ?? find("act", mayAct);
+    return find("deliver", (move) => !ignored.has(move)) ?? findAnyDelivery() ?? find("act", isFair);
   }
 
   /** Returns the messages in flight, with a function for each that looks up its delivery in a later state. */
@@ -71,7 +70,7 @@ export class BurstScheduler {
   }
 
   findNextAction(cells: WalkCells): EnabledMove | undefined {
-    return this.find(cells, "act", this.mayAct, this.isShuffled);
+    return this.find(cells, "act", isFair, this.isShuffled);
   }
 
   /** Returns the first wanted move of a kind that has a step. Records the deliveries that their nodes ignore. */

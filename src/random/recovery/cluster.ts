@@ -10,12 +10,11 @@
 import { getOrCompute } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
 import type { Address, Event } from "../../modelling/define/event.ts";
-import { listComponentOwners, listCutOffs, type System } from "../../modelling/define/system.ts";
+import { listComponentOwners, type System } from "../../modelling/define/system.ts";
 import { getInitialValues } from "../../modelling/trace/interpret.ts";
 import { createGroupSteps } from "../walk/groups.ts";
-import type { InternedEvent } from "../walk/interned-event.ts";
 import { RECOVERY_PRICE as PRICE } from "../walk/prices.ts";
-import { toValues, type WalkCells } from "../walk/step.ts";
+import type { WalkCells } from "../walk/step.ts";
 import { type GroupSteps, WalkTables } from "../walk/tables.ts";
 
 export type FaultFreeStepKind = Extract<Event["kind"], "deliver" | "act" | "timeout">;
@@ -29,10 +28,8 @@ export interface LiveGroup {
 
 /** The part of a cluster that is still running. */
 export interface Survivors {
-  /** For each component, whether it belongs to a node that is up. */
+  /** For each component, whether it belongs to a node that is up. Steps change only those. */
   readonly isUp: readonly boolean[];
-  /** For each component, whether steps change it. */
-  readonly isChanging: readonly boolean[];
   /** For each kind of step, the groups of the live nodes that may have such steps. */
   readonly groups: Readonly<Record<FaultFreeStepKind, readonly LiveGroup[]>>;
 }
@@ -50,19 +47,16 @@ export class Cluster<State = unknown> {
   /** The number of steps in all runs. */
   steps = 0;
   private readonly groups: readonly GroupSteps[];
-  /** What happens to the messages that are sent to a stopped node. */
-  private readonly messagesToStopped: "are lost" | "stay in flight";
   private readonly maxBytes: number;
   private readonly groupsByKind = new Map<FaultFreeStepKind, readonly LiveGroup[]>();
   private readonly survivors = new Map<string, Survivors>();
 
-  constructor(system: System<State>, messagesToStopped: Cluster["messagesToStopped"], maxBytes = MAX_BYTES.usual) {
+  constructor(system: System<State>, maxBytes = MAX_BYTES.usual) {
     this.maxBytes = maxBytes;
     this.system = system;
-    this.messagesToStopped = messagesToStopped;
     this.tables = new WalkTables(system, new Set(), undefined);
     // A step lists all outcomes of its `choose` calls, instead of drawing one. These runs must know whether a bound
-    // cuts off any outcome, and those of `faultFreeRuns` always take the first.
+    // cuts off any outcome.
     this.tables.drawsChoices = false;
     this.groups = createGroupSteps(this.tables);
     this.initial = getInitialValues(system, 0).map((value, component) => this.tables.toCell(component, value));
@@ -94,7 +88,6 @@ export class Cluster<State = unknown> {
         this.getGroups(kind).filter(({ reads }) => !reads.some((component) => isStopped[component]));
       return {
         isUp,
-        isChanging: this.messagesToStopped === "are lost" ? isUp : nodes.map((node) => node !== undefined),
         groups: { deliver: listLiveGroups("deliver"), act: listLiveGroups("act"), timeout: listLiveGroups("timeout") },
       };
     });
@@ -117,11 +110,5 @@ export class Cluster<State = unknown> {
       const isOfNode = reads.some((component) => this.nodes[component] !== undefined);
       return mayHaveSteps && isOfNode ? [{ steps: this.groups[group]!, reads }] : [];
     });
-  }
-
-  /** Returns a bound that cuts off one of the wanted moves in a state. */
-  findBlockingBound(cells: WalkCells, isWanted: (move: InternedEvent) => boolean): string | undefined {
-    return listCutOffs(this.system, toValues(cells)).find(({ event }) => isWanted(this.tables.moves.intern(event)))
-      ?.bound;
   }
 }

@@ -1,8 +1,7 @@
 /**
  * Executes *fault-free runs*: runs that start in a state which a property is checking, and in which no more faults
- * happen. `recovers` and `faultFreeRuns` both use it. The runner copies the checked state into the system of the run
- * (cluster.ts), applies steps, presents the later states to a goal, memoises outcomes and counts the work. The caller
- * only decides which step comes next.
+ * happen. The runner copies the checked state into the system of the run (cluster.ts), applies steps, presents the
+ * later states to a goal, memoises outcomes and counts the work. The caller only decides which step comes next.
  *
  * A state is an array of *cells*, one interned value for each component (a node, an inbox, an observer or a budget).
  * The cells of observers are computed only when they are read.
@@ -168,10 +167,10 @@ export class FaultFreeRunner<State, Outcome extends object = object> {
   }
 
   applyStep(before: RunState, taken: EnabledMove): RunState {
-    const { isChanging } = this.survivors;
+    const { isUp } = this.survivors;
     const cells = before.cells.slice();
     for (const change of taken.step.changes)
-      if (isChanging[change.component]) cells[change.component] = change.applyTo(cells[change.component]!);
+      if (isUp[change.component]) cells[change.component] = change.applyTo(cells[change.component]!);
     this.cluster.steps++;
     return { cells, before, taken, depth: before.depth + 1, observed: undefined };
   }
@@ -238,6 +237,3 @@ function addErrorContext(thrown: unknown): unknown {
     cause: thrown.cause,
   });
 }
-
-export const describeBoundCutOff = (bound: string): string =>
-  `a fault-free run reaches the bound ${bound}; give it a \`system\` in which that bound is larger`;

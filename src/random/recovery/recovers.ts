@@ -393,7 +393,7 @@ function createRunnerSetup<State>(settings: RecoverySettings, source: System<unk
   };
   const zone = findZoneComponent(source);
   return {
-    cluster: new Cluster(system, "are lost", load ? MAX_BYTES.underLoad : MAX_BYTES.usual),
+    cluster: new Cluster(system, load ? MAX_BYTES.underLoad : MAX_BYTES.usual),
     starts: system.components.map(chooseStart),
     ...(zone >= 0 && { zone }),
   };

@@ -14,7 +14,7 @@ import { computeFingerprint, drawStepOutcome, listOutcomes } from "../walk/step.
 import { thinBacklog } from "./backlog.ts";
 import { BurstScheduler, MAX_BURST_STEPS } from "./bursts.ts";
 import { Clocks, type DueTimer, type TimerOptions } from "./clocks.ts";
-import { describeBoundCutOff, type FaultFreeRunner } from "./fault-free-runner.ts";
+import type { FaultFreeRunner } from "./fault-free-runner.ts";
 import { IdleCycleDetector, MIN_CYCLE_TIMEOUTS } from "./idle-cycles.ts";
 import type { EnabledMove, RunState } from "./run-state.ts";
 
@@ -33,7 +33,6 @@ const MAX_MESSAGES = 3_000;
 const BACKOFF_STEPS_PER_PERIOD = 250;
 
 export interface SynchronousRunOptions extends TimerOptions {
-  readonly actions?: "fair" | "all";
   /** Each attempt draws other random numbers. */
   readonly attempt?: number;
   /** Whether to keep all ignored messages (backlog.ts). */
@@ -78,14 +77,14 @@ export class SynchronousRun<State> {
   private readonly bursts: BurstScheduler;
 
   constructor(runner: FaultFreeRunner<State>, first: RunState, options: SynchronousRunOptions = {}) {
-    const { actions, attempt } = options;
+    const { attempt } = options;
     const seed = computeFingerprint(first.cells) % SEED_LIMIT;
     this.runner = runner;
     this.first = first;
     this.runState = first;
     this.options = options;
     this.random = new Random(attempt === undefined ? seed : deriveRunSeed(seed, attempt));
-    this.bursts = new BurstScheduler(runner.survivors, this.random, actions === "all" ? () => true : undefined);
+    this.bursts = new BurstScheduler(runner.survivors, this.random);
   }
 
   /** Takes one burst of deliveries and actions. */
@@ -223,7 +222,7 @@ export class SynchronousRun<State> {
     const step = drawStepOutcome(pending, this.random);
     if (listOutcomes(pending).length > 1) this.choices++;
     if (step.bound !== undefined) {
-      this.cutOff = describeBoundCutOff(step.bound);
+      this.cutOff = `a fault-free run reaches the bound ${step.bound}; give it a \`system\` in which that bound is larger`;
       return;
     }
     this.runState = this.runner.applyStep(this.runState, { move, step });

@@ -12,8 +12,8 @@ import type { Checkable, Model } from "../../modelling/define/model.ts";
 import { suggestName } from "../../modelling/define/names.ts";
 import type { Sometimes } from "../../modelling/define/property.ts";
 import { createStateView } from "../../modelling/trace/interpret.ts";
-import { OrderedSchedule } from "../../random/recovery/ordered-schedule.ts";
 import { DelayCounter } from "./delays.ts";
+import { OrderedSchedule } from "./ordered-schedule.ts";
 
 /** One computed cost table, with a row for each run and a column for each size. */
 export interface CostSheet {

@@ -15,16 +15,15 @@ import type { System } from "../../modelling/define/system.ts";
 import { type EnabledTransition, getInitialValues, listEnabledSteps } from "../../modelling/trace/interpret.ts";
 import { type MessageCopy, MessageTracker } from "../../modelling/trace/message-tracker.ts";
 import type { Value } from "../../modelling/values/value.ts";
-import type { OrderedStepSource } from "../../random/recovery/ordered-schedule.ts";
 
 /** An enabled step and, for a delivery, the message that it takes out of flight. */
-type CostStep = EnabledTransition & { readonly delivers?: MessageCopy };
+export type CostStep = EnabledTransition & { readonly delivers?: MessageCopy };
 
 /** Returns a test for the steps of an event, whatever their outcome, such as the choices that the handler makes. */
 const isOutcomeOf = (wanted: Event) => (step: EnabledTransition) => isSameEvent(stripOutcome(step.event), wanted);
 
 /** The state of a run, with the arrival time of each message in flight. */
-export class DelayCounter<State> implements OrderedStepSource<CostStep> {
+export class DelayCounter<State> {
   /** The current state, with one value for each component of the system. */
   values: readonly Value[];
   /** The number of delays since the run began. */
@@ -51,14 +50,6 @@ export class DelayCounter<State> implements OrderedStepSource<CostStep> {
     this.scheduleArrivals();
   }
 
-  enabled(kind: Event["kind"]): Iterable<CostStep> {
-    return kind === "deliver" ? this.listDeliveriesByArrival() : this.listSteps(kind);
-  }
-
-  getEvent({ event }: CostStep): Event {
-    return event;
-  }
-
   take({ event, after, delivers }: CostStep): void {
     if (delivers !== undefined) {
       this.now = Math.max(this.now, this.arrivals.get(delivers) ?? 0);
@@ -80,7 +71,7 @@ export class DelayCounter<State> implements OrderedStepSource<CostStep> {
     this.take(faultStep);
   }
 
-  private *listDeliveriesByArrival(): Generator<CostStep> {
+  *listDeliveriesByArrival(): Generator<CostStep> {
     const enabled = this.listSteps("deliver");
     for (const [copy] of [...this.arrivals].sort(([, a], [, b]) => a - b)) {
       const event: Event = { kind: "deliver", node: copy.to, from: copy.from, message: copy.message };
@@ -89,7 +80,7 @@ export class DelayCounter<State> implements OrderedStepSource<CostStep> {
     }
   }
 
-  private listSteps(kind: Event["kind"]): EnabledTransition[] {
+  listSteps(kind: Event["kind"]): EnabledTransition[] {
     const isWanted = (event: Event) => event.kind === kind;
     return listEnabledSteps(this.system, this.values, isWanted).filter(({ event }) => isWanted(event));
   }

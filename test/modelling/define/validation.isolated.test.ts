@@ -10,7 +10,6 @@ import {
   defineModel,
   endsOnlyWhen,
   eventually,
-  faultFreeRuns,
   integer,
   leadsTo,
   over,
@@ -125,7 +124,6 @@ test.each<[message: string, run: () => unknown]>([
     "time is NaN, not a number",
     () => shrink(checkable(), { property: "fine", initial: 0, steps: [] }, { time: Number.NaN }),
   ],
-  ["timeouts is undefined, not a number", () => faultFreeRuns(servers(), untyped({ until: () => true }))],
 ])("rejects a value of the wrong type: %s", async (message, run) => {
   expect(await thrownBy(run)).toMatchObject({ code: "SYN006", message: expect.stringContaining(message) });
 });

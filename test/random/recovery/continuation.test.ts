@@ -1,16 +1,5 @@
 // The rules by which a system goes on once the faults are over, and what `recovers` concludes from that.
-import {
-  type AboutRecovery,
-  always,
-  check,
-  eventually,
-  faultFreeRuns,
-  recovers,
-  type System,
-  scenario,
-  set,
-  violation,
-} from "synod";
+import { type AboutRecovery, check, eventually, recovers, type System, scenario, set, violation } from "synod";
 import { describe, expect, test } from "vitest";
 import { counters } from "../../search/engine/counters.ts";
 import { modelOf } from "../../support/model-of.ts";
@@ -239,42 +228,4 @@ test.each<[string, unknown, object]>([
 
 test("a transition system is refused", async () => {
   await expect(resultOf(counters([1]), () => false)).rejects.toMatchObject({ code: "SYN006" });
-});
-
-describe("an invariant with faultFreeRuns", () => {
-  function checked<State>(system: System<State>, goal: (state: State) => boolean) {
-    const run = faultFreeRuns(system as never, { timeouts: 20, until: (state) => goal(state as State) || undefined });
-    return check(
-      modelOf(
-        system,
-        always<State>("progress", (state) => (run(state as never) ? undefined : violation("stuck"))),
-      ),
-    );
-  }
-
-  test("is undecided at a bound", async () => {
-    const system = service({ resends: "on a timer", attempts: 1, faults: { loss: 2 } });
-    expect(await checked(system, isDone)).toMatchObject({ inconclusive: { kind: "cut off" }, warnings: [] });
-  });
-
-  test("sees the observers of its state", async () => {
-    const isAnswered = ({ observed }: ServiceState) => observed.open === 0;
-    expect((await checked(service(), isAnswered)).properties[0]?.counterexample?.steps).toHaveLength(1);
-    expect(await checked(service({ resends: "on a timer" }), isAnswered)).toMatchObject({ verdict: "held" });
-  });
-
-  test("gets a warning only if it needs a timer that is always reset in time", async () => {
-    expect((await checked(heartbeats(50), hasEntry)).warnings).toEqual([expect.stringContaining("`resetTimer`")]);
-    expect(await checked(heartbeats(400), hasEntry)).toMatchObject({ verdict: "held", warnings: [] });
-  });
-
-  test("accepts a duration that it ignores", async () => {
-    const result = await checked(ticker({ tick: { ...tick, after: 0 } }), (state) => countIn(state) > 1);
-    expect(result).toMatchObject({ verdict: "held", warnings: [] });
-  });
-
-  test("holds if a timer ends messages that circle", async () => {
-    const result = await checked(redirects(), ({ nodes }) => nodes.client[0]?.isDone === true);
-    expect(result).toMatchObject({ verdict: "held", warnings: [] });
-  });
 });

@@ -1,7 +1,6 @@
-// Fault-free runs, as `costs` and `faultFreeRuns` make them, in models with choices, disks, time and link faults.
-import { actorSystem, bag, defineNode, type Faults, faultFreeRuns, fifo, type System, sometimes } from "synod";
+// Fault-free runs, as `costs` makes them, in models with choices, disks, time and link faults.
+import { actorSystem, defineNode, type Faults, fifo, sometimes } from "synod";
 import { expect, test } from "vitest";
-import { createStateView, getInitialValues, listEnabledSteps } from "../../../src/modelling/trace/interpret.ts";
 import { measureCost } from "../../../src/tools/costs/costs.ts";
 import { heartbeats, modelOf } from "../../random/simulate/faulty-models.ts";
 
@@ -68,24 +67,4 @@ test("costs fire only the timers that are due", () => {
     heard: { timeouts: 1, delays: 1, messages: { beat: 2 } },
     leads: null,
   });
-});
-
-/** Returns the state after a first step of some kind. */
-function stateAfter<State>(system: System<State>, kind: string): State {
-  const step = listEnabledSteps(system, getInitialValues(system, 0)).findLast(({ event }) => event.kind === kind);
-  if (step === undefined) throw new Error(`no ${kind} is enabled`);
-  return createStateView(system, step.after);
-}
-
-const until = ({ nodes }: State) => (nodes.client[0]?.isServed ? nodes.store[0]?.value : undefined);
-
-test("a fault-free run takes first options, gives each timer its turn, and has no cut links", () => {
-  expect(faultFreeRuns(system, { until, timeouts: 2 })(stateAfter(system, "partition"))).toBe("a");
-});
-
-test("fault-free runs refuse time, but may start from the states of a timed system", () => {
-  const timed = actorSystem({ nodes, network: bag({ noop: "consume" }), time: {}, faults: { pause: 1 } });
-  expect(() => faultFreeRuns(timed, { until, timeouts: 2 })).toThrow("faultFreeRuns cannot run a system with `time`");
-  const untimed = actorSystem({ nodes, network: bag({ noop: "consume" }) });
-  expect(faultFreeRuns(untimed, { until, timeouts: 2 })(stateAfter(timed, "pause"))).toBe("a");
 });
