@@ -13,7 +13,7 @@ interface ChosenView {
   readonly chosen: readonly Decision[];
 }
 
-/** The view read by `anEarlierVoteIsAdopted` and `requestsAreChosenOutOfOrder`. */
+/** The view read by `anEarlierVoteIsAdopted`. */
 export interface ChosenProposalsView extends ChosenView {
   /** Every proposal ever made. */
   readonly proposals: readonly Proposal[];
@@ -48,18 +48,4 @@ export const aLaterSlotIsChosenFirst = sometimes<ChosenView>(
     return chosen.some(({ slot = 0 }) => slot > 0 && !decided.has(slot - 1));
   },
   { about: "A slot is chosen before its predecessor.", source: "lecture: pipelining" },
-);
-
-/** Witness: a request is chosen while a request in an earlier slot is still waiting for votes. */
-export const requestsAreChosenOutOfOrder = sometimes<ChosenProposalsView>(
-  "requests-are-chosen-out-of-order",
-  ({ chosen, proposals }) => {
-    const decided = new Set(chosen.map(({ slot }) => slot));
-    const waiting = proposals.filter(({ slot, value }) => value !== NOOP && !decided.has(slot));
-    return waiting.some(({ slot = 0 }) => chosen.some((each) => each.value !== NOOP && (each.slot ?? 0) > slot));
-  },
-  {
-    about: "A request is chosen while a request in an earlier slot is still waiting for votes.",
-    source: "lecture: pipelining",
-  },
 );

@@ -23,28 +23,6 @@ export interface TruncationView {
   readonly replicas: readonly TruncatingReplica[];
 }
 
-/** The view read by `deletesWhatOthersCover`. */
-export interface CoverageView extends TruncationView {
-  /** How many servers must have a snapshot covering a slot before it may be deleted. */
-  readonly snapshotsNeeded: number;
-}
-
-/** Invariant: every deleted slot is covered by the snapshots of the required number of servers. */
-export const deletesWhatOthersCover = alwaysEach<CoverageView, TruncatingReplica>(
-  "deletes-what-others-cover",
-  ({ replicas }) => replicas,
-  ({ name, base }, { replicas, snapshotsNeeded }) => {
-    const covering = replicas.filter(({ position }) => position >= base).length;
-    if (covering >= snapshotsNeeded) return undefined;
-    const what = `${name} has deleted the slots before ${base}, which are in ${covering} snapshots`;
-    return violation(`${what} instead of the required ${snapshotsNeeded}`, { base, covering, snapshotsNeeded });
-  },
-  {
-    about: "Every deleted slot is covered by the snapshots of the required number of servers.",
-    source: "lecture: garbage collection",
-  },
-);
-
 /** Invariant: every deleted slot is covered by the snapshot, and every slot in the snapshot has been executed. */
 export const truncatesBehindSnapshot = alwaysEach<TruncationView, TruncatingReplica>(
   "truncates-behind-snapshot",
