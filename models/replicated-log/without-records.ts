@@ -1,5 +1,5 @@
 /**
- * The reducers of ../paxos/ record facts, but this model records only votes and answers. Its released states depend on
- * that, because a step that records something consumes its message.
+ * Drops the facts that the reducers of ../paxos/ record. They take no account of sessions and membership changes, so
+ * checking/facts.ts derives its own. They would also add states, because a step that records something has an effect.
  */
 export const withoutRecords = <Context extends object>(context: Context) => ({ ...context, record(): void {} });
