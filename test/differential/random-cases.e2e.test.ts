@@ -10,7 +10,6 @@ vi.setConfig({ testTimeout: 600_000 });
 const CASES: Readonly<Record<Kind, number>> = {
   "searches of actors": 10,
   "searches of transition systems": 6,
-  "searches in one order": 3,
   "reduced searches": 2,
   "reduced searches of nodes of one kind": 2,
   "searches of extended nodes": 4,

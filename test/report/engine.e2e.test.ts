@@ -9,7 +9,7 @@ import { listEngineFigures } from "../../src/report/text.ts";
 test("reports how many successors were built and how often steps and properties were evaluated", async () => {
   const result = await check(lamportPaxos({ ballots: 2 }));
   expect(listEngineFigures({ ...result, delays: { relayouts: 0.02 } })).toEqual([
-    "6,030 of 23,563 successors built",
+    "9,442 of 23,563 successors built",
     "292 blocks of steps from 239 effects",
     "93 of them for ballot 1 × promises 1",
     "1 word per state",

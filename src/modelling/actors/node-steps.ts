@@ -344,8 +344,7 @@ export class NodeSteps {
     if (reaction.isNoop && this.shared.network.noop === "leave")
       return { event, bounds: reaction.reached, requests: reaction.requests };
     const toSelf = updates.find(([receiver]) => receiver === inbox)?.[1];
-    // If the node also sends to itself, one update takes the message from its inbox and adds the new ones. Unlike a
-    // plain send, that does not commute with other updates.
+    // If the node also sends to itself, one update takes the message from its inbox and adds the new ones.
     const ownInboxUpdate: Update =
       toSelf === undefined
         ? take

@@ -62,7 +62,7 @@ export class Outbox {
       key: envelopes,
       apply: (old) => envelopes.reduce<Inbox>((inbox, each) => network.with(inbox, each), old as Inbox),
       sends: envelopes,
-      commutes: network.kind !== "fifo",
+      mayBeNoop: network.kind !== "fifo",
     });
     const [first] = envelopes;
     return envelopes.length === 1 && first !== undefined

@@ -176,7 +176,7 @@ function createExceptionEffect(failure: unknown, { reads: [component = 0] }: Gro
 
 /** Wraps the updates of an effect, so that an update that throws yields the exception's mark. */
 function catchUpdateErrors(effect: Effect): Effect {
-  const updates = effect.updates.map(([component, { key, apply, commutes }]) => {
+  const updates = effect.updates.map(([component, { key, apply, mayBeNoop }]) => {
     const applyOrMark = (old: Value) => {
       try {
         return apply(old);
@@ -184,7 +184,7 @@ function catchUpdateErrors(effect: Effect): Effect {
         return createExceptionMark(failure);
       }
     };
-    return [component, { key, apply: applyOrMark, ...(commutes && { commutes }) }] as const;
+    return [component, { key, apply: applyOrMark, ...(mayBeNoop && { mayBeNoop }) }] as const;
   });
   return { ...effect, updates };
 }

@@ -24,7 +24,7 @@ export function mayBeIdle({ components }: System<unknown>, effect: Effect, value
   const isIgnored = (component: number) => isBookkeeping(components[component] as Component);
   // Sending a message that a set network already has changes nothing.
   const isNoop = (update: Update, old: unknown) =>
-    update.commutes && (old === undefined || sameValue(toInternedForm(update.apply(old)), old));
+    update.mayBeNoop && (old === undefined || sameValue(toInternedForm(update.apply(old)), old));
   return (
     effect.writes.every(([component, value]) => isIgnored(component) || sameValue(value, valueAt(component))) &&
     effect.updates.every(([component, update]) => isIgnored(component) || isNoop(update, valueAt(component)))

@@ -156,7 +156,7 @@ export function isUnfinished(result: CheckResult): boolean {
 }
 
 export interface EngineFigures extends ExpansionStatistics {
-  /** The number of successors actually built. The rest were known to be visited already (sleep-sets.ts). */
+  /** The number of successors actually built. The other steps changed nothing, or repeated another step. */
   readonly built: number;
   /** The number of 32-bit words per state. */
   readonly words: number;

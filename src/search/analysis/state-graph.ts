@@ -66,10 +66,7 @@ export function createStateGraph<State>(search: ExplicitSearch<State>) {
     return successors;
   }
 
-  /**
-   * A slower fallback that does not pack rows. A successor that a reduced search skipped (sleep-sets.ts) may have an
-   * inbox that the search has never seen, even though its representative was visited.
-   */
+  /** A slower fallback that does not pack rows. */
   function listSuccessorsByIds(state: number): number[] {
     const ids = unpackState(search, state);
     const enabled = groups.flatMap((group) => steps.collectEnabled(group, ids));

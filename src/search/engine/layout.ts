@@ -90,22 +90,6 @@ export class RowLayout {
     return ids;
   }
 
-  /** Returns a mask of the components in which two rows differ. */
-  diffRows(rows: Int32Array, base: number, otherRows: Int32Array, otherBase: number): number {
-    const { words, owner, field } = this;
-    let difference = 0;
-    for (let word = 0; word < words; word++) {
-      let bits = rows[base + word]! ^ otherRows[otherBase + word]!;
-      while (bits !== 0) {
-        // Take the owner of the highest differing bit, and then clear all of that component's bits.
-        const component = owner[WORD_BITS * word + 31 - Math.clz32(bits)]!;
-        difference |= toBit(component);
-        bits &= ~field[component]!;
-      }
-    }
-    return difference;
-  }
-
   fits(component: number, id: number): boolean {
     return id <= this.mask[component]!;
   }
@@ -184,16 +168,4 @@ export class LayoutTranslation {
     }
     for (let word = 0; word < row.length; word++) rows[target + word] = row[word]!;
   }
-}
-
-/**
- * Returns a component's bit in a 32-bit mask of components. Components 32 apart share a bit, so a mask may
- * overapproximate its set. Every use must remain correct in that case, although it may be slower.
- */
-export function toBit(component: number): number {
-  return 1 << (component & 31);
-}
-
-export function toMask(components: readonly number[]): number {
-  return components.reduce((mask, component) => mask | toBit(component), 0);
 }

@@ -61,14 +61,6 @@ export function collectGarbage(): void {
   collect();
 }
 
-/**
- * Allocates an array whose storage is off-heap even if it is small. Optimised code can inline the address of the
- * elements only in that case (generated-look-up.ts).
- */
-export function allocateOffHeap(length: number): Int32Array {
-  return new Int32Array(new ArrayBuffer(4 * length));
-}
-
 /** Returns a longer copy of an array, padded with zeros. */
 export function growArray(array: Int32Array, length: number): Int32Array<ArrayBuffer> {
   const longer = new Int32Array(length);

@@ -2,7 +2,7 @@
 import type { ResolvedLimits } from "./limits.ts";
 import type { Reduction } from "./reduce/reduction.ts";
 
-/** `batch`, `buildAll` and `long` exist for tests, and affect only the running time, never the result. */
+/** `batch` exists for tests, and affects only the running time, never the result. */
 export interface SearchOptions<State = unknown> {
   readonly limits: ResolvedLimits;
   /** The state-space reduction to use. */
@@ -17,8 +17,4 @@ export interface SearchOptions<State = unknown> {
   readonly keepsAllZones?: boolean;
   /** The number of successors that are inserted into the visited set at a time. */
   readonly batch?: number;
-  /** Also builds the successors that sleep sets would skip as already visited. */
-  readonly buildAll?: boolean;
-  /** The number of lookups after which lookup code is generated (generated-look-up.ts). */
-  readonly long?: number;
 }

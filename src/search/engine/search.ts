@@ -60,7 +60,7 @@ export class ExplicitSearch<State> {
   readonly terminalChecks: readonly TerminalStateCheck<State>[];
   /** The limit that stopped the search early, if any. */
   stoppedBy: LimitKind | undefined;
-  /** The number of successors actually built. The rest were known to be visited already (sleep-sets.ts). */
+  /** The number of successors actually built. The other steps changed nothing, or repeated another step. */
   builtSuccessors = 0;
   /** The seconds for which the search has run. */
   seconds = 0;
@@ -109,7 +109,7 @@ export class ExplicitSearch<State> {
     this.isPart = isPart;
     this.reduction = reduction;
     this.guard = new LimitGuard(options.limits);
-    this.space = reduction?.space ?? new StateSpace(system, options.long);
+    this.space = reduction?.space ?? new StateSpace(system);
     this.visited = new VisitedSet(this.space.layout.words, options.limits.maxMemory);
     this.evaluator = new PropertyEvaluator(this.space, properties.filter(isEvaluable));
     this.terminalProperties = properties.filter(isEnding);
@@ -143,7 +143,6 @@ export class ExplicitSearch<State> {
     const { batch, space } = this;
     batch.reserve(1);
     space.layout.pack(ids, batch.rows, batch.size * batch.words);
-    batch.via[batch.size] = 0; // No step leads to an initial state.
     batch.affected[batch.size] = this.evaluator.allParts;
     batch.parents[batch.size++] = NO_PARENT;
     this.generated++;
@@ -364,13 +363,8 @@ export class ExplicitSearch<State> {
   /** Adds a state's successors to the batch, and returns their number, or TOO_NARROW if an id outgrows its bits. */
   private generateSuccessors(state: number): number {
     const { visited, space, batch, evaluator } = this;
-    const { rows } = visited;
-    // How the state was reached lets `expand` skip visited successors (sleep-sets.ts). With `via` 0, it skips none.
-    const parentBase = visited.parents[state]! * batch.words;
-    const via = this.options.buildAll ? 0 : visited.via[state]!;
-    const productive = via === 0 ? -1 : visited.productive.getMask(visited.parents[state]!);
     const before = batch.size;
-    const count = space.expand(rows, state, batch, evaluator.readSets, parentBase, via, productive);
+    const count = space.expand(visited.rows, state, batch, evaluator.readSets);
     if (count === TOO_NARROW || this.reduction === undefined) return count;
     const fitsLayout = this.reduction.computeRepresentatives(batch, before);
     return fitsLayout ? count : space.discardSuccessors(batch, before);

@@ -68,7 +68,7 @@ export class UntimedStates {
    * batch.
    */
   dropCovered(batch: SuccessorBatch, layout: RowLayout, levelStart: number, visitedCount: number): void {
-    const { rows, via, words, size: count } = batch;
+    const { rows, words, size: count } = batch;
     const word = layout.word[this.component]!;
     const shift = layout.shift[this.component]!;
     const mask = layout.mask[this.component]!;
@@ -90,10 +90,7 @@ export class UntimedStates {
       }
       const cover = this.findCover(untimed, zone);
       if (cover === END) {
-        const supersedes = this.add(untimed, nextState++, zone, levelStart);
-        // The search skips a step if another state will take it (sleep-sets.ts), but a superseded state takes none.
-        // Clearing `via` makes the state that replaces it skip nothing.
-        if (supersedes) via[each] = 0;
+        this.add(untimed, nextState++, zone, levelStart);
       } else if (cover >= visitedCount) {
         // The cover is in this batch. Give the successor its zone.
         rows[at] = rows[at]! + ((this.stateZones[cover]! - zone) << shift);
@@ -140,15 +137,17 @@ export class UntimedStates {
     this.heads[untimed] = INDEXED;
   }
 
-  /** Puts a state at the head of its list, and removes the states that it covers. Returns whether it supersedes any. */
-  private add(untimed: number, state: number, zone: number, levelStart: number): boolean {
+  /** Puts a state at the head of its list, and removes the states that it covers. */
+  private add(untimed: number, state: number, zone: number, levelStart: number): void {
     const { stateZones, next, zones } = this;
     stateZones[state] = zone;
-    if (this.heads[untimed] === INDEXED) return this.addToIndex(this.indexes.get(untimed)!, state, zone, levelStart);
+    if (this.heads[untimed] === INDEXED) {
+      this.addToIndex(this.indexes.get(untimed)!, state, zone, levelStart);
+      return;
+    }
     next[state] = this.heads[untimed]!;
     this.heads[untimed] = state;
-    if (!this.mayCover) return false;
-    let supersedes = false;
+    if (!this.mayCover) return;
     let previous = state;
     while (next[previous] !== END) {
       const other = next[previous]!;
@@ -158,19 +157,15 @@ export class UntimedStates {
       }
       next[previous] = next[other]!;
       // A covered state of an earlier level leaves the list, but is still expanded, which keeps runs shortest.
-      if (other < levelStart) continue;
-      next[other] = SUPERSEDED;
-      supersedes = true;
+      if (other >= levelStart) next[other] = SUPERSEDED;
     }
-    return supersedes;
   }
 
   /** Like `add`, for an untimed state whose list has been replaced by an index. */
-  private addToIndex(index: ZoneIndex, state: number, zone: number, levelStart: number): boolean {
+  private addToIndex(index: ZoneIndex, state: number, zone: number, levelStart: number): void {
     const superseded = this.mayCover ? index.removeCoveredBy(zone).filter((other) => other.state >= levelStart) : [];
     for (const other of superseded) this.next[other.state] = SUPERSEDED;
     index.add({ state, zone });
-    return superseded.length > 0;
   }
 
   private internRow(rows: Int32Array, base: number, { words, word, field }: RowLayout): number {

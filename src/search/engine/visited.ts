@@ -2,7 +2,7 @@
  * The visited set of the explicit search (search.ts). A state is stored as a *row* of a few 32-bit words (layout.ts).
  * The set is exact: every row is stored and compared in full, with no fingerprinting. The rows serve as the set's
  * storage, as the BFS queue (they are in discovery order) and, with one parent pointer per row, as the tree from which
- * counterexamples are reconstructed. A *group* is a set of steps that read the same components of the state.
+ * counterexamples are reconstructed.
  *
  * Memory is reserved as the set grows. Reserving the whole limit up front would avoid the copying, but Linux refuses to
  * fork a process whose reservations exceed the machine's memory.
@@ -14,7 +14,7 @@
  * almost no rows.
  */
 
-import { LayoutTranslation, type RowLayout, toBit } from "./layout.ts";
+import { LayoutTranslation, type RowLayout } from "./layout.ts";
 
 /** The number of slots per bucket. */
 const BUCKET_BITS = 4;
@@ -49,7 +49,7 @@ const MAX_SLOTS = 2 ** 30;
 export const NO_PARENT = -1;
 
 /** The parts of a batch that the visited set reads. */
-export type SuccessorRows = Pick<SuccessorBatch, "rows" | "parents" | "via" | "affected" | "size">;
+export type SuccessorRows = Pick<SuccessorBatch, "rows" | "parents" | "affected" | "size">;
 
 /**
  * The packed successors of consecutive states, waiting to be inserted into the visited set. They are batched by the
@@ -62,13 +62,11 @@ export class SuccessorBatch {
   readonly target: number;
   rows: Int32Array;
   parents: Int32Array;
-  /** For each successor, 1 plus the group of the step that produced it, or 0 if that is not recorded. */
-  via: Uint8Array;
   /** For each successor, the set of property parts that its step affects (evaluation/read-sets.ts). */
   affected: Int32Array;
   size = 0;
   words: number;
-  /** Counts of expanded states, of their successors (whether built or not), and of terminal states. */
+  /** Counts of expanded states, of their successors (including those that change nothing), and of terminal states. */
   expanded = 0;
   generated = 0;
   terminal = 0;
@@ -77,7 +75,6 @@ export class SuccessorBatch {
     this.target = target;
     this.words = words;
     this.parents = new Int32Array(2 * target);
-    this.via = new Uint8Array(2 * target);
     this.affected = new Int32Array(2 * target);
     this.rows = new Int32Array(2 * target * words);
   }
@@ -104,34 +101,28 @@ export class SuccessorBatch {
     const target = this.size++;
     for (let word = 0; word < words; word++) rows[target * words + word] = rows[successor * words + word]!;
     this.parents[target] = this.parents[successor]!;
-    this.via[target] = this.via[successor]!;
     this.affected[target] = this.affected[successor]!;
   }
 
   /** Makes room for `count` more successors. This may replace the arrays with those of a larger batch. */
   reserve(count: number): void {
     if (this.size + count <= this.parents.length) return;
-    const { rows, parents, via, affected } = new SuccessorBatch(this.size + count, this.words);
+    const { rows, parents, affected } = new SuccessorBatch(this.size + count, this.words);
     rows.set(this.rows);
     parents.set(this.parents);
-    via.set(this.via);
     affected.set(this.affected);
-    Object.assign(this, { rows, parents, via, affected });
+    Object.assign(this, { rows, parents, affected });
   }
 }
 
 export class VisitedSet {
-  /** The states in discovery order. These three arrays are replaced when they grow. */
+  /** The states in discovery order. These two arrays are replaced when they grow. */
   rows: Int32Array = new Int32Array(0);
   parents: Int32Array = new Int32Array(0);
-  /** For each state, 1 plus the group of the step that first reached it, or 0 if that is unknown. */
-  via: Uint8Array = new Uint8Array(0);
   /** The hash index. Each entry is a row number plus 1, with a tag in the high bits. Its length is a power of two. */
   private table = allocateTable(INITIAL_SLOTS);
   /** The memory that is reserved for the table, which occupies its beginning. */
   private tableSpace = this.table;
-  /** The groups of steps that led to new states. */
-  readonly productive = new ProductiveGroups();
   size = 0;
   /** Whether the number of states is expected to multiply. */
   private isGrowingRapidly = false;
@@ -141,9 +132,6 @@ export class VisitedSet {
   /** The hashes of the rows being looked up. `entries` is never read: filling it loads their buckets into the cache. */
   private readonly hashes = new Int32Array(PREFETCH_ROWS);
   private readonly entries = new Int32Array(PREFETCH_ROWS);
-  /** The parent of the most recently inserted successors, and the size of the set before they were inserted. */
-  private lastParent = NO_PARENT;
-  private sizeBeforeParent = 0;
 
   constructor(words: number, maxBytes: number) {
     this.words = words;
@@ -169,7 +157,6 @@ export class VisitedSet {
    */
   beginLevel(from: number): void {
     this.isGrowingRapidly = this.size - from > RAPID_GROWTH_SHARE * this.size;
-    this.productive.beginLevel(from, this.size);
   }
 
   private computeSlotCount(size: number): number {
@@ -213,16 +200,13 @@ export class VisitedSet {
 
   private reserve(states: number, words: number): void {
     const used = this.size * this.words;
-    // All three are allocated first, so that a refusal changes nothing.
+    // Both are allocated first, so that a refusal changes nothing.
     const rows = new Int32Array(Math.max(states * words, used));
     const parents = new Int32Array(states);
-    const via = new Uint8Array(states);
     rows.set(this.rows.subarray(0, used));
     parents.set(this.parents.subarray(0, this.size));
-    via.set(this.via.subarray(0, this.size));
     this.rows = rows;
     this.parents = parents;
-    this.via = via;
   }
 
   /**
@@ -237,34 +221,23 @@ export class VisitedSet {
 
   /** Inserts the successors from `from` to `to`. `before` is the size of the set before the whole batch. */
   private insertRange(
-    { rows: candidateRows, parents, via, affected }: SuccessorRows,
+    { rows: candidateRows, parents, affected }: SuccessorRows,
     from: number,
     to: number,
     before: number,
   ) {
-    const { hashes, words, productive, table, rows } = this;
+    const { hashes, words, table, rows } = this;
     const mask = table.length - 1;
     this.prefetch(candidateRows, from, to);
     for (let each = from; each < to; each++) {
       const hash = hashes[each - from]!;
-      const parent = parents[each]!;
-      if (parent !== this.lastParent) {
-        this.lastParent = parent;
-        this.sizeBeforeParent = this.size;
-      }
       const slot = findSlot(table, mask, rows, words, candidateRows, each * words, hash);
-      const entry = table[slot]!;
-      if (entry === 0) {
-        const state = this.size++;
-        for (let word = 0; word < words; word++) rows[state * words + word] = candidateRows[each * words + word]!;
-        this.parents[state] = parent;
-        this.via[state] = via[each]!;
-        table[slot] = (hash & ~mask) | (state + 1);
-        affected[state - before] = affected[each]!;
-      }
-      // A row that the same parent has just discovered through another step still counts as new for that parent.
-      const isNewForParent = entry === 0 || (entry & mask) > this.sizeBeforeParent;
-      if (isNewForParent && parent !== NO_PARENT) productive.record(parent, via[each]!);
+      if (table[slot] !== 0) continue;
+      const state = this.size++;
+      for (let word = 0; word < words; word++) rows[state * words + word] = candidateRows[each * words + word]!;
+      this.parents[state] = parents[each]!;
+      table[slot] = (hash & ~mask) | (state + 1);
+      affected[state - before] = affected[each]!;
     }
   }
 
@@ -358,8 +331,8 @@ export class VisitedSet {
   }
 }
 
-/** Returns the bytes per state: its words, its parent (4 bytes) and its group (1 byte). */
-const computeRowBytes = (words: number): number => 4 * words + 5;
+/** Returns the bytes per state: its words and its parent. */
+const computeRowBytes = (words: number): number => 4 * words + 4;
 
 /** Returns the number of rows or slots to reserve in order to hold `size`, of at most `capacity`. */
 function computeReservation(size: number, capacity: number, bytesEach: number): number {
@@ -416,45 +389,4 @@ export function hashRow(rows: Int32Array, base: number, words: number): number {
   }
   hash = Math.imul(hash, 0x85ebca6b);
   return hash ^ (hash >>> 13);
-}
-
-interface LevelMasks {
-  /** The number of the level's first state. */
-  from: number;
-  masks: Int32Array;
-}
-
-/**
- * Records, for each state, which groups led to new states when it was expanded. If a group led only to visited states,
- * then it also does so from a child of that state, provided that it commutes with the step to the child
- * (sleep-sets.ts). Only children need this information, so just two levels are kept: the current one and its parents'.
- *
- * Groups are stored in a 32-bit mask. Groups 32 apart share a bit, and all count as productive if any of them is.
- */
-class ProductiveGroups {
-  private parents: LevelMasks = { from: 0, masks: new Int32Array(0) };
-  private current: LevelMasks = { from: 0, masks: new Int32Array(0) };
-
-  /** Starts a level that spans the states from `from` (inclusive) to `to` (exclusive). */
-  beginLevel(from: number, to: number): void {
-    // The grandparents' masks are no longer needed, so their array is reused if it is long enough.
-    const { masks } = this.parents;
-    this.parents = this.current;
-    this.current = { from, masks: to - from > masks.length ? new Int32Array(2 * (to - from)) : masks };
-    this.current.masks.fill(0, 0, to - from);
-  }
-
-  /**
-   * Records that a group led from the state being expanded to a new state. `via` is the group number plus 1, or 0 if
-   * the group is unknown.
-   */
-  record(state: number, via: number): void {
-    const { from, masks } = this.current;
-    masks[state - from] = masks[state - from]! | (via === 0 ? -1 : toBit(via - 1));
-  }
-
-  /** Returns a mask of the groups that led from a parent to new states. */
-  getMask(parent: number): number {
-    return this.parents.masks[parent - this.parents.from]!;
-  }
 }

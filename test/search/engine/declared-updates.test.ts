@@ -33,20 +33,6 @@ function updating(updates: readonly Update[]) {
 }
 
 const appending = (item: string): Update => ({ key: ["append", item], apply: (old) => [...(old as string[]), item] });
-const sorting = (item: string): Update => ({
-  key: ["insert", item],
-  apply: (old) => [...(old as string[]), item].sort(),
-});
-
-test("verifies that updates declared to commute do commute", async () => {
-  const claimed = (update: Update): Update => ({ ...update, commutes: true });
-  expect(await updating(["a", "b", "c"].map(appending))).toMatchObject({ distinct: 16 });
-  expect(await updating(["a", "b", "c"].map(sorting).map(claimed))).toMatchObject({ distinct: 8 });
-  await expect(updating(["a", "b", "c"].map(appending).map(claimed))).rejects.toMatchObject({
-    code: "SYN006",
-    message: "two updates of list are declared to commute, but their order matters",
-  });
-});
 
 test("verifies that updates with equal keys have the same effect", async () => {
   const alike = (item: string): Update => ({ ...appending(item), key: ["append"] });

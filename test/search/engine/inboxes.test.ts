@@ -79,7 +79,7 @@ test.each<[string, Network, Faults, number]>([
     const any = always<ReturnType<typeof system.state>>("any", ({ network }) => {
       inboxes.add(JSON.stringify(network.all()));
     });
-    return { found: run(system, [fewInFlight, any], { maxDepth: numbers === 3 ? 8 : 12 }).found, inboxes };
+    return { found: run(system, [fewInFlight, any], numbers === 3 ? 8 : 12), inboxes };
   };
   const asValues = searchOf({ ...network, after: (inbox, delivered) => network.after(inbox, delivered) });
   expect(asValues.inboxes.size).toBeGreaterThan(400);

@@ -1,5 +1,5 @@
-// A group's table must find exactly the id combinations that were added, with both direct and hashed indexing, and
-// after the block offsets have been cleared.
+// A group's table must find exactly the id combinations that were added, even after the block offsets have been
+// cleared.
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { GroupTable } from "../../../src/search/engine/group-table.ts";

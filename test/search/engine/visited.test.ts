@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { twoPhaseCommit } from "../../../models/two-phase-commit/index.ts";
 import { RowLayout } from "../../../src/search/engine/layout.ts";
-import { hashRow, SuccessorBatch, VisitedSet } from "../../../src/search/engine/visited.ts";
+import { hashRow, VisitedSet } from "../../../src/search/engine/visited.ts";
 import { explored } from "./fast.ts";
 import { pack, unpack } from "./packing.ts";
 import { expectToKeepRows, taken } from "./visited-rows.ts";
@@ -117,30 +117,6 @@ test.each([1, 2, 5])("a small set with rows of %i words reports that it is full 
   expect(taken(visited, [row(5)], words)).toEqual([]);
 });
 
-test.each([[[4]], [[2, 2]]])(
-  "two steps from one state to the same new state are not marked as revisits, in batches of %o",
-  (parts) => {
-    const visited = new VisitedSet(2, MEMORY);
-    taken(visited, [Int32Array.of(0, 0)], 2);
-    visited.beginLevel(0);
-    // All rows have the same hash, so the second evicts the first from the cache of recent rows.
-    const rows = [colliding(1), colliding(2), colliding(1), Int32Array.of(0, 0)];
-    let via = 0;
-    for (const size of parts) {
-      const batch = new SuccessorBatch(8, 2);
-      for (batch.size = 0; batch.size < size; batch.size++) {
-        batch.rows.set(rows[via] as Int32Array, 2 * batch.size);
-        batch.parents[batch.size] = 0;
-        batch.via[batch.size] = ++via;
-      }
-      visited.insertBatch(batch);
-    }
-    expect(visited.size).toBe(3);
-    visited.beginLevel(1);
-    expect(visited.productive.getMask(0)).toBe(0b0111);
-  },
-);
-
 // A process may have less address space than the machine has memory, for example under `ulimit -v`.
 describe("search memory", () => {
   afterEach(() => void vi.unstubAllGlobals());
@@ -155,12 +131,14 @@ describe("search memory", () => {
     const visited = new VisitedSet(1, MEMORY);
     const rows = Array.from({ length: 100 }, (_, at) => Int32Array.of(at));
     taken(visited, rows, 1);
-    class Refused extends Uint8Array {
-      constructor() {
-        super(-1);
+    // The rows get their memory, and then the parents do not.
+    let allocations = 0;
+    class Refused extends Int32Array {
+      constructor(length: number) {
+        super(++allocations % 2 === 0 ? -1 : length);
       }
     }
-    vi.stubGlobal("Uint8Array", Refused);
+    vi.stubGlobal("Int32Array", Refused);
     expect(visited.makeRoomFor(10_000)).toBe(false);
     expect(visited.makeRoomFor(10_000)).toBe(false);
     expect(rows.map((row) => visited.find(row, 0))).toEqual([...rows.keys()]);

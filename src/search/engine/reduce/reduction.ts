@@ -45,13 +45,6 @@ export class Reduction<State> {
   /** The symmetry reduction. It is undefined if no two nodes can be symmetric. */
   readonly symmetry: NodeSymmetry<State> | undefined;
   private readonly inertMessages: InertMessages;
-  /** Whether one state can get two representatives, because different messages were removed at symmetric nodes. */
-  private readonly isAmbiguous: boolean;
-  /**
-   * The groups of the faults that hit inboxes from which messages are removed. Such a fault commutes with no step of
-   * the receiver, because that step may make the message inert, and a removed message cannot be hit.
-   */
-  private readonly faults: ReadonlySet<number>;
   /** Why each pair of nodes is not symmetric. The symmetry reduction adds to the map as it finds out. */
   private readonly differences: ReadonlyMap<string, string>;
   /** The number of states expanded in this round, and the maximum allowed. */
@@ -89,8 +82,6 @@ export class Reduction<State> {
       reactions.recordGroup(group, ids);
       this.inertMessages.recordTransitions(effects, ids);
     };
-    this.faults = new Set(reduced.flatMap(({ faults }) => faults));
-    this.isAmbiguous = this.symmetry !== undefined && reduced.length > 0;
   }
 
   /** Prepares for a new search from the initial states. */
@@ -170,10 +161,7 @@ export class Reduction<State> {
       inertMessages.removeFrom(ids);
       const isPermuted = symmetry?.canonicalise(ids) === true;
       space.layout.pack(ids, this.rows, each * batch.words);
-      // `via` is 1 plus the group of the step, and lets the search skip steps that commute with it (sleep-sets.ts).
-      // `affected` lets it skip properties. Both are reset where they may not be true of the representative.
-      const isFault = this.faults.has(batch.via[each]! - 1);
-      if (isPermuted || isFault || this.isAmbiguous || symmetry?.evaluatesSteps) batch.via[each] = 0;
+      // `affected` lets the search skip properties, but may not be true of a permuted state.
       this.affected[each] = isPermuted ? UNKNOWN_PARTS : batch.affected[each]!;
     }
     if (symmetry?.holds === false) this.invalidateRound("nothing");
@@ -181,7 +169,7 @@ export class Reduction<State> {
   }
 
   /** Returns the representatives of the successors in a batch. */
-  getRepresentatives({ parents, via, size }: SuccessorBatch): SuccessorRows {
-    return { rows: this.rows, parents, via, affected: this.affected, size };
+  getRepresentatives({ parents, size }: SuccessorBatch): SuccessorRows {
+    return { rows: this.rows, parents, affected: this.affected, size };
   }
 }

@@ -1,46 +1,9 @@
-// Sleep sets skip successors that are known to have been visited. With or without them, the search must find the same
-// states in the same order with the same parents. This file covers models, and test/differential covers random
-// definitions.
+// The search skips the evaluations of a step property that cannot have another result. It must skip no others.
 
-import { action, check, type System, step, transitionSystem, update, violation } from "synod";
+import { action, check, step, transitionSystem, update, violation } from "synod";
 import { expect, test } from "vitest";
-import { models } from "../../../models/index.ts";
-import lamportPaxos from "../../../models/lamport-paxos/index.ts";
-import twoPhaseCommit from "../../../models/two-phase-commit/index.ts";
 import { counters } from "./counters.ts";
 import type { Components } from "./random-systems.ts";
-import { run } from "./runs.ts";
-
-/** Asserts that both modes agree, and returns the fraction of successors that were built. */
-function shareBuilt<State>(system: () => System<State>, maxDepth = Number.POSITIVE_INFINITY): number {
-  const all = run(system(), [], { buildAll: true, maxDepth });
-  const some = run(system(), [], { maxDepth });
-  expect(some.found).toEqual(all.found);
-  expect(some.built).toBeLessThanOrEqual(all.built);
-  return some.built / all.built;
-}
-
-test.each([
-  ["register-paxos", "fifo"],
-  ["register-paxos", "set"],
-  ["replicated-log", "takeover"],
-  ["replicated-log", "loss"],
-])("%s/%s gives the same results up to depth 6", (name, configuration) => {
-  const model = models.find(({ modelName }) => modelName === name);
-  const system = () => model?.configured(configuration).system as System<object>;
-  expect(shareBuilt(system, 6)).toBeLessThanOrEqual(1);
-});
-
-test("skips over 40% of the successors in two-phase commit", () => {
-  expect(shareBuilt(() => twoPhaseCommit({ rms: 4 }).system)).toBeLessThan(0.6);
-});
-
-test("skips over 30% of the successors in Lamport's Paxos", () => {
-  expect(shareBuilt(() => lamportPaxos({ ballots: 2 }).system)).toBeLessThan(0.7);
-});
-
-// A skipped step has a counterpart in the parent state, which has already been checked. If a property can distinguish
-// the two, the step must still be built.
 
 test("checks a step if the previous step changed another component that the property reads", async () => {
   const onlyInSecond = step<Components>("only while the second is at 0", (before, after) =>
