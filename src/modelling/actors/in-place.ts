@@ -19,7 +19,6 @@ import { createHandlerContext, type HandlerEffects, type InternalHandlerContext 
 import type { SentMessage } from "./environment.ts";
 import type { NodeSteps } from "./node-steps.ts";
 import { handlesAtOnce, MAX_INLINE_MESSAGES } from "./reaction.ts";
-import { computeStateAfterCrash } from "./variants.ts";
 
 /** Is thrown to abandon a reducer that has done something unusual. */
 const NEEDS_DRAFT = new Error("the step must be computed on a draft");
@@ -138,11 +137,8 @@ export function createInPlaceReducers(steps: NodeSteps): InPlaceReducer {
     const { state } = current;
     const { self } = state;
     const context = getOrCompute(contexts, address, createContext);
-    if (event.kind === "restart") {
-      run(`${address}: restart`, () => definition.restart?.(self, context));
-      return steps.restartAction;
-    }
     const step = namedSteps.find((each) => each.event === event);
+    // Any other event is a fault.
     if (step === undefined) throw NEEDS_DRAFT;
     const { enabled, run: reducer } = step.definition;
     if (enabled !== undefined) {
@@ -192,18 +188,10 @@ export function createInPlaceReducers(steps: NodeSteps): InPlaceReducer {
     }
   }
 
-  const isCrashObserved = shared.observers.some((observer) => observer.definition.observeCrash !== undefined);
-  const crash: InPlaceReducer["crash"] = {
-    survivorOf: (before) => computeStateAfterCrash(node.initial, before, definition),
-    restart: (survivor) => tryReactInPlace(survivor, steps.faults.restart),
-  };
   return {
     disk: disk === undefined ? undefined : { component: disk, durable: definition.durable ?? [] },
     areMessagesObserved: steps.observations.seesMessages,
     observations: (activity) => steps.observations.observeStep(activity),
-    // A restart must begin with the state that survives, so it goes through `crash`.
-    react: (state, event) => (event.kind === "restart" ? undefined : tryReactInPlace(state, event)),
-    // Only crashes.ts can tell observers of a crash, or make a step of one that changes nothing.
-    crash: isCrashObserved || shared.takesIdleFaults ? undefined : crash,
+    react: tryReactInPlace,
   };
 }

@@ -11,14 +11,6 @@ export type ObservedActivity = Pick<ReducerOutput, "sent" | "recorded"> & {
   readonly received: InboxEnvelope | undefined;
 };
 
-/** Computes a crash with all writes synced, in two halves. */
-export interface CrashInPlace {
-  /** Returns the part of a node's state that survives the crash. */
-  survivorOf(before: Value): Value;
-  /** Runs the `restart` handler on the surviving state. The result is as for `InPlaceReducer.react`. */
-  restart(survivor: MutableState): ReducerOutput | "disabled" | undefined;
-}
-
 /** A mutable copy of a node's state. */
 export interface MutableState {
   readonly self: object;
