@@ -3,12 +3,11 @@
  * actions or crashes. A *move* is an interned event, and `cells` is a state, with one value for each component.
  *
  * A step is computed in one of two ways:
- * - *In place*, which is fast: the reducer runs on a working copy of the node's state (working-copy.ts), and the step
- *   is memoised on just the fields that the reducer touched.
- * - *By the system*, in all other cases: the system's general `expand` function runs, as in a search, and the step is
- *   memoised on the node's whole state.
+ * - *In place*, which is fast: the reducer runs on a working copy of the node's state (working-copy.ts).
+ * - *By the system*, in all other cases: the system's general `expand` function runs, as in a search.
  *
- * An audit (audit.ts) computes a sample of the steps again and compares the results.
+ * Either way, the step is memoised on the node's state, and applies to any inbox and any budget. An audit (audit.ts)
+ * computes a sample of the steps again and compares the results.
  */
 
 import { getOrCompute } from "../../base/memo.ts";
@@ -29,7 +28,6 @@ import { ReadTree, type ReadTreeSource } from "./read-tree.ts";
 import {
   applyStep,
   type CellChange,
-  EditChange,
   isSameState,
   listOutcomes,
   NOTHING,
@@ -42,7 +40,7 @@ import {
   WriteChange,
 } from "./step.ts";
 import { createMoveFilter, type WalkTables } from "./tables.ts";
-import { type FieldEdits, WorkingCopy, type WorkingCopyKey } from "./working-copy.ts";
+import { type FieldEdits, WorkingCopy } from "./working-copy.ts";
 
 /**
  * The audit does not tell larger numbers of changes apart. They come from more turns of a loop, and not from another
@@ -50,7 +48,7 @@ import { type FieldEdits, WorkingCopy, type WorkingCopyKey } from "./working-cop
  */
 const MANY_CHANGES = 12;
 
-export class ReactionCache implements ReadTreeSource<WorkingCopyKey | number> {
+export class ReactionCache implements ReadTreeSource<number> {
   private readonly tables: WalkTables;
   private readonly group: number;
   private readonly inPlace: InPlaceReducer | undefined;
@@ -67,12 +65,10 @@ export class ReactionCache implements ReadTreeSource<WorkingCopyKey | number> {
   /** The change that uses up one unit of the group's budget, if it has one. */
   private readonly spend: readonly CellChange[];
   private readonly copy: WorkingCopy;
-  /** The memoised steps of each move, by the fields and components that they depend on. */
-  private readonly trees = new Map<InternedEvent, ReadTree<WorkingCopyKey | number, WalkStep | null>>();
-  /**
-   * The state that is being asked about. `findCachedStep`, with which every request begins, sets this and
-   * `copy.original`. `valueAt` and the private methods read them.
-   */
+  /** The components on which a step is memoised, and the memoised steps of each move. */
+  private readonly keys: readonly number[];
+  private readonly trees = new Map<InternedEvent, ReadTree<number, WalkStep | null>>();
+  /** The state that is being asked about. `findCachedStep`, with which every request begins, sets it. */
   private cells: WalkCells = NOTHING;
   /** The updates to the observers, by the events that were recorded. */
   private readonly observations = new Map<InternedValue, readonly CellChange[]>();
@@ -86,22 +82,23 @@ export class ReactionCache implements ReadTreeSource<WorkingCopyKey | number> {
     this.layers = layers;
     this.copy = new WorkingCopy(tables.interner);
     this.local = local!;
+    this.keys = [...layers.keys, this.local];
     this.inboxOrBudget = other;
     this.address = components[local!]!.name as Address;
     this.spend =
       other !== undefined && components[other]!.isBudget ? [new SpendChange(other, tables.interner)] : NOTHING;
   }
 
-  /**
-   * Returns the current value for a key of the cache: a field of the node or, for a number, a component in `layers`.
-   */
-  valueAt(key: WorkingCopyKey | number): unknown {
-    return typeof key === "number" ? this.layers.getCacheKey(this.cells, key) : this.copy.valueAt(key);
+  valueAt(component: number): unknown {
+    return this.layers.getCacheKey(this.cells, component);
+  }
+
+  private get localState(): InternedValue {
+    return this.cells[this.local] as InternedValue;
   }
 
   /** Like `getStep`, but returns undefined instead of running a reducer. */
   findCachedStep(move: InternedEvent, cells: WalkCells): WalkStep | null | undefined {
-    this.copy.original = cells[this.local] as InternedValue;
     this.cells = cells;
     return this.trees.get(move)?.find(this);
   }
@@ -121,15 +118,13 @@ export class ReactionCache implements ReadTreeSource<WorkingCopyKey | number> {
     if (known !== undefined) return known;
     // Ambient calls are those of `Math.random` and `Date.now`. A step that makes one is sampled separately.
     const ambientCallsBefore = getAmbientCallCount();
-    copy.reset();
+    copy.reset(this.localState);
     let step = this.computeInPlace(move);
-    if (step === undefined) {
-      // The system does not tell which fields the reducer reads, so the step is memoised on the whole state.
-      copy.readAll();
-      step = this.computeBySystem(move, cells);
-    }
+    if (step === undefined) step = this.computeBySystem(move, cells);
     if (this.passesAudit(move, cells, step, getAmbientCallCount() > ambientCallsBefore)) {
-      getOrCompute(trees, move, () => new ReadTree()).add(this.listReads(), step, this.tables);
+      const reads: unknown[] = [];
+      for (const component of this.keys) reads.push(component, this.valueAt(component));
+      getOrCompute(trees, move, () => new ReadTree()).add(reads, step, this.tables);
       return step;
     }
     // The audit has computed another step. The first time, the working copy may be to blame, so discard the memoised
@@ -143,17 +138,10 @@ export class ReactionCache implements ReadTreeSource<WorkingCopyKey | number> {
     return this.getOrComputeStep(move, cells);
   }
 
-  /** Returns each key on which the last step depends, followed by its value. */
-  private listReads(): readonly unknown[] {
-    const { layers, copy } = this;
-    if (layers.keys.length === 0) return copy.reads;
-    return layers.keys.flatMap((component) => [component, this.valueAt(component)]).concat(copy.reads);
-  }
-
   /** Runs the reducer on the working copy. Returns null if it does nothing, or undefined if the system must do it. */
   private computeInPlace(move: InternedEvent): WalkStep | null | undefined {
     const { copy, tables } = this;
-    if (this.inPlace === undefined || !this.worksInPlace || copy.original.kind !== RECORD) return undefined;
+    if (this.inPlace === undefined || !this.worksInPlace || this.localState.kind !== RECORD) return undefined;
     tables.reactions++;
     // The interner sets this if it merges equal members of a Set or keys of a Map. `computeEdit` checks it.
     tables.interner.hasMerged = false;
@@ -183,7 +171,8 @@ export class ReactionCache implements ReadTreeSource<WorkingCopyKey | number> {
     try {
       const edits = this.copy.collectEdits();
       if (interner.hasMerged || this.leavesUnsynced(edits)) return undefined;
-      return edits.names.length === 0 ? NOTHING : [new EditChange(this.local, interner, edits)];
+      if (edits.names.length === 0) return NOTHING;
+      return [new WriteChange(this.local, interner.replaceFields(this.localState, edits.names, edits.parts))];
     } catch {
       return undefined;
     }
@@ -245,7 +234,7 @@ export class ReactionCache implements ReadTreeSource<WorkingCopyKey | number> {
    * budget is left, so the inbox has only the move's message, and the budget is 1.
    */
   private buildInputValues(move: InternedEvent): Value[] {
-    const { value } = this.copy.original;
+    const { value } = this.localState;
     const baseValues: Value[] = [value];
     if (this.inboxOrBudget !== undefined) baseValues.push(isDelivery(move.event) ? [move.envelope] : 1);
     return [...baseValues, ...this.layers.layerComponents.map((component) => this.cells[component]!.value)];
@@ -281,14 +270,14 @@ export class ReactionCache implements ReadTreeSource<WorkingCopyKey | number> {
 
   /**
    * Returns false if the step is sampled and the audit computes a different one. Steps that differ in their numbers of
-   * reads and changes come from different paths through the reducer, and each path is sampled.
+   * touched fields and of changes come from different paths through the reducer, and each path is sampled.
    */
   private passesAudit(move: InternedEvent, cells: WalkCells, step: WalkStep | null, hasAmbientCall: boolean): boolean {
     const { audit, moves } = this.tables;
     // A step that chooses audits its outcomes as it computes them.
     if (audit === undefined || step instanceof ChoosingStep) return true;
     const changeCount = step === null ? null : Math.min(step.changes.length, MANY_CHANGES);
-    const kind = `${move.eventType} ${this.copy.reads.length} ${changeCount} ${hasAmbientCall}`;
+    const kind = `${move.eventType} ${this.copy.touched.size} ${changeCount} ${hasAmbientCall}`;
     // After one difference, every step is audited. Otherwise an impure reducer would pass at the second attempt.
     if (this.worksInPlace && !audit.shouldSample(kind)) return true;
     const audited = this.toStep(

@@ -1,7 +1,7 @@
 /**
  * The states and steps of random runs (walk.ts). A state is an array of *cells*, one for each component, such as a
- * node's state, its inbox or a fault budget. A step is a list of changes to cells, such as "set these fields" or "add
- * this message". Since a step does not contain the next state, one memoised step can be applied to many states.
+ * node's state, its inbox or a fault budget. A step is a list of changes to cells, such as "set this cell" or "add this
+ * message". Since a step does not contain the next state, one memoised step can be applied to many states.
  */
 import { combineHash } from "../../base/hash.ts";
 import type { Effect, Update } from "../../modelling/define/system.ts";
@@ -13,7 +13,6 @@ import { WalkMailbox } from "./mailbox.ts";
 import type { Random } from "./random.ts";
 import type { CacheUsage } from "./read-tree.ts";
 import { areSame, type ValueInterner } from "./value-interner.ts";
-import type { FieldEdits } from "./working-copy.ts";
 
 /** The value of one component. */
 export type WalkCell = InternedValue | WalkMailbox;
@@ -103,29 +102,6 @@ export class WriteChange implements CellChange {
 
   applyTo(): WalkCell {
     return this.cell;
-  }
-}
-
-/** Replaces some fields of a local state. */
-export class EditChange implements CellChange {
-  readonly component: number;
-  private readonly interner: ValueInterner;
-  private readonly edits: FieldEdits;
-  /** The latest input of `applyTo` and its result. They form a cache of one entry. */
-  private lastBefore: WalkCell | undefined;
-  private lastAfter: WalkCell | undefined;
-
-  constructor(component: number, interner: ValueInterner, edits: FieldEdits) {
-    this.component = component;
-    this.interner = interner;
-    this.edits = edits;
-  }
-
-  applyTo(local: WalkCell): WalkCell {
-    if (local !== this.lastBefore)
-      this.lastAfter = this.interner.replaceFields(local as InternedValue, this.edits.names, this.edits.parts);
-    this.lastBefore = local;
-    return this.lastAfter!;
   }
 }
 

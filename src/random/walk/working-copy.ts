@@ -1,8 +1,6 @@
 /**
  * A mutable copy of a node's state, on which random runs call reducers (reactions.ts). It is a proxy that copies each
- * field when the reducer first touches it, and records that read. The step then depends on those fields alone, and is
- * memoised on them. Most obsolete messages are rejected after one or two fields, and so cost only a look-up in any
- * local state.
+ * field when the reducer first touches it, so that the other fields need neither copying nor interning.
  */
 
 import { PRINTED } from "../../modelling/define/display.ts";
@@ -10,12 +8,7 @@ import type { MutableState } from "../../modelling/define/in-place-types.ts";
 import { watchBytes } from "../../modelling/values/purity/private-bytes.ts";
 import type { Value } from "../../modelling/values/value.ts";
 import { type InternedValue, toMutableCopy } from "./interned-value.ts";
-import type { ReadTreeSource } from "./read-tree.ts";
 import type { ValueInterner } from "./value-interner.ts";
-
-/** The key under which a step depends on the whole state. */
-export const WHOLE_STATE = Symbol("the whole state");
-export type WorkingCopyKey = string | typeof WHOLE_STATE;
 
 /** The fields that a reducer has changed. An undefined part stands for a deleted field. */
 export interface FieldEdits {
@@ -26,16 +19,16 @@ export interface FieldEdits {
 const NO_EDITS: FieldEdits = { names: [], parts: [] };
 
 /**
- * One copy serves many steps. For each, the owner sets `original`, calls `reset`, runs the reducer on `self`, and then
- * takes the results from `reads` and `collectEdits`.
+ * One copy serves many steps. For each, the owner calls `reset`, runs the reducer on `self`, and then takes the results
+ * from `collectEdits`.
  */
-export class WorkingCopy implements MutableState, ReadTreeSource<WorkingCopyKey> {
+export class WorkingCopy implements MutableState {
   /** The object to pass to the reducer. */
   readonly self: object;
-  /** Each field that the reducer has touched, followed by its original interned value. */
-  reads: unknown[] = [];
+  /** The fields that the reducer or its guard has touched. */
+  readonly touched = new Set<string>();
   /** The state that is read. */
-  original!: InternedValue;
+  private original!: InternedValue;
   /** The number of calls of `sync()`, and the changes before the last of them. */
   syncs = 0;
   synced = NO_EDITS;
@@ -79,10 +72,6 @@ export class WorkingCopy implements MutableState, ReadTreeSource<WorkingCopyKey>
     );
   }
 
-  valueAt(field: WorkingCopyKey): InternedValue | undefined {
-    return field === WHOLE_STATE ? this.original : this.original.field(field);
-  }
-
   /** Calls a guard, during which `self` is read-only and its fields are not copied. */
   guard<Result>(call: () => Result): Result {
     this.isReadOnly = true;
@@ -110,9 +99,10 @@ export class WorkingCopy implements MutableState, ReadTreeSource<WorkingCopyKey>
   /** Returns an immutable copy of a message or a recorded event. */
   readonly keep = <Kept>(value: Kept): Kept => this.interner.intern(value).value as Kept;
 
-  /** Discards all changes. */
-  reset(): void {
-    this.reads = [];
+  /** Discards all changes, and becomes a copy of another state. */
+  reset(original: InternedValue): void {
+    this.original = original;
+    this.touched.clear();
     this.copies.clear();
     this.syncs = 0;
     this.synced = NO_EDITS;
@@ -132,17 +122,12 @@ export class WorkingCopy implements MutableState, ReadTreeSource<WorkingCopyKey>
     return { names, parts };
   }
 
-  /** Makes the step depend on the whole state. */
-  readAll(): void {
-    if (!this.reads.includes(WHOLE_STATE)) this.reads.push(WHOLE_STATE, this.original);
-  }
-
   /** Returns the reducer's copy of a field, and records the read. A guard gets the frozen value instead. */
   private touch(name: string): Value {
     const known = this.copies.get(name);
     if (known !== undefined || this.copies.has(name)) return known;
     const part = this.original.field(name);
-    if (!this.reads.includes(name)) this.reads.push(name, part);
+    this.touched.add(name);
     if (this.isReadOnly) return watchBytes(part?.value);
     const copy = part === undefined ? undefined : toMutableCopy(part);
     this.copies.set(name, copy);
@@ -150,7 +135,6 @@ export class WorkingCopy implements MutableState, ReadTreeSource<WorkingCopyKey>
   }
 
   private listFieldNames(): string[] {
-    this.readAll();
     const all = new Set([...this.original.shape!.names, ...this.copies.keys()]);
     return [...all].filter((name) => this.touch(name) !== undefined);
   }
