@@ -115,7 +115,6 @@ export { attachChoices } from "../src/modelling/actors/environment.ts";
 /** @internal */
 export { canAffectNode, type FaultBudget } from "../src/modelling/actors/faults.ts";
 /** @internal */
-export { markNoExternalEvents } from "../src/modelling/actors/layer.ts";
 /** @internal */
 export {
   collectResponses,

@@ -1,6 +1,4 @@
-/**
- * Decides which *remedies* apply to a model: the options (`reduce` and `external`) that may let a long search finish.
- */
+/** Decides whether the option `reduce` applies to a model, and so is a *remedy* that may let a long search finish. */
 
 import { isEnding, isLiveness } from "../modelling/define/property.ts";
 import type { System } from "../modelling/define/system.ts";
@@ -10,28 +8,15 @@ import { findTranspositions } from "../search/engine/reduce/transpositions.ts";
 import type { CheckOptions, Engine } from "./options.ts";
 
 /** Returns the options that a search could be given in addition to its own. */
-export function listRemedies<State>(
-  part: ReductionInput<State>,
-  { reduce }: CheckOptions,
-  isConfined: boolean,
-): Remedy[] {
-  const { system } = part;
-  const remedies: Remedy[] = [];
-  if (!reduce && findReasonNotToReduce(part, undefined) === undefined && hasSomethingToReduce(system, isConfined))
-    remedies.push("reduce");
-  // Without messages, every step is an external event, so a limit on them would only be one on the depth.
-  const hasMessages = system.components.some(({ inboxOf }) => inboxOf !== undefined);
-  const hasSafety = part.properties.some(({ kind }) => kind === "always" || kind === "step");
-  if (!isConfined && hasMessages && hasSafety) remedies.push("external");
-  return remedies;
+export function listRemedies<State>(part: ReductionInput<State>, { reduce }: CheckOptions): Remedy[] {
+  const isReducible = findReasonNotToReduce(part, undefined) === undefined && hasSomethingToReduce(part.system);
+  return !reduce && isReducible ? ["reduce"] : [];
 }
 
-/**
- * Returns whether `reduce` could drop messages or use symmetry. A search with `near` or `external` uses no symmetry.
- */
-function hasSomethingToReduce(system: System<unknown>, isConfined: boolean): boolean {
+/** Returns whether `reduce` could drop messages or use symmetry. */
+function hasSomethingToReduce(system: System<unknown>): boolean {
   const mayDropMessages = system.components.some(({ inboxOf, isOrdered }) => inboxOf !== undefined && !isOrdered);
-  return mayDropMessages || (!isConfined && findTranspositions(system).permutations > 1);
+  return mayDropMessages || findTranspositions(system).permutations > 1;
 }
 
 /** Returns the reason, if any, why reduction cannot be used, such as a property that depends on runs it might omit. */

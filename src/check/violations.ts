@@ -4,16 +4,13 @@
  * violation is then announced to `onViolation`. The costly passes of the shrinker run only if they can still make a
  * difference.
  *
- * A violation is *accepted* once it counts towards the result. A model *draws* parameters if its random runs choose
- * values for them, and an *instance* is the model with one set of those values.
+ * A violation is *accepted* once it counts towards the result.
  */
 
-import { pickParameterFields } from "../modelling/define/instances.ts";
 import { type Checkable, requireProperty } from "../modelling/define/model.ts";
 import { attachTrace, ModelError, ThrownAfter } from "../modelling/trace/exception.ts";
 import { WorkAllowance } from "../random/shrink/allowance.ts";
 import { shrinkException } from "../random/shrink/exception.ts";
-import { shrinkWithParameters } from "../random/shrink/parameter-shrinker.ts";
 import {
   DEFAULT_SHRINK_WORK,
   type Failure,
@@ -180,39 +177,6 @@ export async function attachShortTrace<State>(
 ): Promise<unknown> {
   const error = attachTrace(model, thrown);
   if (!(error instanceof ModelError && thrown instanceof ThrownAfter && thrown.mayHaveDetours)) return error;
-  return await shrinkException(model, error, { ...FULL_EFFORT, ...getShrinkLimits(context) });
-}
-
-/** Confirms and shrinks a failure in an instance of a model with draws. The result has its own parameters. */
-export async function shrinkInDraws(
-  model: Checkable,
-  instance: Checkable,
-  { property, schedule, loop }: NamedRunFailure,
-  context: CheckContext,
-): Promise<Counterexample> {
-  const events = { ...resolveSchedule(instance.system.fresh(), schedule), loop };
-  const found = {
-    ...reproduceViolation(instance.system.fresh(), requireProperty(instance, property), events),
-    ...pickParameterFields(instance),
-  };
-  const shrunk = await shrinkWithParameters(
-    model,
-    found,
-    { ...FULL_EFFORT, ...getShrinkLimits(context) },
-    ignore,
-  ).catch(ignore);
-  return shrunk === undefined ? found : toCounterexample(shrunk);
-}
-
-/** Like `attachShortTrace`, for an exception in a random run of an instance of a model with draws. */
-export async function attachShortTraceInDraws(
-  model: Checkable,
-  instance: Checkable,
-  thrown: unknown,
-  context: CheckContext,
-) {
-  const error = attachTrace(instance, thrown);
-  if (!(error instanceof ModelError)) return error;
   return await shrinkException(model, error, { ...FULL_EFFORT, ...getShrinkLimits(context) });
 }
 

@@ -1,6 +1,6 @@
 /**
- * `synod replay`: runs a saved trace on the current code of its model, and reports whether it still fails. Use `--set`
- * to see whether a different parameter value avoids the failure.
+ * `synod replay`: runs a saved trace on the current code of its model, and reports whether it still violates its own
+ * property or any safety property. Use `--set` to see whether a different parameter value avoids the failure.
  *
  * `synod explain`, `shrink` and `explore` share the helpers here, above all `loadTraceWithModel`, at the end of the
  * file.
@@ -8,17 +8,17 @@
 
 import { resolve } from "node:path";
 import { formatWithOptions } from "../base/shell.ts";
-import { SynodError } from "../errors.ts";
+import { SynodError, summariseError } from "../errors.ts";
 import { formatSetFlags } from "../job/job-item.ts";
 import { SAVED_FOLDER } from "../job/saved/folders.ts";
 import { isDeparture } from "../job/saved/load.ts";
 import { findMissingInSystem } from "../job/saved/renamed.ts";
+import { findRemainingViolation } from "../job/saved/replay.ts";
 import { resolveProperty } from "../job/saved/same-named.ts";
 import { listOpenWarnings } from "../modelling/define/deferred-reports.ts";
 import { getCutOffReason } from "../modelling/define/fault-free-tally.ts";
 import { pickParameterFields } from "../modelling/define/instances.ts";
 import type { Checkable } from "../modelling/define/model.ts";
-import { isEvaluable } from "../modelling/define/property.ts";
 import { ignoreCutOffs } from "../modelling/define/undecided.ts";
 import { divertConsole } from "../modelling/trace/console-output.ts";
 import {
@@ -31,9 +31,12 @@ import {
 import { recordExecutions, type StepExecution } from "../modelling/trace/executions.ts";
 import type { ReplayedStep } from "../modelling/trace/replay.ts";
 import type { EventSequence } from "../modelling/trace/replay-to-violation.ts";
-import { readTrace, type Trace } from "../modelling/trace/trace-file.ts";
+import { readTrace, type Trace, toSavedSteps } from "../modelling/trace/trace-file.ts";
+import { needsSearch } from "../random/simulate/results/inventory.ts";
+import { matchTrace } from "../random/walk/trace-matcher.ts";
 import { explainException, explainFailure } from "../report/explanation.ts";
 import { formatReplayJson } from "../report/json.ts";
+import { describeMatch } from "../report/near.ts";
 import {
   type FixConfirmation,
   type ReplayedTraceView,
@@ -59,8 +62,8 @@ import type { FailedRun } from "./shared/revision/covered-run.ts";
 
 export async function replayCommand(terminal: Terminal, givenOptions: CommandOptions): Promise<number> {
   const options = defaultToLatestFailure(terminal, givenOptions);
-  const loaded = await loadTraceWithModel("replay", terminal.folder, options);
-  printRemark(loaded, terminal);
+  const saved = await loadTraceWithModel("replay", terminal.folder, options);
+  printRemark(saved, terminal);
   // Checking and explaining a run calls each handler many times, which would repeat its `console.log` output. So that
   // output is discarded. If there was any, `executeSteps` runs each step once more to collect it.
   let hasPrinted = false;
@@ -68,7 +71,7 @@ export async function replayCommand(terminal: Terminal, givenOptions: CommandOpt
     hasPrinted = true;
   });
   try {
-    const outcome = tryReplay(loaded, options);
+    const { loaded, outcome, notes } = replayForAnyViolation(saved, options);
     const { system, acceptWarnings } = loaded.whole;
     for (const each of listOpenWarnings(system.deferred, acceptWarnings))
       terminal.stderr.write(`warning: ${toPrintable(each, 1000)}\n`);
@@ -79,7 +82,7 @@ export async function replayCommand(terminal: Terminal, givenOptions: CommandOpt
     // A text report of a run shows the output under each step, which leaves only that of the initial state.
     const showsSteps = options.isText && ("run" in outcome || outcome.thrown instanceof ModelError);
     printOutput(showsSteps ? executions.slice(0, 1) : executions, terminal);
-    if ("run" in outcome) return await reportRun(outcome, executions, loaded, terminal, options);
+    if ("run" in outcome) return await reportRun({ ...outcome, notes }, executions, loaded, terminal, options);
     const { thrown } = outcome;
     if (showsSteps && thrown instanceof ModelError) {
       // The model's code has thrown. `main` prints such an error together with its run.
@@ -103,6 +106,40 @@ function tryReplay({ whole, subject, trace }: TraceWithModel, { limits }: Comman
     return { thrown };
   }
 }
+
+/**
+ * Replays a trace. If it does not violate its own property but another, or does so only once it is matched with the
+ * changed model, `loaded` has that run and property, and `notes` says so.
+ */
+function replayForAnyViolation(saved: TraceWithModel, options: CommandOptions) {
+  const { whole, trace } = saved;
+  const exact = tryReplay(saved, options);
+  const asSaved = { loaded: saved, outcome: exact, notes: [] };
+  if ("run" in exact ? exact.evidence !== undefined : !isImpossibleStep(exact.thrown)) return asSaved;
+  try {
+    const failure = findRemainingViolation(whole, saved, false);
+    if (failure === undefined) return asSaved;
+    const { property, initial, steps, loop } = failure;
+    const failing: Trace = { ...trace, property, verdict: "violated", initial, steps: toSavedSteps(steps), loop };
+    const loaded = { ...saved, trace: failing, subject: resolveTraceSubject(whole, failing) };
+    const notes = compact(
+      "thrown" in exact &&
+        `${summariseError(exact.thrown)}, so the run was adapted: ${describeMatch(computeMatch(saved))}`,
+      property !== trace.property && !trace.wasFine && `the trace was saved for ${trace.property}`,
+    );
+    return { loaded, outcome: tryReplay(loaded, options), notes };
+  } catch (thrown) {
+    return { ...asSaved, outcome: { thrown } };
+  }
+}
+
+const isImpossibleStep = (thrown: unknown): thrown is SynodError =>
+  thrown instanceof SynodError && thrown.kind === "stepNotEnabled";
+
+const computeMatch = ({ whole, trace }: TraceWithModel) => ({
+  steps: trace.steps.length,
+  matched: matchTrace(whole.system, trace).steps.length,
+});
 
 /** Executes each step once more, to record its calls and its console output. Entry 0 is the initial state. */
 function executeSteps({ whole, trace }: TraceWithModel, outcome: ReplayCommandOutcome): StepExecution[] {
@@ -134,7 +171,7 @@ function printOutput(executions: readonly StepExecution[], { stderr }: Terminal)
 }
 
 async function reportRun(
-  reevaluated: ReevaluatedTrace,
+  { notes, ...reevaluated }: ReevaluatedTrace & Pick<ReplayedTraceView, "notes">,
   executions: readonly StepExecution[],
   loaded: TraceWithModel,
   terminal: Terminal,
@@ -151,7 +188,7 @@ async function reportRun(
       loaded,
       toFailedRun(loaded, reevaluated),
     );
-    const shown = attachOutput(explained, executions);
+    const shown = { ...attachOutput(explained, executions), notes };
     const confirmation = buildConfirmation(loaded, terminal, options);
     terminal.stdout.write(`${renderReplay(shown, createLayout(terminal, options), confirmation)}\n`);
   } else terminal.stdout.write(formatReplayJson("replay", exitCode, replayed, terminal.folder));
@@ -159,7 +196,7 @@ async function reportRun(
 }
 
 /**
- * Returns the commands that would confirm a fix: the check itself and, if needed, a search of similar runs with
+ * Returns the commands that would confirm a fix: the check itself and, if needed, random runs with
  * `--near`. Returns undefined for a trace that never failed.
  */
 function buildConfirmation(
@@ -170,7 +207,7 @@ function buildConfirmation(
   const { path, model, trace, subject } = loaded;
   if (trace.wasFine) return undefined;
   const near = formatNearCommand(terminal.formatInvocation("check"), path, loaded, formatSetFlags(options.set));
-  const needsNear = isEvaluable(subject.property) && !isSearchedCompletely(model, trace);
+  const needsNear = !needsSearch(subject.property) && !isSearchedCompletely(model, trace);
   return { again: formatRecheckCommand(loaded, terminal, options), near: needsNear ? near : undefined };
 }
 
@@ -187,18 +224,16 @@ function reportUnfinished(
   const { whole, trace } = loaded;
   if (options.isText) showIfUndecided(thrown, loaded, terminal, options);
   const confirmation = buildConfirmation(loaded, terminal, options);
-  if (!(thrown instanceof SynodError) || thrown.kind !== "stepNotEnabled" || confirmation === undefined) throw thrown;
+  if (!isImpossibleStep(thrown) || confirmation === undefined) throw thrown;
   if (options.isText) {
-    const missing = findMissingInSystem(whole.system, trace);
-    terminal.stdout.write(
-      `${renderImpossibleRun({ trace, thrown, missing }, createLayout(terminal, options), confirmation)}\n`,
-    );
+    const run = { trace, thrown, match: computeMatch(loaded), missing: findMissingInSystem(whole.system, trace) };
+    terminal.stdout.write(`${renderImpossibleRun(run, createLayout(terminal, options), confirmation)}\n`);
     return EXIT.error;
   }
   const { again, near } = confirmation;
   const hint = compact(
     `If a fix is the reason, check again with \`${again}\`.`,
-    near && `Then search similar runs with \`${near}\`.`,
+    near && `Then try similar runs with \`${near}\`.`,
     thrown.hint,
   ).join(" ");
   throw new SynodError(thrown.kind, thrown.message, { hint });

@@ -1,156 +1,138 @@
 /**
- * Searches for the bug of one trace, after a fix that may only have moved it. The user asks for that with `--near`. A
- * check also does it for each *saved failure* (a trace kept as a regression test) that is *uncovered*: it no longer
- * fails, but no complete search shows that its bug is gone.
- *
- * A search *near* a trace keeps its timeouts, actions and faults, and adds up to N others at *level* N
- * (check/confined/). It is limited by *work*, a reproducible estimate of time.
+ * Looks for the bugs of *saved failures* (traces kept as regression tests) that no longer fail, since a fix may only
+ * have moved them. Each one that no finished search covers gets about a second of random runs near its trace.
  */
 import { performance } from "node:perf_hooks";
 import { recordCurrentModel } from "../base/thread-status.ts";
 import { tryOrUndefined } from "../base/try-or-undefined.ts";
 import { SearchAllowance } from "../check/allowance.ts";
 import { checkWithin } from "../check/check.ts";
-import { addOtherDraws, createScope, requireDecided, resolveScope, type SearchScope } from "../check/confined/scope.ts";
+import { NEAR_WORK, type NearSubject, runNearTrace } from "../check/near.ts";
 import type { CheckOptions } from "../check/options.ts";
+import { pickParameterFields } from "../modelling/define/instances.ts";
 import type { Checkable } from "../modelling/define/model.ts";
-import { isCheckableOnPrefix } from "../modelling/define/property.ts";
+import { ModelError } from "../modelling/trace/exception.ts";
 import type { Trace } from "../modelling/trace/trace-file.ts";
-import { hasLostTrace, isSafety } from "../search/analysis/conclusion.ts";
+import { WorkAllowance } from "../random/shrink/allowance.ts";
+import { shrinkException } from "../random/shrink/exception.ts";
+import { shrinkWithParameters } from "../random/shrink/parameter-shrinker.ts";
+import { DEFAULT_SHRINK_WORK, toCounterexample } from "../random/shrink/shrink.ts";
+import { needsSearch } from "../random/simulate/results/inventory.ts";
+import { countRunsMade } from "../random/simulate/results/result.ts";
+import { isUndecidable } from "../random/simulate/simulate.ts";
 import { knowsViolationWithoutTrace } from "../search/analysis/findings.ts";
-import type { CheckResult } from "../search/analysis/result.ts";
+import type { Counterexample } from "../search/analysis/result.ts";
 import { SECOND } from "../search/engine/costs.ts";
 import type { JobItem } from "./job-item.ts";
 import { narrowModel } from "./only-properties.ts";
-import type { JobOptions } from "./options.ts";
+import { listFailures } from "./result/failures.ts";
 import { settleBySearch } from "./saved/coverage.ts";
 import type { SavedFailure } from "./saved/load.ts";
-import type { NearSearchSummary, ReplayOutcome } from "./saved/outcome.ts";
+import type { ReplayOutcome, StillFailing } from "./saved/outcome.ts";
 
-/** Resolves `--near` and `--external`. Throws SYN002 and SYN006 if the search could not answer what is asked. */
-export function resolveRequestedScope(
-  options: JobOptions,
-  folder: string,
-  model: Checkable,
-  item: JobItem,
-): SearchScope | undefined {
-  const scope = resolveScope({ ...options, ...options.limits }, item.whole?.() ?? model, folder);
-  const named = model.properties.filter(({ name }) => options.properties.includes(name));
-  if (scope === undefined) return undefined;
-  requireDecided(named, options);
-  return addOtherDraws(scope, buildDrawingModel(item, options.properties));
-}
+/** The work of the search for a `possible` property, which random runs cannot check. */
+const SEARCH_WORK = 4 * SECOND;
 
-/** Builds the model that draws random parameters as the trace's configuration did, with the selected properties. */
-function buildDrawingModel({ buildDraws }: JobItem, properties: readonly string[]): Checkable | undefined {
-  const model = buildDraws?.();
-  return model && properties.length > 0 ? narrowModel(model, properties) : model;
-}
-
-/** The work for the bug of one saved failure, and for those of all saved failures of a configuration. */
-const WORK_PER_FAILURE = 4 * SECOND;
-const WORK_FOR_ALL_FAILURES = 20 * SECOND;
-
-interface SearchSubject {
-  readonly name: string;
+interface SavedFailureOwner extends Pick<JobItem, "name"> {
   readonly buildDraws?: JobItem["buildDraws"] | undefined;
   /** Builds the model in which a trace was replayed. */
   readonly buildFor: (trace: Trace) => Checkable;
 }
 
-interface SavedBugSearch {
-  /** The outcomes of the saved failures, updated by the searches. The one that led to `found` is left out. */
-  readonly gone: readonly ReplayOutcome[];
-  /** The first violation, and the saved failure that has led to it. */
-  readonly found?: { readonly result: CheckResult; readonly of: ReplayOutcome };
-}
-
 /**
- * Searches for the bugs of the `uncovered` saved failures, since a fix may only have moved them. These searches
- * together get the time limit once more, because the check itself may have used all of it.
+ * Returns the outcomes after looking for the bugs of the `uncovered` ones, up to the first violation. Together they get
+ * the time limit once more, because the check itself may have used all of it.
  */
-export async function searchForSavedBugs(
-  subject: SearchSubject,
+export async function lookForSavedBugs(
+  owner: SavedFailureOwner,
   outcomes: readonly ReplayOutcome[],
-  uncovered: readonly ReplayOutcome[],
   saved: readonly SavedFailure[],
   options: CheckOptions,
-): Promise<SavedBugSearch> {
-  const open = uncovered.flatMap((replayed) => {
+  uncovered = outcomes,
+): Promise<ReplayOutcome[]> {
+  const end = performance.now() / 1000 + (options.time ?? Number.POSITIVE_INFINITY);
+  const updated = [...outcomes];
+  for (const replayed of uncovered) {
     const failure = saved.find(({ path }) => path === replayed.path);
     // A run that was saved without a failure has no fix to confirm.
-    if (failure === undefined || failure.trace.wasFine) return [];
-    // The replay has found the name that the property has now.
-    return { replayed, failure: { ...failure, trace: { ...failure.trace, property: replayed.property } } };
-  });
-  const end = performance.now() / 1000 + (options.time ?? Number.POSITIVE_INFINITY);
-  const work = Math.min(WORK_PER_FAILURE, WORK_FOR_ALL_FAILURES / open.length);
-  let gone = outcomes;
-  // Renew the deadline of the watchdog that detects hangs.
-  if (open.length > 0) recordCurrentModel(subject.name, options.time);
-  for (const { replayed, failure } of open) {
-    if (options.signal?.aborted) break;
+    if (failure === undefined || failure.trace.wasFine || replayed.outcome === "fails" || options.signal?.aborted)
+      continue;
     const time = Math.max(0, end - performance.now() / 1000);
-    const searched = await searchForBug(subject, failure, replayed, { ...options, time }, work);
-    if (searched === undefined) continue;
-    const { result, outcome } = searched;
-    if (result.verdict === "violated" || knowsViolationWithoutTrace(result))
-      return { gone: gone.filter((each) => each !== replayed), found: { result, of: replayed } };
-    gone = gone.map((each) => (each === replayed ? outcome : each));
+    // Renew the deadline of the watchdog that detects hangs.
+    recordCurrentModel(owner.name, time);
+    // The replay has found the name that the property has now.
+    const trace = { ...failure.trace, property: replayed.property };
+    const outcome = await lookForBug(owner, { ...failure, trace }, replayed, { ...options, time });
+    updated[outcomes.indexOf(replayed)] = outcome;
+    if (outcome.outcome === "fails") break;
   }
-  return { gone };
+  return updated;
 }
 
-/**
- * Searches for the bug of one saved failure. A search near the trace decides only safety, so for any other property
- * this searches the whole model. Returns undefined if no search is possible.
- */
-async function searchForBug(
-  { buildFor, buildDraws }: SearchSubject,
+async function lookForBug(
+  { buildFor, buildDraws }: SavedFailureOwner,
   failure: SavedFailure,
   replayed: ReplayOutcome,
   options: CheckOptions,
-  work: number,
-): Promise<{ readonly result: CheckResult; readonly outcome: ReplayOutcome } | undefined> {
+): Promise<ReplayOutcome> {
   const { path, trace } = failure;
-  // The trace refers to a property, a node or something else that the model no longer defines.
-  const lacksSomething = replayed.outcome === "lost" && replayed.missing !== undefined;
-  // The replay has already reported a model that refuses the parameters.
-  const model = lacksSomething ? tryOrUndefined(() => buildFor(trace)) : buildFor(trace);
-  if (model === undefined) return undefined;
-  const property = model.properties.find(({ name }) => name === trace.property);
-  const allowance = new SearchAllowance(work);
-  if (trace.verdict === "step threw" || (property !== undefined && isCheckableOnPrefix(property))) {
-    // An exception or a safety violation: search near the trace. The first level and the higher ones share the work. If
-    // the trace had drawn parameters, other draws are tried too.
-    const levels = createScope({ ...trace, path }, undefined, { first: allowance, higher: allowance });
-    const result = await checkWithin(model, options, addOtherDraws(levels, buildDraws?.(), work / 2));
-    return {
-      result,
-      outcome: replayed.outcome === "fails" ? replayed : { ...replayed, near: summariseNearSearch(result) },
-    };
-  }
-  // A trace that names something which is gone needs an update, whatever a search finds.
-  if (property === undefined || lacksSomething) return undefined;
-  // Any other property: search the whole model, without its stages, for this property alone.
-  const { stages: _, ...unstaged } = narrowModel(model, [property.name]);
-  // Workers would load the model with all of its properties.
-  const { workers: __, ...withoutWorkers } = options;
-  const checkOptions = { ...withoutWorkers, until: [property.name], statistics: false };
-  const result = await checkWithin(unstaged, checkOptions, undefined, { allowance });
-  const [outcome = replayed] = settleBySearch(result, model, [replayed], [failure]);
-  return { result, outcome };
+  // Such a trace needs an update, whatever else is found. If the model refuses its parameters, the replay has said so.
+  const isStale = replayed.outcome === "lost" && (replayed.missing ?? replayed.undecided) !== undefined;
+  const model = isStale ? tryOrUndefined(() => buildFor(trace)) : buildFor(trace);
+  const property = model?.properties.find(({ name }) => name === trace.property);
+  if (model === undefined || (property === undefined && trace.verdict !== "step threw")) return replayed;
+  if (isUndecidable(model) || (property !== undefined && needsSearch(property)))
+    return isStale ? replayed : await searchForBug(model, failure, replayed, options);
+
+  const { found, result } = await findShrunkFailure({ model, drawing: buildDraws?.() }, trace, options);
+  if (found !== undefined) return toStillFailing(found, path);
+  if (isStale || result.near === undefined || result.inconclusive?.kind === "limit") return replayed;
+  const { steps, matched, fixedRuns = 0 } = result.near;
+  const near = { steps, matched, runs: fixedRuns + countRunsMade(result) };
+  return { path, property: replayed.property, outcome: "fixed", near };
 }
 
-/**
- * Summarises a search near a saved failure. It does not look for witnesses beyond its levels, so an unreached witness
- * counts only if the whole model was searched.
- */
-function summariseNearSearch({ external, properties, inconclusive }: CheckResult): NearSearchSummary {
-  const isVacuous = external !== undefined && hasLostTrace(external);
-  const isWholeModelVacuous = external?.isWhole && inconclusive?.kind === "vacuous";
-  // `external` is the outcome of a confined search, with the `level` that it has completed.
-  const hasHeld =
-    !isVacuous && !isWholeModelVacuous && properties.filter(isSafety).every(({ status }) => status === "held");
-  return { level: hasHeld ? (external?.level ?? null) : null, isVacuous };
+/** Makes the runs near a trace, and shrinks the violation or exception that they find. */
+async function findShrunkFailure(subject: NearSubject, trace: Trace, { time, maxMemory, signal }: CheckOptions) {
+  const limits = { ...(time !== undefined && { time }), ...(maxMemory !== undefined && { maxMemory }) };
+  const settings = { allowance: new WorkAllowance(DEFAULT_SHRINK_WORK), ...(signal && { signal }) };
+  const options = { ...limits, ...(signal && { signal }), work: NEAR_WORK.quick };
+  const result = await runNearTrace(subject, trace, options).catch(async (thrown: unknown) => {
+    throw thrown instanceof ModelError
+      ? await shrinkException(subject.drawing ?? subject.model, thrown, settings)
+      : thrown;
+  });
+  const [first] = result.verdict === "violated" ? listFailures(result) : [];
+  if (first === undefined) return { result };
+  const model = (result.draws && subject.drawing) || subject.model;
+  // The violation is established, so an error in the shrinker must not replace it.
+  const ignore = () => undefined;
+  const shrunk = await shrinkWithParameters(model, first.counterexample, settings, ignore).catch(ignore);
+  return {
+    result,
+    found: { ...pickParameterFields(result), ...(shrunk ? toCounterexample(shrunk) : first.counterexample) },
+  };
+}
+
+/** Searches the whole model, without its stages, for the property of a saved failure. */
+async function searchForBug(
+  model: Checkable,
+  failure: SavedFailure,
+  replayed: ReplayOutcome,
+  // Workers would load the model with all of its properties.
+  { workers: _, ...options }: CheckOptions,
+): Promise<ReplayOutcome> {
+  const { path, property } = replayed;
+  const { stages: __, ...unstaged } = narrowModel(model, [property]);
+  const allowance = new SearchAllowance(SEARCH_WORK);
+  const result = await checkWithin(unstaged, { ...options, statistics: false }, { allowance });
+  const [first] = listFailures(result);
+  if (first !== undefined) return toStillFailing({ ...pickParameterFields(result), ...first.counterexample }, path);
+  if (!knowsViolationWithoutTrace(result)) return settleBySearch(result, model, [replayed], [failure])[0] ?? replayed;
+  const reason = "a search for its bug has found a violation, but was stopped before it had a trace";
+  return { path, property, outcome: "lost", reason, undecided: reason };
+}
+
+function toStillFailing({ start, loop, ...run }: Counterexample, path: string): StillFailing {
+  return { ...run, start, loop, path, outcome: "fails", isFoundBySearch: true };
 }

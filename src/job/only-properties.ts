@@ -56,7 +56,7 @@ export function narrowJobItems(items: readonly JobItem[], names: readonly string
       const model = narrowModel(each.build(), names);
       return model.partOfJob === undefined ? model : { ...model, partOfJob: { ...model.partOfJob, irrelevant } };
     };
-    // `whole` builds the model with all properties, for replays.ts and near.ts, whose traces may violate any of them.
+    // `whole` builds the model with all properties, for the replays, whose traces may violate any of them.
     return { ...each, build, whole: each.build };
   });
 }

@@ -19,7 +19,6 @@ export interface JobOptions {
   /** Whether a simulation skips what a plain `synod check` searches, unless nothing would be left. */
   readonly unsearched?: boolean;
   readonly near?: string | undefined;
-  readonly external?: number | undefined;
   readonly limits: Partial<ResolvedLimits> & {
     readonly engine?: Engine;
     readonly runs?: number;

@@ -137,7 +137,7 @@ function planOwnReplay(
       ...item,
       replays: { ...replays, trace: renamedTrace },
       buildWith: (values) => ({ ...model(values), name }),
-      // The search around a drawn failure may go beyond the bounds of its trace.
+      // The runs near a drawn failure may go beyond the bounds of its trace.
       buildDraws() {
         const draws = buildDrawingModelForTrace(model, failure.trace, set);
         return draws && { ...draws, name };

@@ -1,8 +1,7 @@
 /**
  * Replays the *saved failures* (traces kept as regression tests) of one *job item*, which is a configuration or a
  * single saved failure. Each replay has an outcome: it still `fails`, is `fixed`, or is `lost` because its steps are no
- * longer possible. If it does not fail, and no complete search rules out its bug, a further search looks for that
- * (near.ts).
+ * longer possible. If it does not fail, and no complete search rules out its bug, random runs look for that (near.ts).
  *
  * A configuration *draws* parameters if its random runs choose values for them. A trace from such a run is replayed
  * with the values that it recorded.
@@ -14,14 +13,11 @@ import { SynodError, summariseError } from "../errors.ts";
 import { stripConfiguration } from "../modelling/define/configuration.ts";
 import { instantiateDraw, pickParameterFields } from "../modelling/define/instances.ts";
 import type { Checkable } from "../modelling/define/model.ts";
-import type { ParameterAssignment } from "../modelling/define/parameters.ts";
 import type { Trace } from "../modelling/trace/trace-file.ts";
-import type { CheckResult } from "../search/analysis/result.ts";
 import type { JobItem } from "./job-item.ts";
-import { searchForSavedBugs } from "./near.ts";
+import { lookForSavedBugs } from "./near.ts";
 import { narrowModel } from "./only-properties.ts";
 import type { JobOptions } from "./options.ts";
-import { listFailures } from "./result/failures.ts";
 import type { SearchOutcome } from "./result/outcome.ts";
 import type { SavedFailure } from "./saved/load.ts";
 import type { ReplayOutcome, Unreplayed } from "./saved/outcome.ts";
@@ -89,8 +85,8 @@ function describeRejectedParameters({ path, trace }: SavedFailure, thrown: unkno
 }
 
 /**
- * Searches for the bug of each saved failure, since random runs cannot rule it out. A violation that this finds becomes
- * the outcome of that saved failure.
+ * Looks for the bug of each saved failure, since the runs of a configuration cannot rule it out. A violation that this
+ * finds becomes the outcome of that saved failure.
  */
 export async function settleBesideRuns(
   item: JobItem,
@@ -105,42 +101,41 @@ export async function settleBesideRuns(
     const drawn = findEarlierDraw(item, model, trace)?.();
     return drawn === undefined ? instantiateDraw(model, trace.parameters) : selectProperties(drawn, options);
   }
-  const subject = { name: item.name, buildFor, buildDraws: () => model };
-  // The outcomes are passed twice, because after random runs all of them count as uncovered.
-  const { gone, found } = await searchForSavedBugs(subject, outcomes, outcomes, ownFailures, limits);
-  return found === undefined ? gone : [...gone, toFailure(found.result, found.of)];
+  const buildDraws = () => model.draws && model;
+  return await lookForSavedBugs({ name: item.name, buildFor, buildDraws }, outcomes, ownFailures, limits);
 }
 
 /** Checks a job item that consists of one saved failure. Throws a ModelError for an exception. */
 export async function checkSavedFailure(
-  { name, build, buildDraws }: JobItem,
+  item: JobItem,
   failure: ResolvedFailure | OwnerlessFailure,
   limits: CheckOptions,
 ): Promise<SearchAnswer> {
   const startedAt = performance.now();
-  function conclude(model: ParameterAssignment & Partial<Checkable>, replayed: ReplayOutcome): SearchAnswer {
-    const result = createReplayResult({ ...model, name }, replayed, (performance.now() - startedAt) / 1000);
-    return { result, gone: replayed.outcome === "fails" ? [] : [replayed] };
-  }
-  const { parameters } = failure.trace;
+  const { model = { parameters: failure.trace.parameters }, replayed } = await settleAlone(item, failure, limits);
+  const result = createReplayResult({ ...model, name: item.name }, replayed, (performance.now() - startedAt) / 1000);
+  return { result, gone: replayed.outcome === "fails" ? [] : [replayed] };
+}
+
+/** Returns the outcome of a saved failure that no configuration replays, and its model if that can be built. */
+async function settleAlone(
+  { name, build, buildDraws }: JobItem,
+  failure: ResolvedFailure | OwnerlessFailure,
+  limits: CheckOptions,
+): Promise<{ readonly replayed: ReplayOutcome; readonly model?: Checkable }> {
   // A failure that no model owns cannot be replayed, and already has its outcome.
-  if ("outcome" in failure) return conclude({ parameters }, failure.outcome);
+  if ("outcome" in failure) return { replayed: failure.outcome };
   let model: Checkable;
   try {
     model = build();
   } catch (thrown) {
     if (!(thrown instanceof SynodError) || thrown.kind !== "badParameter") throw thrown;
-    return conclude({ parameters }, { ...describeRejectedParameters(failure, thrown), hasNoModel: true });
+    return { replayed: { ...describeRejectedParameters(failure, thrown), hasNoModel: true } };
   }
-  const [replayed] = replayWithin(limits, () => replayMatching(model, [failure]));
-  if (replayed === undefined) return conclude(model, describeSkipped(failure, model));
-  if (replayed.outcome === "fails") return conclude(model, replayed);
-  // The trace no longer fails, and no search has covered it, so look for its bug.
-  const subject = { name, buildFor: build, buildDraws };
-  const { gone, found } = await searchForSavedBugs(subject, [replayed], [replayed], [failure], limits);
-  if (found !== undefined) return { result: found.result, gone: [] };
-  const [qualified = replayed] = qualifyOutcomes(gone, [failure]);
-  return conclude(model, qualified);
+  const outcomes = replayWithin(limits, () => replayMatching(model, [failure]));
+  const settled = await lookForSavedBugs({ name, buildFor: build, buildDraws }, outcomes, [failure], limits);
+  const [replayed = describeSkipped(failure, model)] = qualifyOutcomes(settled, [failure]);
+  return { model, replayed };
 }
 
 /**
@@ -163,24 +158,11 @@ export async function checkAttached({ alsoReplays = [] }: JobItem, limits: Check
   const outcomes: ReplayOutcome[] = [];
   for (const each of alsoReplays) {
     if (each.replays === undefined) continue;
-    const { result, gone } = await checkSavedFailure(each, each.replays, limits);
-    const of = { path: each.replays.path, property: each.replays.trace.property };
-    // `gone` has the outcome of a trace that no longer fails. A failure is only in the result.
-    if (result.asExpected || gone.length > 0) outcomes.push(...gone);
-    else outcomes.push(toFailure(result, of));
+    const { model, replayed } = await settleAlone(each, each.replays, limits);
+    if (replayed.outcome !== "fails") outcomes.push(replayed);
+    // A planted bug is meant to fail.
+    else if (model !== undefined && model.expect === undefined)
+      outcomes.push({ ...pickParameterFields(model), ...replayed });
   }
   return outcomes;
-}
-
-/** Returns the violation of a result as the outcome of the saved failure that has led to it. */
-function toFailure(result: CheckResult, { path, property }: Pick<ReplayOutcome, "path" | "property">): ReplayOutcome {
-  const [failure] = listFailures(result);
-  if (failure === undefined) {
-    const reason = "a search for its bug has found a violation, but was stopped before it had a trace";
-    return { path, property, outcome: "lost", reason, undecided: reason };
-  }
-  const { saved, start, loop, ...run } = failure.counterexample;
-  // A counterexample has `saved` if it is the replayed trace itself.
-  const origin = saved === undefined && { isFoundBySearch: true as const };
-  return { ...pickParameterFields(result), ...run, start, loop, path, outcome: "fails", ...origin };
 }

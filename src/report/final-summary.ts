@@ -5,7 +5,7 @@
 
 import { addSeparators, formatCount, formatSeconds, pluralise, sum } from "../base/numbers.ts";
 import { isSimulation } from "../job/result/outcome.ts";
-import { countRandomRuns, NO_LIVENESS, skipsLiveness } from "./external.ts";
+import { countRunsMade } from "../random/simulate/results/result.ts";
 import {
   compact,
   fitsIn,
@@ -30,7 +30,6 @@ import {
   listResults,
   PAST_TENSE,
 } from "./run.ts";
-import { countRunsMade } from "./shortcuts.ts";
 
 export interface FinalSummary extends Pick<CommandRun, "command" | "exitCode" | "seconds" | "outcomes"> {
   /** The number of configurations skipped because of an interruption. */
@@ -180,7 +179,7 @@ function formatCounts(summary: Pick<FinalSummary, "command" | "outcomes" | "left
   const { held, partial, sampled, caught, replayed, lost } = tallyOutcomes(outcomes);
   // `expected` names the property that a planted bug must violate.
   const passes = listResults(outcomes).filter(({ asExpected, expected }) => asExpected && expected === undefined);
-  const runs = sum(passes.map((each) => (isSimulation(each) ? countRunsMade(each) : countRandomRuns(each))));
+  const runs = sum(passes.filter(isSimulation).map(countRunsMade));
   const formatSearches = (many: number, kind: string) =>
     many > 0 && `${formatCount(many)} ${kind} search${many === 1 ? "" : "es"}`;
   const work = compact(
@@ -188,10 +187,9 @@ function formatCounts(summary: Pick<FinalSummary, "command" | "outcomes" | "left
     formatSearches(partial, "restricted"),
     runs > 0 && pluralise(runs, "random run"),
   );
-  const caveat = passes.some((each) => !isSimulation(each) && skipsLiveness(each)) ? ` (${NO_LIVENESS})` : "";
   const passed = isPass ? `no violation in ${work.join(" and ")}` : `${formatCount(held + partial + sampled)} passed`;
   return compact(
-    held + partial + sampled > 0 && passed + caveat,
+    held + partial + sampled > 0 && passed,
     caught > 0 && `${pluralise(caught, "planted bug")} caught`,
     replayed > 0 && `${pluralise(replayed, "saved trace")} no longer failing`,
     lost > 0 && `${pluralise(lost, "saved failure")} not replayed to the end`,

@@ -6,8 +6,6 @@
  *   condition). A model declares an action `idle` if no run needs to enable it.
  * - A property is undecided, because a bound of the model cuts runs off (`cut off`), or because the search covers only
  *   part of the state space (`unjudged`). A bound is a limit in the model that keeps its state space finite.
- *
- * External events are timeouts, faults and actions, which `--external` and `--near` limit (see external.ts).
  */
 
 import { getOrCompute } from "../base/memo.ts";
@@ -16,19 +14,11 @@ import { type ConfigurationResult, isSimulation } from "../job/result/outcome.ts
 import { hasDeferredWorkWarning } from "../modelling/define/accepted-warnings.ts";
 import { NEVER_WAITED } from "../modelling/define/fault-free-tally.ts";
 import { ROUND_LENGTH } from "../random/simulate/runner.ts";
-import { hasLostTrace } from "../search/analysis/conclusion.ts";
 import { type CheckResult, type CutOffRun, listSampled, type PropertyResult } from "../search/analysis/result.ts";
 import { ALWAYS_EMPTY } from "../search/analysis/unexercised.ts";
-import { explainLostTrace, explainStoppedTime } from "./external.ts";
 import { compact, toPrintable } from "./parts/layout.ts";
-import { getExternalResult, isLeftToMerge } from "./run.ts";
-import { describeCutShortSampling, explainSampling } from "./sampled.ts";
-
-/** Returns the limit on the external events, unless the verdict is that of the whole model. */
-export function findExternalLimit(result: ConfigurationResult) {
-  const external = getExternalResult(result);
-  return external?.isWhole ? undefined : external;
-}
+import { isLeftToMerge } from "./run.ts";
+import { describeCutShortSampling, WHY_SAMPLED } from "./sampled.ts";
 
 /** Says where a bound of the model has cut off the run that leaves a property undecided. */
 export function describeCutOff({ bounds, steps, ends, goalHolds }: CutOffRun): string {
@@ -83,13 +73,7 @@ function explainUndecided(result: ConfigurationResult, kind: keyof typeof UNDECI
       `the bound ${stops.join(" and ")} cuts off a step that has a deadline, which can stop time for all nodes; let the node give up instead, as with \`enabled\` on its timer, or accept this with time: { upTo: ${JSON.stringify(stops)} }`,
       600,
     );
-  const external = findExternalLimit(result);
-  if (external?.neverDue !== undefined) return explainStoppedTime(external);
-  if (!isSimulation(result) && listSampled(result).includes(name)) return explainSampling(result);
-  if (external !== undefined && result.expected !== undefined)
-    return "the expected violation may need more external events, so raise --external";
-  if (external !== undefined && kind === "unjudged")
-    return "this depends on how runs go on, so it requires all external events";
+  if (!isSimulation(result) && listSampled(result).includes(name)) return WHY_SAMPLED;
   const property = isSimulation(result) ? undefined : result.properties.find((each) => each.name === name);
   return property?.cutOff === undefined ? UNDECIDED_REASONS[kind] : formatCutOffAdvice(property);
 }
@@ -145,18 +129,12 @@ function explainDisabledActions(vacuous: VacuousInconclusive, result: Configurat
   return [...caution, { message: [...problems, advice].join("; "), code: formatIdleDeclaration(actions) }];
 }
 
-/** Advises a higher `--external`. Declaring such actions idle would be wrong, and would weaken every other check. */
-function explainTooFewEvents(actions: readonly string[]): InconclusiveReason[] {
-  const never = actions.length === 0 ? [] : [{ message: `never enabled: ${actions.join(", ")}` }];
-  return [...never, { message: "this may need more external events, so raise --external" }];
-}
-
 /** Explains each witness or property that makes a result vacuous, and then the actions that were never enabled. */
 function listVacuityReasons(vacuous: VacuousInconclusive, result: ConfigurationResult): InconclusiveReason[] {
   const { witnesses, actions } = vacuous;
   if (isLeftToMerge(result)) return [{ message: `this shard did not cover ${[...witnesses, ...actions].join(", ")}` }];
-  const external = findExternalLimit(result);
-  if (external !== undefined && hasLostTrace(external)) return [{ message: explainLostTrace(external) }];
+  const missing = isSimulation(result) && result.near?.missing;
+  if (missing) return [{ message: `the trace needs ${missing}, which the model lacks, so no fix is confirmed` }];
   // `witnesses` also names the properties that could not have failed.
   const explainVacuous = (name: string) => {
     if (result.properties.some((each) => each.name === name && each.isEmpty))
@@ -165,16 +143,14 @@ function listVacuityReasons(vacuous: VacuousInconclusive, result: ConfigurationR
     if (reason === NEVER_WAITED && down)
       return `${name} is vacuous: ${reason}, or too many nodes are recovering or needed`;
     if (reason !== undefined) return `${name} is vacuous: ${reason}`;
-    return isSimulation(result) || external?.near ? `no run reached ${name}` : `no state satisfies ${name}`;
+    return isSimulation(result) ? `no run reached ${name}` : `no state satisfies ${name}`;
   };
   // A long timer is never enabled in runs that end before it is due.
   const isCutShort = isSimulation(result) && result.cut > 0 && actions.length > 0;
   return [
     ...witnesses.map((name) => ({ property: name, message: explainVacuous(name) })),
     ...(isCutShort ? [{ message: "some runs were cut off, so try a higher --depth first" }] : []),
-    ...(external === undefined || external.near
-      ? explainDisabledActions(vacuous, result)
-      : explainTooFewEvents(actions)),
+    ...explainDisabledActions(vacuous, result),
   ];
 }
 
@@ -189,7 +165,7 @@ export function listInconclusiveReasons(result: ConfigurationResult): Inconclusi
       if (isSimulation(result)) return [{ message: `${LIMIT_MESSAGES[limit]}: not all runs were completed` }];
       const sampled = listSampled(result).map((name) => ({
         property: name,
-        message: describeCutShortSampling(result, name),
+        message: describeCutShortSampling(name),
       }));
       if (sampled.length > 0) return [{ message: LIMIT_MESSAGES[limit] }, ...sampled];
       const beyond = result.guided ? `, except by ${describeGuidedRuns(result)} with seed ${result.guided.seed}` : "";

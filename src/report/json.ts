@@ -14,7 +14,6 @@ import { type SimulatedProperty, summariseGoalTimes } from "../random/simulate/r
 import type { CheckResult, Counterexample, PropertyResult } from "../search/analysis/result.ts";
 import type { LedgerEntry, RunCounts } from "../verdict/ledger.ts";
 import { getTentativeWarnings } from "../verdict/vacuity.ts";
-import { describeExternalCoverage } from "./external.ts";
 import type { ReplayedTraceView } from "./parts/failure.ts";
 import type { AnyOutcome, CommandRun, Report, Setting } from "./run.ts";
 import {
@@ -59,9 +58,7 @@ export function formatJsonDocument(contents: object): string {
 }
 
 /** The fields that only a search or only a simulation has. */
-type EngineSpecificFields = Partial<
-  Pick<CheckResult, "stages" | "external"> & Pick<ReportedSimulation, "failures" | "coverage">
->;
+type EngineSpecificFields = Partial<Pick<CheckResult, "stages"> & Pick<ReportedSimulation, "failures" | "coverage">>;
 
 /** Result fields that the document omits or represents differently. */
 const OMITTED_FIELDS = [
@@ -88,7 +85,7 @@ function toResultJson(outcome: AnyOutcome): object {
   const gone = listGoneFailures(outcome);
   // Filter by key without reading the values, because source locations are computed by slow getters.
   const names = Object.keys(result).filter((name) => !OMITTED_FIELDS.includes(name)) as (keyof typeof result)[];
-  const { stages = [], failures, coverage, external }: EngineSpecificFields = result;
+  const { stages = [], failures, coverage }: EngineSpecificFields = result;
   const curve = coverage?.curve.map(({ runs, states }) => [runs, states]);
   // A figure that an engine does not measure is NaN, which JSON cannot represent.
   const copied = names.flatMap((name) => (Number.isNaN(result[name]) ? [] : [[name, result[name]]]));
@@ -114,7 +111,6 @@ function toResultJson(outcome: AnyOutcome): object {
       return { property, run, strategy, ...original, shrunk: shrunk && toShrunkJson(shrunk) };
     }),
     ...(coverage && { coverage: { ...coverage, curve } }),
-    ...(external && { external: { ...external, covered: describeExternalCoverage(external) || undefined } }),
     stages: stages.length > 0 ? stages : undefined,
     warnings: warnings.length > 0 ? warnings : undefined,
     savedFailures: gone.length > 0 ? gone.map(toReplayOutcomeJson) : undefined,
@@ -124,8 +120,9 @@ function toResultJson(outcome: AnyOutcome): object {
 
 /** Converts the result of replaying a saved failure, without the fields that only the verdict needs. */
 function toReplayOutcomeJson(replayed: ReplayOutcome): object {
-  const { path, property, outcome, reason, missing, undecided, near } = replayed as Omit<Unreplayed, "outcome"> &
-    ReplayOutcome;
+  const { path, property, outcome } = replayed;
+  const { reason, missing, undecided }: Partial<Unreplayed> = outcome === "lost" ? replayed : {};
+  const near = outcome === "fixed" ? replayed.near : undefined;
   return { path, property, outcome, reason, undecided, missing, near };
 }
 

@@ -15,6 +15,7 @@ import {
 } from "../job/result/outcome.ts";
 import { listLabelledWarnings } from "../modelling/define/accepted-warnings.ts";
 import type { EventSequence } from "../modelling/trace/replay-to-violation.ts";
+import { countRunsMade } from "../random/simulate/results/result.ts";
 import type { Counterexample } from "../search/analysis/result.ts";
 import { formatViolations } from "./explanation.ts";
 import { listInconclusiveReasons } from "./inconclusive.ts";
@@ -23,7 +24,6 @@ import { FILE_LAYOUT } from "./parts/layout.ts";
 import { formatRunLength, formatStart } from "./parts/trace-text.ts";
 import { formatStates, summariseResult } from "./result-summary.ts";
 import { type CommandRun, isCompleted, isInterrupted, isLeftToMerge } from "./run.ts";
-import { countRunsMade } from "./shortcuts.ts";
 import type { MermaidRun } from "./trace/mermaid.ts";
 
 export interface ReportedProblem {

@@ -5,7 +5,9 @@
 
 import { addSeparators, formatCount } from "../base/numbers.ts";
 import { type CompletedOutcome, type ConfigurationResult, isSimulation } from "../job/result/outcome.ts";
+import { countRunsMade } from "../random/simulate/results/result.ts";
 import { isFromDiagrams } from "../search/analysis/result.ts";
+import { describeNearRuns } from "./near.ts";
 import {
   compact,
   measureWidest,
@@ -18,10 +20,10 @@ import {
   wrapText,
 } from "./parts/layout.ts";
 import { formatBriefParameters, paintByMark } from "./parts/trace-text.ts";
-import { formatPassSuffix, summariseResult } from "./result-summary.ts";
+import { formatScopeSuffix, summariseResult } from "./result-summary.ts";
 import { CHECK_METHODS, getCheckMethod, getReplayedPath } from "./run.ts";
-import { countRunsMade, describeLostShortcuts } from "./shortcuts.ts";
-import { describeCutOffRuns, renderExternalCoverage, renderOpenWarnings } from "./text.ts";
+import { describeLostShortcuts } from "./shortcuts.ts";
+import { describeCutOffRuns, renderOpenWarnings } from "./text.ts";
 
 export type ResultRow = Pick<CompletedOutcome, "name" | "about" | "result">;
 
@@ -93,7 +95,7 @@ function describeRow({ result, about: [, description] = ["", ""] }: ResultRow): 
   const sentence = result.basis?.part?.hasSettings ? "" : description.split(/\.(?: (?=\p{Lu})|$)/u)[0];
   const scope = isSimulation(result)
     ? result.startsFrom && `from ${result.startsFrom}`
-    : formatPassSuffix(result).trim();
+    : formatScopeSuffix(result).trim();
   const parts = compact(
     sentence || formatBriefParameters(result),
     scope,
@@ -116,7 +118,7 @@ function renderRemarks(result: ConfigurationResult, layout: TextLayout): string[
   if (!result.asExpected) return [];
   const cutOffRuns = isSimulation(result) && result.verdict !== "violated" && describeCutOffRuns(result, layout);
   return [
-    ...renderExternalCoverage(result, layout),
+    ...wrapIndented(describeNearRuns(result), layout.width),
     ...wrapIndented(compact(cutOffRuns, ...describeLostShortcuts(result)), layout.width, layout.style.yellow),
     ...renderOpenWarnings(result, layout),
   ];

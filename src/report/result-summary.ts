@@ -4,7 +4,6 @@
  *
  * A witness is a `sometimes` condition, which some run must reach. A result is vacuous if it found no violation, but
  * missed a witness or never enabled an action. A bound is a limit of the model that keeps its state space finite.
- * External events are timeouts, faults and actions, which `--external` and `--near` limit (see external.ts).
  *
  * If a configuration has a planted bug, its result's `expected` names the property that must be violated. `asExpected`
  * means that this violation was found or, for any other configuration, that the check passed. `replayOf` is set if the
@@ -15,11 +14,11 @@ import { addSeparators, formatCount, pluralise } from "../base/numbers.ts";
 import { type FoundFailure, listFailures } from "../job/result/failures.ts";
 import { type ConfigurationResult, isSimulation } from "../job/result/outcome.ts";
 import {
+  countRunsMade,
   type SimulatedProperty,
   type SimulationResult,
   summariseGoalTimes,
 } from "../random/simulate/results/result.ts";
-import { isSafety } from "../search/analysis/conclusion.ts";
 import {
   type CheckResult,
   type Counterexample,
@@ -29,13 +28,12 @@ import {
 } from "../search/analysis/result.ts";
 import { ALWAYS_EMPTY } from "../search/analysis/unexercised.ts";
 import { UNEXERCISED } from "../verdict/ledger.ts";
-import { formatExternalScope, formatFurtherChecks } from "./external.ts";
-import { describeCutOff, findExternalLimit } from "./inconclusive.ts";
+import { describeCutOff } from "./inconclusive.ts";
+import { formatTraceName } from "./near.ts";
 import { compact, toPrintable } from "./parts/layout.ts";
 import { formatRunLength, type VerdictMark } from "./parts/trace-text.ts";
-import { findSearchOrigin, getExternalResult, getResultStatus, isLeftToMerge } from "./run.ts";
+import { findSearchOrigin, getResultStatus, isLeftToMerge } from "./run.ts";
 import { formatSampledRemark } from "./sampled.ts";
-import { countRunsMade } from "./shortcuts.ts";
 import { listUnexercised } from "./unchecked.ts";
 
 /** A property or a witness with its result. */
@@ -119,14 +117,12 @@ export function formatAssumptions(result: ConfigurationResult): string {
 /** Returns the suffix that limits a claim to the runs that were searched, such as ` from two-leaders-at-once`. */
 export function formatScopeSuffix(result: ConfigurationResult): string {
   const origin = findSearchOrigin(result);
-  const external = getExternalResult(result);
   const from = origin === undefined ? "" : ` from ${toPrintable(origin, 100)}`;
-  return external ? `${from} ${formatExternalScope(external)}` : from;
+  if (isSimulation(result) || result.external === undefined) return from;
+  const { trace, searched, level } = result.external;
+  const near = trace === undefined ? "" : ` besides those of ${toPrintable(trace, 200)}`;
+  return `${from} with at most ${formatCount(level ?? searched)} timeouts, actions and faults${near}`;
 }
-
-/** Returns the scope suffix of a pass, followed by what was checked outside that scope and what was not. */
-export const formatPassSuffix = (result: ConfigurationResult): string =>
-  `${formatScopeSuffix(result)}${isSimulation(result) ? "" : formatFurtherChecks(result)}`;
 
 function formatVerdict(result: ConfigurationResult, missing: string | undefined): string {
   const { asExpected, expected, inconclusive, verdict } = result;
@@ -136,7 +132,7 @@ function formatVerdict(result: ConfigurationResult, missing: string | undefined)
   // Nothing was searched in a replay, so a warning can only be about its trace.
   if (result.replayOf !== undefined && result.warnings.length > 0) return "no longer tests anything";
   if (asExpected && result.replayOf !== undefined) return verdict === "held" ? "no longer fails" : "cannot be replayed";
-  if (asExpected) return `held${formatPassSuffix(result)}`;
+  if (asExpected) return `held${formatScopeSuffix(result)}`;
   if (verdict === "inconclusive") return inconclusive?.kind === "vacuous" ? "vacuous" : "inconclusive";
   return missing ?? "violated";
 }
@@ -144,7 +140,8 @@ function formatVerdict(result: ConfigurationResult, missing: string | undefined)
 function formatSimulationVerdict(result: SimulationResult, expectedName: string, missing: string | undefined): string {
   const { inconclusive, verdict } = result;
   const start = result.startsFrom === undefined ? "" : ` from ${toPrintable(result.startsFrom, 100)}`;
-  const runs = `in ${pluralise(countRunsMade(result), "run")}${start}`;
+  const near = result.near === undefined ? "" : ` near ${formatTraceName(result.near)}`;
+  const runs = `in ${pluralise(countRunsMade(result), "run")}${start}${near}`;
   if (inconclusive === undefined) return verdict === "violated" ? "violated" : `no failure ${runs}`;
   if (inconclusive.kind === "missed") return `${missing} ${runs}`;
   if (inconclusive.kind === "vacuous") return `${isLeftToMerge(result) ? "" : "vacuous: "}no failure ${runs}`;
@@ -156,8 +153,7 @@ function formatSimulationVerdict(result: SimulationResult, expectedName: string,
 function describeMissingViolation(result: ConfigurationResult, failures: readonly FoundFailure[]): string | undefined {
   const { expected, inconclusive, verdict } = result;
   const isFound = failures.some(({ counterexample }) => counterexample.property === expected);
-  if (expected === undefined || isFound || inconclusive?.kind === "limit" || findExternalLimit(result))
-    return undefined;
+  if (expected === undefined || isFound || inconclusive?.kind === "limit") return undefined;
   const sentence = `${toPrintable(expected, 40)} was expected to be violated`;
   if (isSimulation(result)) return `${sentence}, but was not`;
   return verdict === "held" ? `held${formatScopeSuffix(result)}, but ${sentence}` : sentence;
@@ -192,7 +188,7 @@ function createSearchVerdict(property: PropertyResult, result: CheckResult): Pro
 
 /** Says how a property was violated, why it is undecided, or what limits its pass. */
 function formatSearchRemark(property: PropertyResult, result: CheckResult): string {
-  const { replayOf, external, inconclusive, bounds } = result;
+  const { replayOf, inconclusive, bounds } = result;
   const { kind, status, counterexample, cutOff, saysNothing } = property;
   if (cutOff !== undefined) return describeCutOff(cutOff);
   if (counterexample !== undefined) return `violated ${formatRunLength(counterexample)}`;
@@ -202,8 +198,6 @@ function formatSearchRemark(property: PropertyResult, result: CheckResult): stri
   if (replayOf !== undefined) return status === "held" ? "in the saved run" : "unknown";
   if (property.timeStoppedAt !== undefined) return "not violated before time stops";
   if (property.isSampled) return formatSampledRemark(result);
-  if (external !== undefined && !external.isWhole && !isSafety(property))
-    return "unknown: requires all external events";
   if (status !== "held")
     return ["possible", "eventually"].includes(kind) ? "unknown: requires the full state space" : "not violated so far";
   return formatPassCaveat(property, bounds);

@@ -79,9 +79,6 @@ export function findSearchOrigin(result: ConfigurationResult): string | undefine
   return isSimulation(result) ? undefined : (result.stages.at(-1)?.reach ?? result.startsFrom);
 }
 
-/** Returns how the external events of a search were limited, if they were. */
-export const getExternalResult = (result: ConfigurationResult) => (isSimulation(result) ? undefined : result.external);
-
 /** Returns the path of a saved failure, if a result is that of its replay. */
 export const getReplayedPath = (result: ConfigurationResult): string | undefined =>
   isSimulation(result) ? undefined : result.replayOf;

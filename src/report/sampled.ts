@@ -10,24 +10,14 @@ import type { CheckResult } from "../search/analysis/result.ts";
 const HOW_TO_CONFINE =
   "`simulateOnly: true` in its options confines it to random runs, which needs a configuration with `runs`";
 
-const TOO_MANY_STATES = "too many states for a fault-free run from each";
-const HOW_TO_SEARCH_ALL = "to search them all anyway, use --engine explicit";
-
-/**
- * Explains why a property was only sampled. `simulateOnly` is not suggested after `--near`, since the user may be
- * confirming a fix for this very property.
- */
-export function explainSampling({ external }: CheckResult): string {
-  if (external?.near) return `only sampled, since there are ${TOO_MANY_STATES}; ${HOW_TO_SEARCH_ALL}`;
-  return `only sampled, since there are ${TOO_MANY_STATES}; ${HOW_TO_CONFINE}; ${HOW_TO_SEARCH_ALL}`;
-}
+export const WHY_SAMPLED =
+  "only sampled, since there are too many states for a fault-free run from each; " +
+  `${HOW_TO_CONFINE}; to search them all anyway, use --engine explicit`;
 
 /** Returns the message that follows the name of the limit that has stopped the search. */
-export function describeCutShortSampling({ external }: CheckResult, name: string): string {
-  return external?.near ? `${name} was only sampled` : `${name} was only sampled; ${HOW_TO_CONFINE}`;
-}
+export const describeCutShortSampling = (name: string): string => `${name} was only sampled; ${HOW_TO_CONFINE}`;
 
-export function formatSampledRemark({ external, guided }: CheckResult): string {
-  const runs = (external?.runs?.runs ?? 0) + (guided?.runs ?? 0);
+export function formatSampledRemark({ guided }: CheckResult): string {
+  const runs = guided?.runs ?? 0;
   return `sampled: not violated in the first states${runs === 0 ? "" : ` or in ${pluralise(runs, "random run")}`}`;
 }

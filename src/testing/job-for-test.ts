@@ -21,7 +21,7 @@ import type { Ledger } from "../verdict/ledger.ts";
 import { computeSearchSeconds, listProjectFiles, now, type RunningTest } from "./running-test.ts";
 import { createErrorWithTrace } from "./test-result.ts";
 
-export type TestRequest = Pick<CheckRequest, "options" | "saved" | "scope"> & {
+export type TestRequest = Pick<CheckRequest, "options" | "saved" | "near"> & {
   readonly statistics?: boolean | undefined;
   /** The hooks that the test itself has given. */
   readonly hooks?: Pick<CheckOptions, "signal" | "onProgress">;

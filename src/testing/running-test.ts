@@ -1,7 +1,7 @@
 /** Integration with the test that a matcher runs in: its timeout, its attachments and its unawaited promises. */
 
 import { isProjectFile, type LazyCallStack, listDefiningSites } from "../base/site.ts";
-import type { Confining, Engine, Reduce } from "../check/options.ts";
+import type { Engine, NearOption, Reduce } from "../check/options.ts";
 import { SynodError } from "../errors.ts";
 import type { ResolvedLimits } from "../search/engine/limits.ts";
 
@@ -24,7 +24,7 @@ export interface RunningTest {
  * The limits of a search. The assertion fails if the search hits one. The time limit defaults to the test's remaining
  * time.
  */
-export interface SearchLimits extends Partial<ResolvedLimits>, Confining {
+export interface SearchLimits extends Partial<ResolvedLimits>, NearOption {
   /** Enables state-space reduction, so that the search visits only representative states. */
   readonly reduce?: Reduce;
   /** Set to `"diagrams"` to store sets of states as decision diagrams. */

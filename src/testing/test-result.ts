@@ -103,7 +103,7 @@ export async function buildMatcherResult(
     if (limits.strict) requireNoWarnings(result);
     // A passing test prints no report, so emit the warnings separately.
     emitWarnings(listLabelledWarnings(result).map((warning) => `${result.name}: ${warning}`));
-    if (limits.near !== undefined && limits.external === undefined) await annotate(test, sentence);
+    if (limits.near !== undefined) await annotate(test, sentence);
     return { pass, message: () => sentence };
   }
   const lines = [sentence, ...(limits.time === undefined ? describeTestTimeout(result, test) : [])];
@@ -195,8 +195,8 @@ function replaceFlagsWithOptions(text: string, { maxDepth }: SearchLimits): stri
   );
   const withRemedies = withEngine
     .replace(/--reduce\b/g, "reduce: true")
-    .replace(/--external(\s+)(\w+)/g, "external:$1$2")
-    .replace(/--(near|external)\b/g, "$1");
+    .replace(/--near\b/g, "near")
+    .replace(/--time makes/, "`time` makes");
   // A limit in parentheses: `(--max-states)` becomes `(maxStates)`. A depth limit comes from `within` unless the test
   // has set `maxDepth`.
   return withRemedies.replace(

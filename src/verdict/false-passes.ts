@@ -88,10 +88,8 @@ const getRank = (omission: Omission): number => RANKS[getSkipReason(omission) ??
 /** Returns whether a ledger makes up for an entry that another configuration has omitted. */
 function hasChecked({ records }: Ledger, wanted: LedgerEntry): boolean {
   const isSkipped = records.some((each) => each.status === "skipped" && getEntryKey(each) === getEntryKey(wanted));
-  // Two kinds of entry count although they were not examined, because they are reported elsewhere: one that is out of
-  // the scope of a `--near` or `--external` search, and one with tentative warnings.
-  const counts = (each: LedgerEntry) =>
-    isExamined(each) || each.status === "out-of-scope" || getTentativeWarnings(each).length > 0;
+  // An entry with tentative warnings counts although it was not examined, because those warnings report it.
+  const counts = (each: LedgerEntry) => isExamined(each) || getTentativeWarnings(each).length > 0;
   return (
     !isSkipped &&
     records.some((each) => ["property", "witness"].includes(each.of) && each.name === wanted.name && counts(each))

@@ -53,13 +53,6 @@ function counters(size: number, { forbidden = -1, mayStall = false } = {}) {
   return { name: "counters", parameters: {}, system, properties };
 }
 
-async function nearTheBug(size: number) {
-  const { properties } = await check(counters(size, { forbidden: 1 }));
-  const near = properties.find(({ name }) => name === "allowed")?.counterexample;
-  expect(near).toBeDefined();
-  return { near, external: 0 };
-}
-
 const statusesIn = ({ properties }: CheckResult) => properties.map(({ status }) => status);
 
 /** Returns options that interrupt a check as soon as the other properties are decided. */
@@ -107,33 +100,8 @@ test.each(["explicit", "diagrams"] as const)("a limit leaves the other propertie
   expect(textOf(result)).toContain("progress was only sampled");
 });
 
-test("diagrams decide the other properties, and the report says what is left to random runs", async () => {
-  const result = await check(counters(10), await nearTheBug(10));
-  expect(result).toMatchObject({ verdict: "inconclusive", distinct: 1e10 });
-  expect(result.external).toMatchObject({ level: 0, sampled: ["progress"] });
-  expect(result.properties).toMatchObject([
-    { name: "progress", status: "unknown" },
-    { name: "allowed", status: "held" },
-  ]);
-  const text = textOf(result).replaceAll(/\s+/g, " ");
-  expect(text).toContain("for all safety properties except progress");
-  expect(text).toMatch(/progress sampled: not violated in the first states or in [\d,]+ random runs/);
-  expect(text).toContain('fewer requests, no losses, or `noop: "leave"`');
-});
-
-test("a level that merely takes long is still searched for all properties", async () => {
-  const result = await check(counters(5), await nearTheBug(5));
-  expect(result).toMatchObject({ verdict: "held", distinct: 1e5 });
-  expect(result.external).not.toHaveProperty("sampled");
-});
-
 test("an interruption of the search for all properties is reported, and the others stay decided", async () => {
-  const result = await check(counters(10), { ...(await nearTheBug(10)), ...afterOthers() });
+  const result = await check(counters(10), afterOthers());
   expect(result.inconclusive).toEqual({ kind: "limit", limit: "interrupted" });
   expect(result.properties.map(({ status }) => status)).toEqual(["unknown", "held"]);
-});
-
-test("an unfinished level gets the advice to make it smaller", async () => {
-  const result = await check(counters(10), { ...(await nearTheBug(10)), maxStates: 100 });
-  expect(textOf(result)).toContain("next: make the level smaller");
 });

@@ -54,20 +54,19 @@ const ROWS: readonly (readonly [commands: string, code: number, output: string])
   ["check MODEL --full", 0, "1 skipped"],
   ["simulate MODEL --unsearched --seed 1 --shrink-time 10m", 1, LOWEST],
   ["check MODEL/drawn", 2, "needs fixed parameters"],
-  ["check MODEL/drawn --external 1", 2, "needs fixed parameters"],
   ["check MODEL/drawn --set requests=1 --set timeouts=1", 1, LOWEST],
   [NEAR, 1, "still fails"],
   [HALF, 1, LARGER],
   ["check MODEL/drawn --near SHRUNK --set repair=half", 1, LARGER],
-  [`${HALF} --external 0 --engine explicit --reduce`, 1, LARGER],
+  [`${HALF} --engine explicit --reduce`, 1, LARGER],
   [`${HALF} --max-states 1k --max-depth 99 --max-memory 20G --time 10m`, 1, LARGER],
   [`${HALF} --bail --property once --with ADDED --workers 2 --no-statistics`, 1, LARGER],
   [`${HALF} --reporter text,html,junit,github,costs`, 1, "HTML report:"],
   [`${HALF} --save; check MODEL`, 1, LARGER],
   [`${HALF} --shard 1/1; merge reports/shard-1-of-1.json`, 1, LARGER],
-  [`${HALF} --set requests=1 --set timeouts=1`, 0, "in the whole model"],
+  [`${HALF} --set requests=1 --set timeouts=1`, 0, "no proof"],
   [`${NEAR} --set repair=throws`, 2, LARGER],
-  [`${NEAR} --set repair=full --strict`, 0, `but only with ${LOWEST}; no failure in`],
+  [`${NEAR} --set repair=full --strict --runs 200`, 0, "further runs had its parameters"],
   [`${NEAR} --set repair=full --max-memory 1M`, 3, "memory"],
   [`${SIMULATE} --strategy uniform --depth 50 --coverage --reporter text,junit,github`, 1, LOWEST],
   [`${SIMULATE} --shard 1/2; merge reports/simulate-shard-1-of-2.json --partial`, 1, LOWEST],
@@ -114,11 +113,11 @@ test("every command has a row, and so does every option of those that accept dra
 test("the JSON reports of --near follow the schema", async () => {
   const isValid = new Ajv2020({ strict: false }).compile(schema);
   const reportOn = async (repair: string) =>
-    JSON.parse((await synod(`${NEAR} --set repair=${repair} --reporter json`)).stdout);
+    JSON.parse((await synod(`${NEAR} --set repair=${repair} --runs 200 --reporter json`)).stdout);
   const [half, full] = [await reportOn("half"), await reportOn("full")];
   expect([isValid(half), isValid(full)]).toEqual([true, true]);
-  expect(half.models[0].properties[0]).toMatchObject({ parameters: { requests: 2 } });
-  expect(full.models[0].external.drawn.searched).toEqual({ requests: 1, timeouts: 1 });
+  expect(half.simulations[0].failures[0].shrunk).toMatchObject({ parameters: { requests: 2 } });
+  expect(full.simulations[0].near.fixedRuns).toBeGreaterThan(0);
 });
 
 describe("the functions and matchers", () => {
@@ -147,14 +146,14 @@ test.each([
 ])("--near %s", async (_, line, code) => {
   const folder = newFolder();
   writeFileSync(join(folder, "trace.json"), JSON.stringify(await savedBy(line)));
-  expect((await synod("check MODEL --near trace.json --set repair=half", folder)).code).toBe(code);
+  expect((await synod("check MODEL --near trace.json --set repair=half --runs 200", folder)).code).toBe(code);
 });
 
 test.for([{ min: 1, max: 12 }, ["12"]])("--near still draws if the model now refuses some of %j", async (requests) => {
   const folder = newFolder();
   const drawn = { parameters: ["requests", "timeouts"], overrides: { requests } };
   writeFileSync(join(folder, "trace.json"), JSON.stringify({ ...jsonIn(SHRUNK), drawn }));
-  expect((await synod("check MODEL --near trace.json --set repair=half", folder)).code).toBe(1);
+  expect((await synod("check MODEL --near trace.json --set repair=half --runs 200", folder)).code).toBe(1);
 });
 
 describe("a saved failure", () => {

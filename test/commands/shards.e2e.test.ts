@@ -174,6 +174,13 @@ test("still merges shards in format version 2", async () => {
   expect(await merged("mutants")).toMatchObject({ code: 0, stdout: expect.stringContaining("2 caught, 0 harmless") });
 });
 
+test("a shard that was written with --external is still called restricted", async () => {
+  const { code, stdout } = await run(temp, ["merge", `${written}-external/shard-1-of-1.json`, "--strict"]);
+  expect(stdout).toContain("no violation with at most 2 timeouts, actions and faults");
+  expect(stdout).toContain("1 restricted search");
+  expect(code).toBe(0);
+});
+
 test("rejects an older shard with a missing field in one sentence", async () => {
   const { digest: _, ...shard } = JSON.parse(readFileSync(join(written, "shard-1-of-2.json"), "utf8"));
   delete shard.found[0].result.warnings;

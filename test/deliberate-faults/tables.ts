@@ -1,12 +1,12 @@
 /** The tables of deliberate faults, by what must catch their entries. */
 import { builtInModelFaults } from "./built-in-models.ts";
 import { claimFaults } from "./claims.ts";
-import { confinementFaults } from "./confined.ts";
 import { conformanceFaults } from "./conformance.ts";
 import { correctModelFaults } from "./correct-models.ts";
 import { diagramLivenessFaults } from "./diagram-liveness.ts";
 import { engineFaults } from "./engines.ts";
 import { livenessFaults } from "./liveness.ts";
+import { nearFaults } from "./near.ts";
 import { protocolFaults } from "./protocols.ts";
 import { randomRunFaults } from "./random-runs.ts";
 import { recoveryFaults } from "./recovers.ts";
@@ -24,7 +24,7 @@ export const checkerFaults = [
   ...regressions,
   ...engineFaults,
   ...builtInModelFaults,
-  ...confinementFaults,
+  ...nearFaults,
   ...livenessFaults,
   ...recoveryFaults,
   ...diagramLivenessFaults,

@@ -47,9 +47,6 @@ const CASES: Readonly<Record<Kind, number>> = {
   "random runs with faults and time": 6,
   "random runs that wait": 3,
   "reduced searches with choices": 2,
-  "confined searches of actors": 2,
-  "confined searches of transition systems": 1,
-  "confined searches with faults and time": 3,
 };
 
 test.each(Object.entries(CASES))("%s", async (kind, numRuns) => {

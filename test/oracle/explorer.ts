@@ -4,7 +4,6 @@
  * semantics: actors.ts and transitions.ts interpret definitions directly, as documented, and naive.ts uses the system
  * compiled by src/modelling/define.
  */
-import type { Event } from "synod";
 import { firstWithoutFuture, Steps } from "./futures.ts";
 
 /** Repeats one of a property's reads on another state. */
@@ -14,8 +13,6 @@ export interface Step<State> {
   readonly to: State;
   /** The name under which the step counts as exercised, if it has an effect. */
   readonly action?: string | undefined;
-  /** Only confined.ts reads this, so it may be absent from a step without external events. */
-  readonly event?: Event | undefined;
 }
 
 export interface Machine<State, View> {

@@ -11,7 +11,7 @@ const unfinished: CheckResult = {
   ...held,
   verdict: "inconclusive",
   inconclusive: { kind: "limit", limit: "time" },
-  remedies: ["reduce", "external"],
+  remedies: ["reduce"],
   growth,
 };
 
@@ -20,7 +20,7 @@ const linesOf = (result: CheckResult, verbose = false) =>
 
 test.each([
   ["an explicit search", {}, ["--reduce", "synod simulate m"]],
-  ["decision diagrams", { engine: { ...held.engine, levels: 9 } }, ["--external", "synod simulate m"]],
+  ["decision diagrams", { engine: { ...held.engine, levels: 9 } }, ["synod simulate m", "store less"]],
   [
     "decision diagrams with few states per step",
     { engine: { ...held.engine, levels: 9, effects: 60_000 }, distinct: 300_000 },
@@ -32,13 +32,8 @@ test.each([
   expect(linesOf({ ...unfinished, ...change })).toEqual(expected);
 });
 
-test("--external is not advised if it would leave a liveness property unchecked", () => {
-  const properties = held.properties.map((each) => ({ ...each, kind: "eventually" as const }));
-  expect(linesOf({ ...unfinished, properties }, true).join()).not.toContain("--external");
-});
-
 test("--verbose adds the other steps", () => {
-  expect(linesOf(unfinished, true).join()).toMatch(/store less.*--external.*--shard 1\/4.*lower a bound/);
+  expect(linesOf(unfinished, true).join()).toMatch(/store less.*--shard 1\/4.*lower a bound/);
 });
 
 test("a slow search that held gives advice only with --verbose", () => {

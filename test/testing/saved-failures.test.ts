@@ -32,18 +32,20 @@ const counter = ({ property = "small", action = "add", limit = 3 }) =>
     }),
   })();
 
-const PARTIAL = { external: 1, strict: true };
+/** The search itself gets nowhere. */
+const PARTIAL = { maxStates: 1, strict: true };
 
 test("a saved run violates a renamed property", async () => {
   await expect(expect(counter({ property: "low" })).toHold([], PARTIAL)).rejects.toThrow("saved in traces/small.json");
 });
 
-test("a renamed action fails a strict assertion about some of the runs", async () => {
-  await expect(expect(counter({ action: "grow" })).toHold([], PARTIAL)).rejects.toThrow("no longer tests anything");
+test("a saved run fails although its action was renamed", async () => {
+  await expect(expect(counter({ action: "grow" })).toHold([], PARTIAL)).rejects.toThrow("saved in traces/small.json");
 });
 
 test("a fix passes if the trace or an exhaustive search guards it", async () => {
-  await expect(counter({ limit: 2 })).toHold([], PARTIAL);
+  for (const action of ["add", "grow"])
+    await expect({ ...counter({ limit: 2, action }), startsFrom: "zero" }).toHold([], { strict: true });
   await expect(counter({ limit: 2, action: "grow" })).toHold([], { strict: true });
 });
 

@@ -58,8 +58,7 @@ export function definitionOf(version: Version) {
     build({ voters }: { voters: number }) {
       const nodes = { leader: [defineLeader(voters, version)], voter: Array.from({ length: voters }, () => voter) };
       const system = actorSystem({ nodes, network: bag({ noop: "consume" }) });
-      // A search without external events never nudges.
-      return { system, properties: [unanimous, eventually<State>("decides", isDone)], idle: ["leader: nudge"] };
+      return { system, properties: [unanimous, eventually<State>("decides", isDone)] };
     },
   };
 }

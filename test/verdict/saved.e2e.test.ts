@@ -55,8 +55,8 @@ const COMMANDS: Readonly<Record<string, (each: Case) => ReturnType<typeof run>>>
 
 const IN_VITEST: Readonly<Record<string, (model: string) => string>> = {
   testModel: (model) => `testModel(${model}, { strict: true })`,
-  // Without a nudge, the search itself cannot find the bug.
-  toHold: (model) => `test("toHold", () => expect(${model}({ voters: 4 })).toHold([], { external: 0, strict: true }))`,
+  // The model is the one that has saved the trace. Its single run hardly moves, and so cannot find the bug itself.
+  toHold: (model) => `test("toHold", () => expect(withOneStep(${model})).toHold([], { strict: true }), 60_000)`,
 };
 
 const KINDS = ["invariant", "liveness"] as const;
@@ -109,7 +109,11 @@ beforeAll(async () => {
   ]);
   const head = `import { testModel } from "synod/vitest";
 import { describe, expect, test } from "vitest";
-process.env.SYNOD_NO_SOURCE = "1";`;
+process.env.SYNOD_NO_SOURCE = "1";
+function withOneStep(model) {
+  const built = model({ voters: 4 });
+  return { ...built, runs: 1, depth: 1, idle: built.system.actions, partOfJob: { ...built.partOfJob, method: "runs" } };
+}`;
   project.write("saved.test.ts", [head, ...lines].join("\n"));
   await project.run("--reporter=json", "--outputFile=results.json");
   results = JSON.parse(readFileSync(join(project.folder, "results.json"), "utf8")).testResults[0].assertionResults;

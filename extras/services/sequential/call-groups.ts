@@ -6,14 +6,7 @@
  */
 
 import type { Group } from "synod";
-import {
-  canAffectNode,
-  createResultGroup,
-  type FaultBudget,
-  markNoExternalEvents,
-  type NodeSteps,
-  spendBudget,
-} from "../../internal.ts";
+import { canAffectNode, createResultGroup, type FaultBudget, type NodeSteps, spendBudget } from "../../internal.ts";
 import { computeCallCrashes, computeCallLosses } from "./call-faults.ts";
 import { CallChannel } from "./calls.ts";
 import type { SequentialNode } from "./node.ts";
@@ -28,14 +21,11 @@ export function createCallGroups(
   const faultGroups = budgets.flatMap((budget) => {
     const affected = channels.filter(({ hasFaults, callee }) => hasFaults && canAffectNode(budget, callee.node));
     // A loss budget with `calls` breaks connections, and a restart budget crashes callees.
-    if (budget.calls)
-      return callers
-        .flatMap((caller) => createDisconnectionGroups(caller.steps, affected, budget))
-        .map(markNoExternalEvents);
+    if (budget.calls) return callers.flatMap((caller) => createDisconnectionGroups(caller.steps, affected, budget));
     if (budget.fault !== "restart") return [];
     return affected.filter(({ caller, callee }) => caller !== callee).map((calls) => createCrashGroup(calls, budget));
   });
-  return [...channels.map(createDeliveryGroup).map(markNoExternalEvents), ...faultGroups];
+  return [...channels.map(createDeliveryGroup), ...faultGroups];
 }
 
 const formatGroupName = ({ caller, callee }: CallChannel) =>

@@ -19,14 +19,12 @@ function createLedgerEntry(replayed: ReplayOutcome): LedgerEntry {
   if (replayed.isOptional) return { ...subject, status: "out-of-scope" };
   if (replayed.outcome !== "lost")
     return { ...subject, status: replayed.outcome === "fails" ? "violated" : "replayed" };
-  const { path, property, near, isCovered, hasNoModel } = replayed;
-  // A search near the trace has completed at least one level without finding the bug.
-  const isExhausted = near !== undefined && near.level !== null;
+  const { path, property, isCovered, hasNoModel } = replayed;
   return {
     ...subject,
     status: "lost",
     label: formatTraceLabel(path),
-    isCovered: isCovered === true || isExhausted,
+    isCovered: isCovered === true,
     hasNoModel: hasNoModel === true,
     problem: describeProblem(replayed),
     ...(replayed.lacksProperty && { lacks: property }),
@@ -36,11 +34,7 @@ function createLedgerEntry(replayed: ReplayOutcome): LedgerEntry {
 const UPDATE_HINT = "Update the trace, or delete it";
 
 /** Explains why a trace that cannot be replayed no longer tests anything, and what to do. */
-function describeProblem({ missing, remedy = UPDATE_HINT, near }: Unreplayed): string {
+function describeProblem({ missing, remedy = UPDATE_HINT }: Unreplayed): string {
   if (missing !== undefined) return `it needs ${missing}, which was not found. ${remedy}`;
-  if (near?.isVacuous) return `the runs near it are vacuous. ${UPDATE_HINT}`;
-  return (
-    "it no longer replays, and no search for its bug has finished. " +
-    "Look for the bug again with its parameters, and then replace the trace or delete it"
-  );
+  return "it no longer replays, and a limit has stopped the runs near it. Allow more time, or delete the trace";
 }

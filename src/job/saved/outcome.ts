@@ -5,6 +5,7 @@
 
 import type { Evidence } from "../../modelling/define/evidence.ts";
 import type { Replay } from "../../modelling/trace/replay.ts";
+import type { TraceMatch } from "../../random/simulate/results/result.ts";
 
 interface ReplayOutcomeBase {
   readonly path: string;
@@ -17,16 +18,17 @@ export interface StillFailing extends ReplayOutcomeBase, Omit<Replay, "states"> 
   readonly outcome: "fails";
   readonly evidence: Evidence;
   readonly initial: number;
-  /** Set if the run is not that of the trace, but was found by a search for its bug. */
+  /** Set if the run is not that of the trace, but was found near it, or by a search for its bug. */
   readonly isFoundBySearch?: true;
 }
 
 interface FixedOutcome extends ReplayOutcomeBase {
   readonly outcome: "fixed";
-  readonly near?: NearSearchSummary;
+  /** Set if no finished search covers the trace, so that random runs were made near it. None of them has failed. */
+  readonly near?: TraceMatch & { readonly runs: number };
 }
 
-/** The trace cannot be replayed to its end, so only a search can tell whether its bug remains. */
+/** The trace cannot be replayed to its end, and nothing else has settled whether its bug remains. */
 export interface Unreplayed extends ReplayOutcomeBase {
   readonly outcome: "lost";
   readonly reason: string;
@@ -34,7 +36,6 @@ export interface Unreplayed extends ReplayOutcomeBase {
   readonly missing?: string;
   /** Why a fault-free run from one of its states was cut off. Its bug may then well be there still. */
   readonly undecided?: string;
-  readonly near?: NearSearchSummary;
   /** Set if a complete search has held, although it had no property with the name that the trace has. */
   readonly isCovered?: true;
   /** Set if no model accepts the name and the parameters of the trace. */
@@ -48,11 +49,3 @@ export interface Unreplayed extends ReplayOutcomeBase {
 }
 
 export type ReplayOutcome = StillFailing | FixedOutcome | Unreplayed;
-
-/** The outcome of searching the runs near a saved failure that no complete search covers. */
-export interface NearSearchSummary {
-  /** The largest number of added timeouts, actions and faults for which the search held, or null if there is none. */
-  readonly level: number | null;
-  /** Whether the search says nothing, because the events of the trace are gone or never happen. */
-  readonly isVacuous: boolean;
-}

@@ -9,9 +9,10 @@ import { SynodError, summariseError } from "../../errors.ts";
 import { getCutOffReason } from "../../modelling/define/fault-free-tally.ts";
 import { instantiateDraw, pickParameterFields } from "../../modelling/define/instances.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
-import { isEvaluable, isLiveness } from "../../modelling/define/property.ts";
+import { isCheckableOnPrefix, isLiveness } from "../../modelling/define/property.ts";
 import { type FailingRun, reevaluate, resolveTraceSubject, updateVerdict } from "../../modelling/trace/exception.ts";
 import type { Trace } from "../../modelling/trace/trace-file.ts";
+import { matchTrace } from "../../random/walk/trace-matcher.ts";
 import type { SavedFailure } from "./load.ts";
 import type { ReplayOutcome, StillFailing, Unreplayed } from "./outcome.ts";
 import { matchesModel } from "./parameters.ts";
@@ -57,10 +58,9 @@ function replayOnInstance<State>(model: Checkable<State>, saved: SavedFailure, w
   const trace = resolveProperty(whole, saved.trace, checked);
   const replayed = replayFailure(model, { path, trace });
   if (replayed.outcome === "fails") return replayed;
-  // The trace does not violate its own property, but it may violate another.
   const known = [...checked, ...whole.properties.map(({ name }) => name)];
   const lacksProperty = trace.verdict !== "step threw" && !known.includes(trace.property);
-  const violation = findOtherViolation(model, { path, trace }, lacksProperty);
+  const violation = findRemainingViolation(model, { path, trace }, lacksProperty, replayed);
   if (violation !== undefined) return violation;
   // If a parameter seems to be renamed and the trace had another value for it, this model is not the one that failed.
   const renamed = guessRenamedParameters(trace.parameters, model.parameters);
@@ -71,11 +71,29 @@ function replayOnInstance<State>(model: Checkable<State>, saved: SavedFailure, w
 }
 
 /**
+ * Returns the violation that a saved run still has, of its own property or of another. If some of its steps are no
+ * longer possible, it is followed as closely as the model allows. Throws a ModelError if it ends in an exception.
+ */
+export function findRemainingViolation<State>(
+  model: Checkable<State>,
+  saved: SavedRun,
+  lacksProperty: boolean,
+  replayed = replayFailure(model, saved),
+): StillFailing | undefined {
+  if (replayed.outcome === "fails") return replayed;
+  const violation = findOtherViolation(model, saved, lacksProperty);
+  if (violation !== undefined || replayed.outcome === "fixed" || replayed.undecided !== undefined) return violation;
+  const matched = { ...saved, trace: { ...saved.trace, ...matchTrace(model.system, saved.trace) } };
+  const own = replayFailure(model, matched);
+  return own.outcome === "fails" ? own : findOtherViolation(model, matched, lacksProperty);
+}
+
+/**
  * Checks a saved run against the model's other properties, and returns the first violation. Normally it tries only
- * properties of states and steps, since the others may need a search, and none in a planted bug, which may violate any.
+ * safety properties, since the others may need a search, and none in a planted bug, which may violate any.
  * If the run's own property is gone (`lacksProperty`), it may have been renamed, so those limits do not apply.
  */
-export function findOtherViolation<State>(
+function findOtherViolation<State>(
   model: Checkable<State>,
   { path, trace }: SavedRun,
   lacksProperty: boolean,
@@ -85,7 +103,7 @@ export function findOtherViolation<State>(
     const { name, kind } = property;
     if (name === trace.property && verdict === trace.verdict) continue;
     if (kind === "sometimes" && verdict === "violated") continue;
-    if (!lacksProperty && (model.expect !== undefined || !isEvaluable(property))) continue;
+    if (!lacksProperty && (model.expect !== undefined || !isCheckableOnPrefix(property))) continue;
     const loop = isLiveness(property) ? trace.loop : undefined;
     const replayed = replayFailure(model, { path, trace: { ...trace, property: name, verdict, loop } });
     if (replayed.outcome === "fails") return replayed;

@@ -41,9 +41,9 @@ import {
   type ObserverInstance,
   type ObserversByName,
 } from "./actors.ts";
+import { listFaultsBeyondBudgets } from "./beyond-budgets.ts";
 import { createConfirmation, isObjectNode } from "./confirmation.ts";
 import { EnvelopeReads } from "./envelopes.ts";
-import { hasExternalEvent, listFaultsBeyondBudgets } from "./external-events.ts";
 import { canAffectNode, createFaultBudgets, type FaultBudget } from "./faults.ts";
 import { ActorLayers } from "./layers.ts";
 import { createNodeGroups } from "./node-groups.ts";
@@ -219,9 +219,8 @@ function compileActorSystem<R extends NodesByRole, O extends ObserversByName>(
     ],
     misreadings: () => envelopes.listWarnings(),
 
-    // Questions about events: whether the system defines them, whether its budgets allow them, and their fairness.
-    hasExternalEvent: (event) => hasExternalEvent(nodes, budgets, event),
-    faultsBeyondBudgets: (run) => listFaultsBeyondBudgets(budgets, network, run),
+    // Questions about events: whether the budgets allow them, and their fairness.
+    faultsBeyondBudgets: (run) => listFaultsBeyondBudgets(nodes, budgets, network, run),
     fairness: (event) =>
       timeoutsMayStop && event.kind === "timeout" ? undefined : getEventFairness(nodes, network, event),
     isUnfairByDefault: (event) => isUnfairByDefault(nodes, event),

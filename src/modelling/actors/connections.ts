@@ -12,7 +12,7 @@ import type { Inbox, Network } from "../define/network.ts";
 import type { Effect } from "../define/system.ts";
 import { sameValue } from "../values/value.ts";
 import type { ActorNode } from "./actors.ts";
-import { type ActorGroup, applyLayer, createFaultGroup, type LayerReader, markNoExternalEvents } from "./layer.ts";
+import { type ActorGroup, applyLayer, createFaultGroup, type LayerReader } from "./layer.ts";
 import { formatLink } from "./partitions.ts";
 import { createDropUpdate, listInboxOperations } from "./traffic.ts";
 
@@ -53,7 +53,7 @@ export function addConnectionLayer(
     return sameValue(before, after) ? effect : { ...effect, writes: [...effect.writes, [component, after]] };
   };
   const inboxes = nodes.map(({ inbox }) => inbox);
-  const all: readonly ActorGroup[] = [...groups, { group: markNoExternalEvents(resets) }];
+  const all: readonly ActorGroup[] = [...groups, { group: resets }];
   // A crash must count its node's messages in flight, so its group reads every inbox.
   return all.map((each) => ({
     ...each,

@@ -61,7 +61,6 @@ export function applyLayer(
   return {
     name: group.name,
     reads,
-    ...(group.hasNoExternalEvents && { hasNoExternalEvents: true }),
     expand(values, outerFilter) {
       const { read, renameEvent, innerValues, innerFilter } = prepareInnerCall(values, outerFilter);
       return getInnerGroup(read)
@@ -86,9 +85,6 @@ export function applyLayer(
     }),
   };
 }
-
-/** Marks a group whose steps only handle messages, or end a fault. */
-export const markNoExternalEvents = (group: Group): Group => ({ ...group, hasNoExternalEvents: true });
 
 /** Returns a group whose steps run no model code. */
 export function createFaultGroup(

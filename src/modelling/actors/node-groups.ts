@@ -14,7 +14,7 @@ import type { Value } from "../values/value.ts";
 import { computeNodeFaultResults, UnsyncedCrashes } from "./crashes.ts";
 import type { UnsyncedCells } from "./disk.ts";
 import { canAffectNode, type FaultBudget } from "./faults.ts";
-import { type ActorGroup, markNoExternalEvents } from "./layer.ts";
+import type { ActorGroup } from "./layer.ts";
 import type { NodeSteps } from "./node-steps.ts";
 import { createResultGroup, type EventResult, spendBudget } from "./results.ts";
 
@@ -48,7 +48,7 @@ function createUnbudgetedGroups(steps: NodeSteps, budgets: readonly FaultBudget[
       kinds,
     };
   };
-  const delivering: NodeGroup = { group: markNoExternalEvents(deliveries), node, steps, kinds: ["deliver"] };
+  const delivering: NodeGroup = { group: deliveries, node, steps, kinds: ["deliver"] };
   // Timers with durations must read the clocks (time/zone.ts). A separate group spares the actions that.
   if (steps.timers.areTimed)
     return [delivering, createGroup("actions", ["act"]), { ...createGroup("timers", ["timeout"]), firesTimers: true }];
@@ -68,7 +68,7 @@ function createBudgetedGroups(steps: NodeSteps, budgets: readonly FaultBudget[])
       if (kind === "pause" || kind === "partition") return [];
       const localBudget: LocalBudget = { ...budget, kind };
       if (budget.target === "message")
-        return [{ group: markNoExternalEvents(createSpendingGroup(steps, localBudget)), steps, kinds: undefined }];
+        return [{ group: createSpendingGroup(steps, localBudget), steps, kinds: undefined }];
       const crashes = kind === "restart";
       const common = { node, steps, kinds: [kind], crashes };
       if (!crashes || disk === undefined) return [{ ...common, group: createSpendingGroup(steps, localBudget) }];

@@ -11,7 +11,7 @@ import { type Address, type Event, isSameEvent, listCutLinks, NETWORK } from "..
 import type { Effect } from "../define/system.ts";
 import type { ActorNode } from "./actors.ts";
 import type { FaultBudget } from "./faults.ts";
-import { type ActorGroup, applyLayer, createFaultGroup, markNoExternalEvents } from "./layer.ts";
+import { type ActorGroup, applyLayer, createFaultGroup } from "./layer.ts";
 import { createDropUpdate } from "./traffic.ts";
 
 /** The cut links, sorted. */
@@ -56,7 +56,7 @@ export function addPartitionLayer(
     });
     return { ...each, group };
   });
-  const heals = budget.heals === false ? [] : [{ group: markNoExternalEvents(healing) }];
+  const heals = budget.heals === false ? [] : [{ group: healing }];
   return [...partitioned, { group: cutting }, ...heals];
 }
 

@@ -55,7 +55,6 @@ export function runStartHandlers(steps: readonly NodeSteps[], before: readonly V
   const report: Group = {
     name: "start",
     reads: [],
-    hasNoExternalEvents: true,
     expand: () => [],
     cutOffs: () => cutOffs,
     alsoEnabled: () => handlers,

@@ -37,7 +37,7 @@ export interface Configuration<P extends Parameters = Parameters> {
    * The number of random runs that `synod check` makes instead of a search. Each comes with a batch of runs in the
    * simulator, of up to about 10,000 steps. It implies `simulateOnly`.
    *
-   * Only the limits on time and memory apply to these runs. `--engine` and `--external` skip such a configuration, or
+   * Only the limits on time and memory apply to these runs. `--engine` skips such a configuration, or
    * search it if it is named. It is also searched if `--set` fixes all of its drawn parameters.
    */
   readonly runs?: number;

@@ -186,9 +186,6 @@ function compileSystem<State extends object>(
     stuttering: () => stuttering,
     actions: [...new Set(actions.map(({ name }) => name))],
     bounds,
-    hasExternalEvent: (event) =>
-      event.kind === "action" &&
-      actions.some(({ name, args = {} }) => name === event.action && sameValue(args, event.args)),
     ...collectFairness(actions),
     fresh: (mode = "checked") => compileSystem(definition, mode, oversights, deferred),
     deferred,

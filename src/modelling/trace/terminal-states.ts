@@ -42,8 +42,7 @@ export class TerminalStateDetector {
   private readonly terminal = new Set<string>();
 
   constructor(system: System<unknown>) {
-    // `--near` and `--external` withhold some events. A state is not terminal merely because of that.
-    this.system = system.unconfined ?? system;
+    this.system = system;
     this.hasIdleSteps = hasIdleSteps(system);
   }
 

@@ -35,6 +35,10 @@ export interface RandomRunPlan {
   readonly shard: Shard;
   /** The total number of runs across all shards. May be infinite. */
   readonly limit: number;
+  /** A trace that some of the runs follow. */
+  readonly near?: RunnerOptions["near"];
+  /** The counted work after which no further run begins. It applies to one thread. */
+  readonly work?: number;
 }
 
 /** A violation that refers to its property by name. The run number is 0-based. */
@@ -93,7 +97,10 @@ export function prepareChunks<State>(
   const options = { ...plan, isOver: throttleCheck(isOver), mustStop: isOver, since: performance.now() };
   const chunks = new ChunkSequence("draws" in subject ? subject.draws : undefined, plan.limit, plan.shard);
   const recording = createRecorder(subject, options);
-  return { count: chunks.count, begin: (nth: number) => new ChunkExecutor(chunks.at(nth), recording) };
+  return {
+    count: chunks.count,
+    begin: (nth: number, work?: number) => new ChunkExecutor(chunks.at(nth), recording, work),
+  };
 }
 
 function createRecorder<State>(
@@ -128,9 +135,11 @@ export class ChunkExecutor<State> {
   readonly chunk: RunChunk;
   readonly runner: RandomRunner<State>;
   private readonly recorder: ChunkRecorder<State>;
+  private workLeft: number;
 
   /** Throws if the model rejects the parameter values that are drawn. */
-  constructor(position: ChunkPosition, recorder: ChunkRecorder<State>) {
+  constructor(position: ChunkPosition, recorder: ChunkRecorder<State>, work = Number.POSITIVE_INFINITY) {
+    this.workLeft = work;
     this.chunk = { ...position, runs: [], hasEnded: false };
     this.recorder = recorder;
     this.runner = recorder.getRunner(position);
@@ -150,7 +159,8 @@ export class ChunkExecutor<State> {
     }
     this.recorder.endRun?.(number, run.end);
     if (run.end === "violated" || run.end === "left") return this.end();
-    if (chunk.runs.length < chunk.length) return;
+    this.workLeft -= run.work;
+    if (chunk.runs.length < chunk.length && this.workLeft > 0) return;
     runner.checked.finishAudit();
     this.end();
   }

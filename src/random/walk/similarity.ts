@@ -4,7 +4,6 @@
  */
 
 import { type Event, listCutLinks, stripOutcome } from "../../modelling/define/event.ts";
-import { actsOn, isExternal } from "../../modelling/define/event-kinds.ts";
 import { isRecord } from "../../modelling/define/views.ts";
 import { canonicalText, type Value } from "../../modelling/values/value.ts";
 
@@ -19,7 +18,7 @@ export function getSimilarityKey(event: Event): string {
   }
   if ("message" in event) return `${event.kind} ${event.node} ${event.from} ${event.message.type}`;
   if (event.kind === "timeout") return `timeout ${event.node} ${event.timer}`;
-  if (actsOn(event, "network") && isExternal(event)) return event.kind;
+  if (event.kind === "partition") return event.kind;
   return canonicalText(event.kind === "action" ? event : stripOutcome(event));
 }
 

@@ -50,8 +50,7 @@ export interface CoveredPhases {
 
 /**
  * - `held`: every property holds in the full state space.
- * - `partial`: every property holds in the runs that continue from a stage's witness or from a prepared state, or in
- *   those with limited external events.
+ * - `partial`: every property holds in the runs that continue from a stage's witness or from a prepared state.
  * - `sampled`: no random run has failed.
  * - `caught`: the expected property caught a planted bug.
  * - `failed`: a property was violated, an expected violation was not found, or an error occurred.

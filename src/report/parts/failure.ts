@@ -16,7 +16,7 @@ import {
   type ReportedException,
   type ShrunkFailure,
 } from "../../job/result/outcome.ts";
-import type { NearSearchSummary, ReplayOutcome } from "../../job/saved/outcome.ts";
+import type { ReplayOutcome } from "../../job/saved/outcome.ts";
 import type { Evidence } from "../../modelling/define/evidence.ts";
 import type { ParameterAssignment, ParameterValues } from "../../modelling/define/parameters.ts";
 import { NOTHING_THROWS } from "../../modelling/trace/catching-system.ts";
@@ -25,8 +25,8 @@ import type { Replay } from "../../modelling/trace/replay.ts";
 import type { Trace } from "../../modelling/trace/trace-file.ts";
 import type { SimulationResult } from "../../random/simulate/results/result.ts";
 import { type CheckResult, type Counterexample, isFromDiagrams } from "../../search/analysis/result.ts";
-import { describeWhereFound, EXTERNAL_EVENT_KINDS, formatExtraEvents } from "../external.ts";
 import { describeGuidedRuns } from "../inconclusive.ts";
+import { describeMatch } from "../near.ts";
 import { describeMinimality, describeReduction, describeStages, formatStates, formatZones } from "../result-summary.ts";
 import { formatThrowSites } from "../run.ts";
 import { compact, FILE_LAYOUT, type TextLayout, toPrintable, wrapIndented, wrapText } from "./layout.ts";
@@ -165,12 +165,7 @@ function describeDiscoveryBySimulation(
   { counterexample, random, shrunk }: FoundFailure,
   layout: TextLayout,
 ): string[] {
-  // A failure that no random run has found comes from the saved trace at the path `saved`.
-  const { saved } = counterexample;
-  const origin = counterexample.isFoundBySearch ? "found by a search for the bug of" : "saved in";
-  const how = random
-    ? describeRandomRun(random, layout)
-    : `${origin} ${saved}; no run with seed ${result.seed} found it`;
+  const how = random ? describeRandomRun(random, layout) : describeSavedOrigin(result, counterexample);
   const effort = layout.verbose && `${pluralise(result.steps, "step")} in ${formatSeconds(result.seconds)}`;
   const sizes = shrunk?.isShortest && shrunk.counterexample.isLowered ? " at these sizes" : "";
   return compact(
@@ -180,28 +175,24 @@ function describeDiscoveryBySimulation(
   );
 }
 
+/** Describes a failure that comes from the trace at the path `saved`, and not from the random runs of a result. */
+function describeSavedOrigin({ near, seed }: SimulationResult, { saved, isFoundBySearch }: Counterexample): string {
+  if (isFoundBySearch) return `found near ${saved}, which itself no longer fails`;
+  const isNearTrace = near !== undefined && (near.trace ?? saved) === saved;
+  return isNearTrace ? `${saved} still fails` : `saved in ${saved}; no run with seed ${seed} found it`;
+}
+
 function describeDiscoveryBySearch(result: CheckResult, counterexample: Counterexample): string[] {
   // `saved` is the path of the saved failure, if the counterexample is one.
   const { saved } = counterexample;
+  if (counterexample.isFoundBySearch) return [`found near ${saved}, which itself no longer fails`];
   if (result.replayOf !== undefined) return [`saved in ${saved}, and replayed with its parameters`];
-  // `external` is set under `--near` or `--external`. `isReplay` means that the trace of `--near` itself still fails,
-  // and `isBeyond` that the violation was found in the whole model, outside the limited search.
-  const { external } = result;
-  if (external?.isReplay && saved === external.trace) return [describeWhereFound(external)];
-  if (external?.isBeyond && counterexample.parameters !== undefined)
-    return [`found at random sizes, by ${describeGuidedRuns(result)}`, describeMinimality(result, counterexample)];
   const { isShortest } = result.properties.find(({ name }) => name === counterexample.property) ?? {};
   const hasRandomRuns = isShortest === false && result.guided !== undefined;
   const states = result.zones === undefined ? formatStates(result) : `${formatStates(result)} (${formatZones(result)})`;
   const effort = `${states}${hasRandomRuns ? ` and ${describeGuidedRuns(result)}` : ""} in ${formatSeconds(result.seconds)}`;
   const found = saved === undefined ? effort : `saved in ${saved}; the search found none in ${effort}`;
   const reduced = result.reduction === undefined ? describeReduction(result) : "reduced";
-  if (external !== undefined && saved === undefined)
-    return [
-      describeWhereFound(external),
-      compact(found, describeMinimality(result, counterexample)).join(", "),
-      reduced,
-    ];
   // Suggest an engine that finds a shortest trace, unless the run ends in a loop: no engine minimises those.
   if (isShortest === false && saved === undefined && counterexample.loop === undefined)
     return [found, suggestShortestSearch(result), reduced, describeStages(result)];
@@ -220,7 +211,7 @@ function describeRandomRun({ run, seed, strategy, conditions }: RandomRunOrigin,
   return `${which}, strategy ${strategy}${conditions ? `, with ${toPrintable(conditions.join("; "), 1000)}` : ""}`;
 }
 
-/** The commands that confirm a fix. `near` is only for safety, in a configuration that is not searched completely. */
+/** The commands that confirm a fix. `near` is only for a configuration that is not searched completely. */
 export interface FixConfirmation {
   readonly again: string;
   readonly near: string | undefined;
@@ -228,7 +219,7 @@ export interface FixConfirmation {
 
 export const renderFixConfirmation = ({ again, near }: FixConfirmation, width: number): string[] => [
   ...renderCommand("to confirm the fix", again, width),
-  ...renderCommand("then search similar runs", near, width),
+  ...renderCommand("then try similar runs", near, width),
 ];
 
 export interface ReplayedTraceView extends ParameterAssignment, Pick<Replay, "start" | "steps" | "loop" | "retimed"> {
@@ -238,12 +229,14 @@ export interface ReplayedTraceView extends ParameterAssignment, Pick<Replay, "st
   readonly explanation?: FailureExplanation | undefined;
   /** Whether the run had no failure when it was saved. */
   readonly wasFine?: boolean | undefined;
+  /** How the run differs from the saved one. */
+  readonly notes?: readonly string[] | undefined;
 }
 
 /** Renders the result of replaying a trace. `confirmation` is shown if the trace no longer fails. */
 export function renderReplay(replayed: ReplayedTraceView, options: TextLayout, confirmation?: FixConfirmation): string {
   const { evidence, steps, wasFine = false } = replayed;
-  const view = { ...replayed, context: [formatBriefParameters(replayed)] };
+  const view = { ...replayed, notes: replayed.notes ?? [], context: [formatBriefParameters(replayed)] };
   if (evidence !== undefined)
     return renderTrace({ ...view, mark: "✗", ending: `violated ${formatRunLength(replayed)}` }, options);
   const ending = `holds after ${pluralise(steps.length, "step")}${wasFine ? "" : ": this trace no longer fails"}`;
@@ -298,7 +291,7 @@ export function getHeadingWords(
 
 /**
  * Lists the saved failures that no longer fail or can no longer be replayed to the end. `formatNearCommand` returns the
- * command that searches the runs near one of them.
+ * command that makes more runs near one of them.
  */
 export function renderGoneFailures(
   gone: readonly ReplayOutcome[],
@@ -308,8 +301,7 @@ export function renderGoneFailures(
   const { style, width } = layout;
   const lines = gone.flatMap((each) => {
     const file = toPrintable(each.path);
-    // The result of searching the runs that resemble the saved one, if that was done.
-    const near = each.outcome === "fails" ? undefined : each.near;
+    const near = each.outcome === "fixed" ? each.near : undefined;
     if (each.outcome === "lost" && each.undecided !== undefined)
       return wrapText(`? ${file} may still fail, since ${toPrintable(each.reason)}`, width).map(style.yellow);
     if (each.outcome === "lost" && each.isUntried)
@@ -317,17 +309,12 @@ export function renderGoneFailures(
     const isLost = each.outcome === "lost";
     const sentence = isLost
       ? `? ${file} can no longer be replayed to the end: ${toPrintable(each.reason)}`
-      : `✓ ${file} no longer violates ${toPrintable(each.property)}: fixed`;
+      : `✓ ${file} no longer violates ${toPrintable(each.property)}${near ? "" : ": fixed"}`;
     const heading = wrapText(sentence, width).map(isLost ? style.yellow : style.green);
     if (near === undefined) return heading;
-    const command = near.isVacuous ? [] : renderCommand("to search further", formatNearCommand(each.path), width);
-    return [...heading, ...wrapIndented([describeNearbySearch(near)], width, style.dim), ...command];
+    const runs = `${describeMatch(near)}; no failure in ${pluralise(near.runs, "random run")} near it, which is no proof`;
+    const command = renderCommand("for more runs", formatNearCommand(each.path), width);
+    return [...heading, ...wrapIndented([runs], width, style.dim), ...command];
   });
   return lines.join("\n");
-}
-
-function describeNearbySearch({ level, isVacuous }: NearSearchSummary): string {
-  if (isVacuous) return `its ${EXTERNAL_EVENT_KINDS} no longer happen, so it no longer tests anything`;
-  if (level === null) return "the search of similar runs found no violation, but is inconclusive";
-  return `no similar run fails, ${formatExtraEvents(level)}`;
 }

@@ -1,20 +1,23 @@
 /** Renders the result of `synod replay` for a saved failure whose steps the current model cannot take. */
 import type { SynodError } from "../../errors.ts";
 import type { Trace } from "../../modelling/trace/trace-file.ts";
+import type { TraceMatch } from "../../random/simulate/results/result.ts";
+import { describeMatch } from "../near.ts";
 import { type FixConfirmation, getHeadingWords, renderFixConfirmation } from "./failure.ts";
 import { compact, type TextLayout, toPrintable, wrapIndented, wrapText } from "./layout.ts";
 
 interface ImpossibleRun {
   readonly trace: Trace;
   readonly thrown: SynodError;
-  /** Something that the trace needs and that is no longer defined. It may merely have been renamed. */
+  readonly match: TraceMatch;
+  /** A node or a fault budget that the trace needs and the model lacks. */
   readonly missing: string | undefined;
 }
 
 const NO_VERDICT = "The exit code is 2, because the replay has no verdict.";
 
 export function renderImpossibleRun(
-  { trace, thrown, missing }: ImpossibleRun,
+  { trace, thrown, match, missing }: ImpossibleRun,
   { style, width, verbose }: TextLayout,
   confirmation: FixConfirmation,
 ): string {
@@ -23,8 +26,9 @@ export function renderImpossibleRun(
   const meaning =
     missing === undefined
       ? "A fix often has this effect, but the bug may survive in a similar run."
-      : `The model lacks ${missing}. If it was only renamed, the bug is still there.`;
-  const sentences = compact(thrown.message, verbose && thrown.hint, meaning, NO_VERDICT).map((text) =>
+      : `The model lacks ${missing}, so the bug may well be there still.`;
+  const rest = `${describeMatch(match)}, and they violate no safety property.`;
+  const sentences = compact(thrown.message, verbose && thrown.hint, rest, meaning, NO_VERDICT).map((text) =>
     toPrintable(text, 800),
   );
   return [

@@ -65,7 +65,7 @@ export function buildExceptionTrace(
 export const formatTraceFileName = (...names: readonly string[]): string =>
   `${names.map(toSafeFileName).join(".")}.json`;
 
-/** Returns the command that searches the runs near a trace. `check` is how the user runs `synod check`. */
+/** Returns the command that makes random runs near a trace. `check` is how the user runs `synod check`. */
 export function formatNearCommand(check: string, trace: string, files: TraceSourceFiles, settings = ""): string {
   const model = files.file === undefined ? "" : ` ${quoteForShell(files.file)}`;
   return `${check}${model} --near ${quoteForShell(trace)}${settings}${formatWithOptions(files.with)}`;

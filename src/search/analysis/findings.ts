@@ -40,7 +40,7 @@ import { diagnoseSlowness } from "./slowness.ts";
 import { getSample, type SampledProperty } from "./tentative-warnings.ts";
 import { examineSearch, findAbsentFields, findIneffectiveProperties } from "./unexercised.ts";
 
-type ReportedField = "properties" | "witnesses" | "stages" | "bounds" | "engine" | "delays" | "guided" | "external";
+type ReportedField = "properties" | "witnesses" | "stages" | "bounds" | "engine" | "delays" | "guided";
 
 export interface SearchFindings extends Pick<CheckResult, ReportedField> {
   readonly coverage: SearchStatistics;

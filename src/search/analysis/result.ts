@@ -5,13 +5,11 @@
  * - A *progress* property is a liveness or `possible` property.
  * - A *bound* is a limit that keeps the model finite. It *cuts off* the steps that would exceed it.
  * - A *staged* search runs in stages, each of which starts at a witness that the previous one has reached.
- * - A *confined* search limits the external events in a run (see `ExternalResult`).
  * - A model *draws* parameters if its random runs use randomly chosen values for them.
  */
 
 import type { Site } from "../../base/site.ts";
 import type { ResultWarnings } from "../../modelling/define/accepted-warnings.ts";
-import type { DrawsResult } from "../../modelling/define/draws.ts";
 import type { Evidence, PropertyRole } from "../../modelling/define/evidence.ts";
 import type { ParameterAssignment } from "../../modelling/define/parameters.ts";
 import type { StoppedTimer, TimingAssumptions } from "../../modelling/define/system.ts";
@@ -25,8 +23,7 @@ import type { CoveredStep } from "../engine/step-coverage.ts";
 
 /**
  * - `held`: the whole bounded state space was explored, every property holds, and every witness was reached. If the
- *   result has `stages` or `startsFrom`, that space contains only the runs that continue from there. If
- *   it has `external` without `isWhole`, the space contains only the runs described there, and only safety is decided.
+ *   result has `stages` or `startsFrom`, that space contains only the runs that continue from there.
  * - `violated`: a counterexample was found.
  * - `inconclusive`: the search hit a limit, the check was vacuous, or a property was left undecided.
  */
@@ -38,10 +35,9 @@ export type Inconclusive =
   | { readonly kind: "limit"; readonly limit: LimitKind; readonly advice?: string }
   /**
    * Some witness was never reached, some goal was always exempt or never triggered, or some action was never enabled.
-   * Near a trace, the model lacks one of its external events, or none of them was enabled.
    */
   | ({ readonly kind: "vacuous" } & VacuityDetails)
-  /** A staged or confined search cannot decide progress properties, or a `recovers` property was only sampled. */
+  /** A staged search cannot decide progress properties, or a `recovers` property was only sampled. */
   | ({ readonly kind: "unjudged"; readonly properties: readonly string[] } & VacuityDetails)
   /** A bound cuts off runs before they reach the goal of a progress property, or stops time. */
   | ({ readonly kind: "cut off"; readonly properties: readonly string[] } & VacuityDetails);
@@ -240,64 +236,16 @@ export interface AccompanyingRuns {
   readonly hasStoppedTrials?: true;
 }
 
-/**
- * What a check with `near` or `external` has covered. External events are timeouts, actions, and the faults of nodes
- * and links. Level N has every run whose external events are those of the trace, in their order and with any of them
- * left out, and up to N others. Without a trace, it has every run with at most N external events.
- */
-export interface ExternalResult {
-  /** Whether there is a trace. If so, these are its file, if it has one, and its property, unless a step threw. */
-  readonly near: boolean;
+/** The limit on the timeouts, actions and faults of a search, in a shard that a release before 0.12.0 has written. */
+export interface StoredExternalLimit {
+  /** The trace whose events the runs had, if any, and the number of other events that they could have. */
   readonly trace?: string;
-  readonly property?: string;
-  /** The external events of the trace. */
-  readonly events: readonly string[];
-
-  // How far the search of the levels got.
-  /** The highest level that was exhausted without a violation, or null if none was. */
-  readonly level: number | null;
-  /** The level of the last search, which is that of the violation if there is one. */
   readonly searched: number;
-  /** The limit that stopped the last search. Using up its allowance of work counts as the time limit. */
-  readonly stoppedBy?: LimitKind;
-  /** Set if no run of the model has more external events than the exhausted level allows. */
-  readonly hasAllRuns?: true;
-
-  // What became of the trace and its events.
-  /**
-   * The external events of the trace that the model no longer has, or else its first message to or from a missing node,
-   * or else its faults that exceed a budget. They make the result vacuous.
-   */
-  readonly missing: readonly string[];
-  /** The events of the trace that were never enabled, if the level was exhausted. */
-  readonly neverEnabled: readonly string[];
-  /** Set if the trace itself still fails, so that nothing was searched. */
-  readonly isReplay?: true;
-  /** The timers that never became due, because the level refused another timeout and so stopped time. */
-  readonly neverDue?: readonly string[];
-
-  // What was done beyond the levels.
-  /** Set if the result is that of an ordinary search, as the model is small or the level includes every run. */
-  readonly isWhole?: true;
-  /** The `recovers` properties for which the level is too large. Only random runs went on, so they are undecided. */
-  readonly sampled?: readonly string[];
-  /** Set if the violation was found in the whole model, and belongs to no level. */
-  readonly isBeyond?: true;
-  /** The random runs of the whole model, if they found no violation. */
-  readonly runs?: AccompanyingRuns;
-  /** If the trace was drawn, the runs of other draws. All other fields are then about the bounds of the trace. */
-  readonly drawn?: DrawnRuns;
-}
-
-/** Random runs with the draws of a configuration, which found no violation. */
-export interface DrawnRuns extends AccompanyingRuns {
-  /** The values that the drawn parameters had in the search. */
-  readonly searched: ParameterAssignment["parameters"];
-  readonly draws: DrawsResult;
+  readonly level: number | null;
 }
 
 /** An option that may let a search finish. */
-export type Remedy = "reduce" | "external";
+export type Remedy = "reduce";
 
 /** The fields common to the results of model checking and of simulation. */
 export interface CommonResult extends ParameterAssignment, ResultWarnings {
@@ -337,8 +285,8 @@ export interface CheckResult extends CommonResult, SearchStatistics {
   readonly guided?: AccompanyingRuns;
   /** If the search hit a limit, the options that may let it finish. */
   readonly remedies?: readonly Remedy[];
-  /** Set if the external events were limited. States that differ in which of them remain count separately. */
-  readonly external?: ExternalResult;
+  /** Only a stored result has this. */
+  readonly external?: StoredExternalLimit;
   readonly reduction?: ReductionResult;
   /** Explains why `reduce` was ignored. */
   readonly notReduced?: string;
@@ -373,15 +321,11 @@ export interface SearchProgress extends SearchStatistics {
   readonly growth?: Growth;
   /** The options that may let the search finish. They are added as often as `growth`. */
   readonly remedies?: readonly Remedy[];
-  /** The level that is being searched, if the external events are limited. */
-  readonly level?: number;
   /** Set if the verdict is known, and the explicit search goes on only for its statistics. */
   readonly awaitsStatistics?: true;
   /** The guided runs so far. If they have found a violation, the search is looking for a shorter trace. */
   readonly guided?: Pick<AccompanyingRuns, "runs" | "steps"> & {
     readonly hasFound: boolean;
-    /** Set while only the runs are at work, so that the figures of the search mean nothing. */
-    readonly isAlone?: true;
     /** The message of an exception in one of them. The search is then looking for an earlier failure. */
     readonly thrown?: string;
   };

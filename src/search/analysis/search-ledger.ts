@@ -3,7 +3,6 @@
  * was checked. src/verdict/ decides from the ledgers of all configurations whether a model passes.
  */
 import { createLedger, type Ledger, type LedgerEntry } from "../../verdict/ledger.ts";
-import { isSafety } from "./conclusion.ts";
 import type { CheckResult, PropertyResult } from "./result.ts";
 
 export function createSearchLedger(result: CheckResult): Ledger {
@@ -12,21 +11,17 @@ export function createSearchLedger(result: CheckResult): Ledger {
   const saved = failing.map((name): LedgerEntry => ({ name, of: "saved failure", status: "violated" }));
   if (replayOf !== undefined) return createLedger(result, "replay", saved);
   return createLedger(result, "search", [
-    ...properties.map(
-      (each): LedgerEntry => ({ name: each.name, of: "property", status: getEntryStatus(each, result) }),
-    ),
+    ...properties.map((each): LedgerEntry => ({ name: each.name, of: "property", status: getEntryStatus(each) })),
     ...witnesses.map(({ name, reached }) => createWitnessEntry(name, reached)),
     ...saved,
   ]);
 }
 
-function getEntryStatus(property: PropertyResult, { external }: CheckResult) {
+function getEntryStatus(property: PropertyResult) {
   const { status, saysNothing, isOutOfReach, isSampled } = property;
   if (status === "violated") return status;
   // `saysNothing` marks a vacuous pass, and `isOutOfReach` a property that cannot fail within the model's bounds.
   if (status === "held" && saysNothing === undefined) return isOutOfReach ? "unexercised" : "decided";
-  // A search with `near` or `external` decides only safety, unless it has covered the whole model.
-  if (external !== undefined && !external.isWhole && !isSafety(property)) return "out-of-scope";
   return isSampled ? "sampled" : "undecided";
 }
 

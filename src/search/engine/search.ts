@@ -113,11 +113,7 @@ export class ExplicitSearch<State> {
     this.visited = new VisitedSet(this.space.layout.words, options.limits.maxMemory);
     this.evaluator = new PropertyEvaluator(this.space, properties.filter(isEvaluable));
     this.terminalProperties = properties.filter(isEnding);
-    // A confined search (check/confined/) can ask the unconfined system whether a state is really terminal.
-    const checksTerminalStates = !isPart || system.unconfined !== undefined;
-    this.terminalChecks = checksTerminalStates
-      ? this.terminalProperties.map((property) => new TerminalStateCheck(this.space, property))
-      : [];
+    this.terminalChecks = isPart ? [] : this.terminalProperties.map((each) => new TerminalStateCheck(this.space, each));
     if (this.terminalChecks.length > 0 && hasIdleSteps(system))
       this.visibleComponents = system.components.flatMap((component, at) => (isBookkeeping(component) ? [] : [at]));
     reduction?.symmetry?.setEvaluator(this.evaluator);
@@ -326,9 +322,8 @@ export class ExplicitSearch<State> {
       return;
     }
     this.batch.countExpansion(count);
-    // Without successors, a state is terminal unless a confined search has refused a step. With only bookkeeping
-    // steps (of clocks and disks), it may be terminal too.
-    if (count === 0) this.checkTerminalState(this.space.system.unconfined ? "possibly" : "certainly");
+    // A state with only bookkeeping steps (of clocks and disks) may be terminal too.
+    if (count === 0) this.checkTerminalState("certainly");
     else if (this.visibleComponents !== undefined && !this.hasVisibleStep(firstSuccessor))
       this.checkTerminalState("possibly");
     this.cursor++;

@@ -35,8 +35,7 @@ export class TerminalStateCheck<State> {
 
   /**
    * Checks a state that may or may not be terminal, and returns whether it is the first violation. That is a state
-   * whose steps are all *idle* (they change only clocks or disks), or one in which a confined search may have refused a
-   * step.
+   * whose steps are all *idle* (they change only clocks or disks).
    */
   evaluateIfTerminal(state: number, rows: Int32Array, base: number): boolean {
     const { space } = this;

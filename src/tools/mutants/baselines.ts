@@ -175,7 +175,7 @@ async function runBaseline(
       onProgress();
       if (isOver(limits) || (allowance === undefined && exceeds(size, coverage, recording))) stop.abort();
     };
-    return checkWithin(model, { maxMemory, signal: stop.signal, onProgress: watch }, undefined, { allowance });
+    return checkWithin(model, { maxMemory, signal: stop.signal, onProgress: watch }, { allowance });
   };
   const baseline = await original.runProbed(target, run).catch(createBaselineRejecter(target));
   const { model, result, recording } = baseline;

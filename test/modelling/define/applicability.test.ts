@@ -201,7 +201,6 @@ test("each of the properties that share a name needs a configuration", async () 
   const sharing = (most: number) => countingIn([ONE]).withProperties(below(9, only(1)), below(9, only(most)));
   expect(await check(sharing(1)())).toMatchObject({ verdict: "held" });
   await expect(check(sharing(7)())).rejects.toThrow("no configuration checks");
-  await expect(check(sharing(7)(), { external: 1 })).rejects.toThrow("no configuration checks");
 });
 
 test("a search that leaves every property to the runs gets a warning", async () => {

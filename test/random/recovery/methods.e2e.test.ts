@@ -42,7 +42,7 @@ const CUT_OFF = {
 const VACUOUS = { asExpected: false, inconclusive: { kind: "vacuous", witnesses: ["progress"] } };
 const RUNS = { seed: 1, runs: 60 };
 
-test.each<CheckOptions>([{}, { engine: "explicit" }, { engine: "diagrams" }, { reduce: true }, { external: 1 }])(
+test.each<CheckOptions>([{}, { engine: "explicit" }, { engine: "diagrams" }, { reduce: true }])(
   "a check with %j",
   async (options) => {
     expect(await check(sound(), options)).toMatchObject({ verdict: "held", warnings: [] });
@@ -112,7 +112,7 @@ test("a saved failure is not fixed by a bound", async () => {
   const retried = replayFailure(silenced, { path: "saved.json", trace });
   for (const result of [
     createReplayResult(silenced, retried, 0),
-    addToSearch(await check(sound(), { external: 1 }), [retried]),
+    addToSearch(await check(sound()), [retried]),
     addToRuns(await simulate(sound(), RUNS), [retried]),
   ])
     expect(result).toMatchObject({ asExpected: false, inconclusive: CUT_OFF.inconclusive });

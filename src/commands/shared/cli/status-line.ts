@@ -68,8 +68,7 @@ export class StatusLine {
   showProgress(name: string, progress: TaskProgress, elapsed: number): void {
     if ("growth" in progress && progress.growth !== undefined)
       this.printLine(`${name}  ${describeGrowth(progress.growth)[0]} in ${formatSeconds(elapsed)}`);
-    const level = "level" in progress ? `level ${progress.level}  ` : "";
-    this.show(name, level + formatFigures(progress, elapsed), elapsed);
+    this.show(name, formatFigures(progress, elapsed), elapsed);
   }
 
   /** Writes a permanent line, which later updates do not overwrite. */
@@ -148,8 +147,6 @@ function formatFigures(progress: TaskProgress, elapsed: number): string {
   }
   const { distinct, zones, frontier, depth, guided } = progress;
   const states = `${formatCount(distinct)} states${zones === undefined ? "" : `  ${formatCompact(zones)} zones`}`;
-  if (guided?.isAlone)
-    return `${formatCompact(guided.runs)} random runs  ${formatCompact(guided.steps)} steps  ${usage}`;
   if (guided?.hasFound) return `violated; ${states} searched for a shorter trace  ${usage}`;
   // Decision diagrams handle sets of states, and so do not count the successors that they generate.
   if (Number.isNaN(progress.generated)) return `${states}  decision diagrams  ${usage}`;

@@ -4,7 +4,7 @@
  * `selectJob` expands the entries to job items, one for each configuration to check, and applies options such as
  * `--set` and `--property`.
  *
- * `--near TRACE` searches only the runs that resemble a trace, and takes its model and parameters from that trace.
+ * `--near TRACE` makes random runs near a trace, and takes its model and parameters from that trace.
  */
 
 import { resolve } from "node:path";
@@ -22,6 +22,7 @@ import {
   type JobItem,
   type ModelEntry,
   toProjectPath,
+  UNCOUNTED_RUNS,
 } from "../../../job/job-item.ts";
 import { findSkipHint, listAllProperties, narrowJobItems } from "../../../job/only-properties.ts";
 import {
@@ -135,7 +136,7 @@ function createNothingSelectedError(options: CommandOptions, purpose: JobPurpose
     purpose !== "simulate"
       ? "there is nothing to check: all configurations need --full or are for simulation only"
       : "there is nothing to simulate: all configurations need --full or have a planted bug";
-  const onRuns = asksForSearch(options) ? " With --engine or --external, random runs are left out." : "";
+  const onRuns = asksForSearch(options) ? " With --engine, random runs are left out." : "";
   return new SynodError("noModels", problem, {
     hint: `Name a configuration; \`synod list <model>\` lists them all.${onRuns}`,
   });
@@ -205,7 +206,7 @@ function createItemForTrace(entry: ModelEntry, name: string, trace: Trace, optio
   const draw = resolveDraw(model, configuration, trace);
   const drawn = Object.keys(draw).map((each) => [each, trace.parameters[each] ?? defaults[each]]);
   const values = configuration === undefined ? listChangedParameters(trace, model) : Object.fromEntries(drawn);
-  const item = createJobItem(entry, name, options, values);
+  const item = { ...createJobItem(entry, name, options, values), runs: UNCOUNTED_RUNS };
   // The item has fixed values. If the trace was found with drawn ones, it also keeps the model that draws them.
   const draws =
     configuration === undefined
@@ -244,11 +245,11 @@ function createModelNeededError({ set, draw }: CommandOptions, entries: readonly
  */
 function addsNothing(
   { outline, build, runs }: JobItem,
-  { properties: named, external }: CommandOptions,
+  { properties: named }: CommandOptions,
   purpose: JobPurpose,
 ): boolean {
   if (outline === undefined) return false;
-  const isSearch = purpose === "check" && runs === undefined && external === undefined;
+  const isSearch = purpose === "check" && runs === undefined;
   const added = listAddedProperties({ properties: listAllProperties(build()) });
   // A search skips a `simulateOnly` property unless `--property` names it. This is also true if nothing is added.
   return added.every(({ name, simulateOnly }) => isSearch && simulateOnly && !named.includes(name));

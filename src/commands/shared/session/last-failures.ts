@@ -66,7 +66,7 @@ export class LastFailures {
     // Only the outcome of a search has the field `gone`.
     // A complete search misses nothing. If it passes although the trace fails, then an edit has put that run outside
     // the configuration, and the trace is ignored.
-    const isExhausted = "gone" in outcome && verdict === "held" && outcome.result.external === undefined;
+    const isExhausted = "gone" in outcome && verdict === "held";
     if (known === undefined || verdict === "violated" || isExhausted) return outcome;
     const { trace, failure } = known;
     if (failure instanceof ModelError) throw failure;

@@ -9,15 +9,9 @@
 
 import { groupBy } from "../../../base/group-by.ts";
 import type { JobItem } from "../../../job/job-item.ts";
-import {
-  type ErrorOutcome,
-  isSimulation,
-  type SearchOutcome,
-  type SimulationOutcome,
-} from "../../../job/result/outcome.ts";
+import type { ErrorOutcome, SearchOutcome, SimulationOutcome } from "../../../job/result/outcome.ts";
 import { formatCombination } from "../../../modelling/define/draws.ts";
 import { recordLatestFailure } from "../../../modelling/trace/latest-failure.ts";
-import { skipsLiveness } from "../../../report/external.ts";
 import {
   type FinalSummary,
   renderFinalRemarks,
@@ -209,16 +203,13 @@ export class SessionPrinter {
   printLastLine(summary: FinalSummary): void {
     const { items, isOverview, options } = this;
     const results = listResults(summary.outcomes);
-    // With `--quiet`, silence would suggest that every property has held, even if a search has skipped liveness.
-    const hasCaveat =
-      options.quiet && results.some((each) => !isSimulation(each) && each.verdict === "held" && skipsLiveness(each));
     const hasTrace = this.failures.length > 0 || results.some(({ verdict }) => verdict === "violated");
     // The command fails although a result looks fine, for example because a report could not be written.
     const isOverruled = summary.exitCode !== 0 && results.some(({ asExpected }) => asExpected);
     const isPass = summary.exitCode === 0 && !summary.isOfShard && !options.quiet;
     const hasSeveralParts = items.length + (summary.skips?.length ?? 0) > 1;
     // In any other case, the report of the single result is its own summary.
-    if (isPass || hasSeveralParts || hasCaveat || hasTrace || isOverruled)
+    if (isPass || hasSeveralParts || hasTrace || isOverruled)
       this.print(renderFinalVerdict({ ...summary, isOverview }, this.layout), "line");
   }
 

@@ -6,11 +6,11 @@
 import { formatCount, pluralise } from "../../../base/numbers.ts";
 import { hasRuns, type JobItem } from "../../../job/job-item.ts";
 import { type ConfigurationResult, isSimulation } from "../../../job/result/outcome.ts";
+import { countRunsMade } from "../../../random/simulate/results/result.ts";
 import { getModelName } from "../../../report/page/check-page-data.ts";
 import { toPrintable } from "../../../report/parts/layout.ts";
 import { formatStates, summariseResult } from "../../../report/result-summary.ts";
 import { getReplayedPath, getResultStatus } from "../../../report/run.ts";
-import { countRunsMade } from "../../../report/shortcuts.ts";
 
 /** Returns a line such as "Checking paxos: 8 searches and 2 sets of random runs". */
 export function formatPlanLine(items: readonly JobItem[], command: "check" | "simulate"): string {

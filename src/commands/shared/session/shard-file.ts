@@ -10,6 +10,7 @@ import { readTextFile } from "../../../base/read-text.ts";
 import { PACKAGE_ROOT } from "../../../base/site.ts";
 import { restoreError, SynodError } from "../../../errors.ts";
 import type { EngineOutcome, ErrorData } from "../../../job/result/outcome.ts";
+import type { ReplayOutcome } from "../../../job/saved/outcome.ts";
 import { decodeJson, parseJson, replaceForJson, sha256 } from "../../../modelling/trace/encoding.ts";
 import { type ExceptionRun, ModelError } from "../../../modelling/trace/exception.ts";
 import type { DrawnOrigin } from "../../../modelling/trace/trace-file.ts";
@@ -161,7 +162,18 @@ export function readShard(path: string, folder: string): ShardFile | MutantsShar
     "result" in outcome && getRequiredFields(outcome).some((name) => !(name in outcome.result));
   if (shard.found.some(lacksField)) throw createOtherVersionError(`${path} was written by an earlier version of Synod`);
   // Older simulation shards have no `share` field. Each of them contains every configuration.
-  return { ...shard, share: shard.share ?? [...shard.all.keys()] };
+  return { ...shard, found: shard.found.map(migrateSavedFailures), share: shard.share ?? [...shard.all.keys()] };
+}
+
+/** Before 0.12.0, the `near` of a saved failure described a search, which covered the trace if it had a `level`. */
+function migrateSavedFailures(outcome: ShardOutcome): ShardOutcome {
+  const migrate = (replayed: ReplayOutcome): ReplayOutcome => {
+    const { near, ...rest } = replayed as ReplayOutcome & { readonly near?: object };
+    if (near === undefined || !("level" in near)) return replayed;
+    return rest.outcome === "lost" && near.level !== null ? { ...rest, isCovered: true } : rest;
+  };
+  if ("gone" in outcome) return { ...outcome, gone: outcome.gone.map(migrate) };
+  return "retried" in outcome ? { ...outcome, retried: outcome.retried.map(migrate) } : outcome;
 }
 
 /** Rewrites the paths in a field that contains source locations. Other fields are returned unchanged. */

@@ -31,7 +31,7 @@ export function defersStrict({ strict, shard }: Pick<CommandOptions, "strict" | 
 export function createShardReporter(
   command: ShardFile["command"],
   { folder }: Terminal,
-  { shard, set, properties, near, external, limits, strict, ...options }: CommandOptions,
+  { shard, set, properties, near, limits, strict, ...options }: CommandOptions,
   all: readonly JobItem[],
   items: readonly JobItem[],
   skips: readonly SkippedConfigurations[] = [],
@@ -56,7 +56,7 @@ export function createShardReporter(
   };
   const isDeferred = defersStrict({ strict, shard });
   // The options that affect the results, which `requireSameJob` compares.
-  const asked = { set, properties, near, external, ...limits };
+  const asked = { set, properties, near, ...limits };
   const whole = {
     part,
     of,

@@ -85,7 +85,7 @@ function differsFromDefaults({ entry }: SkippedConfiguration, { set, draw }: Com
 /** Returns the hint on how to include the skipped random runs, or an empty string if there is none to give. */
 function formatInclusionHint(
   skipped: readonly SkippedConfiguration[],
-  { full, limits, external, verbose }: CommandOptions,
+  { full, limits, verbose }: CommandOptions,
 ): string {
   // A model that declares runs has left out its other random configurations on purpose.
   const configurations = skipped
@@ -96,7 +96,6 @@ function formatInclusionHint(
     configurations.some((each) => each?.runs === undefined) && "declare `runs` in the configuration",
     configurations.some((each) => each?.full) && !full && "add --full",
     limits.engine !== undefined && "leave out --engine",
-    external !== undefined && "leave out --external",
   ];
   return `to include the random runs, ${changes.filter((each) => each !== false).join(" and ")}`;
 }
@@ -137,7 +136,7 @@ function buildRerunAdvice(
 function describeSkipCause(skipped: readonly SkippedConfiguration[], options: CommandOptions): string {
   const configured = [...new Set(skipped.flatMap(({ entry }) => listConfiguredParameters(options.set, entry.model)))];
   if (configured.length > 0) return `a configuration sets or draws ${configured.join(", ")}`;
-  if (asksForSearch(options)) return "--set with --engine or --external starts from the defaults";
+  if (asksForSearch(options)) return "--set with --engine starts from the defaults";
   return `${Object.keys(options.draw).length > 0 ? "--draw" : "--set"} starts from the defaults`;
 }
 

@@ -23,7 +23,7 @@ import type { Event } from "../../define/event.ts";
 import type { Effect, Group } from "../../define/system.ts";
 import type { ActorNode } from "../actors.ts";
 import type { FaultBudget } from "../faults.ts";
-import { applyLayer, createFaultGroup, markNoExternalEvents } from "../layer.ts";
+import { applyLayer, createFaultGroup } from "../layer.ts";
 import type { TimedSystem } from "./clock-layer.ts";
 import { createClockUpdate } from "./zone.ts";
 
@@ -109,5 +109,5 @@ export function createPauseGroups(
       );
     });
   });
-  return [pausing, markNoExternalEvents(resuming), markNoExternalEvents(expiring)];
+  return [pausing, resuming, expiring];
 }

@@ -10,10 +10,13 @@
  * - A *forgetting step*, where a node loses the effect of a message that it has handled (forgotten-state.ts), gets a
  *   *focus*, which is a series of runs from that step (focus.ts).
  *
+ * To confirm a fix, about half of the steps go to runs that follow its trace (near-trace.ts).
+ *
  * What a campaign does depends only on its random numbers (docs/decisions/0023-guided-runs.md).
  */
 
 import { getOrCompute } from "../../../base/memo.ts";
+import type { EventSequence } from "../../../modelling/trace/replay-to-violation.ts";
 import type { Random } from "../../walk/random.ts";
 import type { CellMigration, Schedule } from "../../walk/walk.ts";
 import type { CheckedWalk } from "../checking/checked-walk.ts";
@@ -23,6 +26,7 @@ import { Corpora } from "./corpora.ts";
 import { GuidedFocus } from "./focus.ts";
 import { ForgottenStates } from "./forgotten-state.ts";
 import { Inversions } from "./inversions.ts";
+import { NearTraceRuns } from "./near-trace.ts";
 import { Propagation } from "./propagation.ts";
 import { type GuidedCheckpoint, GuidedRun, type GuidedRunLimits } from "./run.ts";
 import { sweep } from "./sweeps.ts";
@@ -38,8 +42,8 @@ const INITIAL_STATE_SHARE = 0.05;
  * so short runs would never get past it.
  */
 const FULL_RUN_ONE_IN = 512;
-/** The steps that sweeps and focuses may take for each step of the other runs. */
-const SHARES = { sweeps: 0.2, focuses: 0.1 };
+/** The steps that sweeps, focuses and runs near a trace may take for each step of the other runs. */
+const SHARES = { sweeps: 0.2, focuses: 0.1, near: 1 };
 /**
  * This many first runs ignore forgetting steps. Detecting one takes *probes*, which are costly trial calls of handlers
  * (walk/probes.ts), and a brief campaign should not pay for them.
@@ -52,6 +56,8 @@ export interface CampaignOptions extends GuidedRunLimits {
   /** Set if no run should go on to the end, because other runs do. */
   readonly isBrief?: boolean;
   readonly heuristics?: Heuristics;
+  /** A trace that some of the runs follow. */
+  readonly near?: EventSequence | undefined;
 }
 
 export class Campaign<State> {
@@ -63,8 +69,9 @@ export class Campaign<State> {
   private readonly inversions: Inversions;
   private readonly forgottenStates: ForgottenStates;
   private readonly focus: GuidedFocus;
+  private readonly nearTrace: NearTraceRuns | undefined;
   /** The steps that each activity has taken. */
-  private readonly steps = { runs: 0, sweeps: 0, focuses: 0 };
+  private readonly steps = { runs: 0, sweeps: 0, focuses: 0, near: 0 };
   /** The number of waves that the current run has left. `recordStep` may raise it during a wave. */
   private wavesLeft = 0;
   /** The number of calls of `play`. */
@@ -81,6 +88,7 @@ export class Campaign<State> {
     this.inversions = new Inversions(run);
     this.forgottenStates = new ForgottenStates(run, comparisons);
     this.focus = new GuidedFocus(run, this.propagation, this.forgottenStates);
+    this.nearTrace = options.near && new NearTraceRuns(run, this.propagation, this.waves, options.near);
   }
 
   /** The number of states that have been found unusual. */
@@ -95,11 +103,12 @@ export class Campaign<State> {
 
   /** Plays one run, one sweep, or a piece of a focus. */
   play(random: Random): void {
-    const { run, propagation, focus } = this;
+    const { run, propagation, focus, nearTrace } = this;
     propagation.random = random;
     // A focus replaces this callback with its own, so it is set again each time.
     run.onStep = this.recordStep;
     if (focus.isActive) return this.runAndCharge("focuses", () => focus.play());
+    if (nearTrace && this.hasStepsLeft("near")) return this.runAndCharge("near", () => nearTrace.play());
     const forgottenState = this.mayFocus ? this.forgottenStates.pick() : undefined;
     if (forgottenState !== undefined) return this.runAndCharge("focuses", () => focus.begin(forgottenState));
     const inverted = this.hasStepsLeft("sweeps") ? this.inversions.pick() : undefined;

@@ -13,7 +13,7 @@
 import { sum } from "../../../base/numbers.ts";
 import type { Ending, Eventual, Possible } from "../../../modelling/define/liveness.ts";
 import { isEnding, isLiveness, type Property, sometimes } from "../../../modelling/define/property.ts";
-import { CONFINEMENT, listCutOffs } from "../../../modelling/define/system.ts";
+import { listCutOffs } from "../../../modelling/define/system.ts";
 import { hasIdleSteps, TerminalStateDetector } from "../../../modelling/trace/terminal-states.ts";
 import { PropertyEvaluator } from "../evaluation/evaluator.ts";
 import { findStatesUnableToReach } from "./backwards.ts";
@@ -92,13 +92,8 @@ export class DiagramProgressCheck<State> {
 
   /** Returns the terminal states of a set that do not satisfy the property's goal. */
   private *findUnfinishedEnds(set: number, property: Ending<State>): Coroutine<number> {
-    const { store, space } = this.sets;
-    const stopped = this.sets.findQuiescent(set);
-    // In a search confined by `--near` or `--external`, a state is no end if only the confinement has stopped it.
-    const confined = space.system.unconfined
-      ? this.sets.findCutOffStates(stopped, (bound) => bound === CONFINEMENT)
-      : EMPTY;
-    const quiet = store.minus(stopped, confined);
+    const { store } = this.sets;
+    const quiet = this.sets.findQuiescent(set);
     this.hasTerminalStates ||= this.filterTerminal(quiet, "first") !== EMPTY;
     const satisfied = yield* this.goals.get(property)!.findSatisfying(quiet);
     return this.filterTerminal(store.minus(quiet, satisfied), "all");

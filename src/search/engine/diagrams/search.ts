@@ -96,9 +96,8 @@ export class DiagramSearch<State> {
     this.untimed = this.sets.countWithoutZones(EMPTY);
     this.evaluator = new PropertyEvaluator(this.space, properties.filter(isEvaluable));
     this.setEvaluator = new SetEvaluator(this.sets, this.evaluator, options.warmUpStates);
-    // A stage decides no progress property, except that a confined system may have its terminal states checked.
-    const stageProperties = system.unconfined ? properties.filter(isEnding) : [];
-    this.progress = new DiagramProgressCheck(this.sets, options.isPart ? stageProperties : properties);
+    // A stage decides no progress property.
+    this.progress = new DiagramProgressCheck(this.sets, options.isPart ? [] : properties);
     this.task = this.search();
   }
 

@@ -1,0 +1,198 @@
+/**
+ * Confirms the fix of a trace, which is what the option `near` does. The trace is replayed as far as it can be matched.
+ * If that shows no violation, random runs go on from its states (random/simulate/guided/near-trace.ts). They are
+ * limited by *work*, a reproducible estimate of time.
+ */
+
+import { resolve } from "node:path";
+import { formatWithOptions } from "../base/shell.ts";
+import { createWarning } from "../base/warning.ts";
+import { SynodError } from "../errors.ts";
+import { findMissingInSystem } from "../job/saved/renamed.ts";
+import { findRemainingViolation } from "../job/saved/replay.ts";
+import { addToRuns } from "../job/saved/results.ts";
+import { resolveProperty } from "../job/saved/same-named.ts";
+import { requireNoWarnings } from "../modelling/define/accepted-warnings.ts";
+import { stripConfiguration } from "../modelling/define/configuration.ts";
+import { instantiateDraw } from "../modelling/define/instances.ts";
+import { addWarnings, type Checkable, requireCheckable } from "../modelling/define/model.ts";
+import { MAX_RUN_STEPS } from "../modelling/define/model-validation.ts";
+import type { FailingRun } from "../modelling/trace/exception.ts";
+import { findEventProblem } from "../modelling/trace/saved-events.ts";
+import { readTrace, type Trace } from "../modelling/trace/trace-file.ts";
+import { describeKind, isObject } from "../modelling/values/value.ts";
+import { DEFAULT_DEPTH } from "../random/simulate/plan.ts";
+import { needsSearch } from "../random/simulate/results/inventory.ts";
+import { countRunsMade, type SimulationResult } from "../random/simulate/results/result.ts";
+import { type SimulateOptions, simulateInTurns } from "../random/simulate/simulate.ts";
+import { matchTrace } from "../random/walk/trace-matcher.ts";
+import { SECOND } from "../search/engine/costs.ts";
+import type { CheckOptions, NearOption } from "./options.ts";
+import { SEED } from "./random-runs.ts";
+
+/** The work of the runs when a user asks for them, and when they must fit into a test or a longer check. */
+export const NEAR_WORK = { thorough: 5 * SECOND, quick: SECOND };
+/** The least work that a run counts for. Building an instance of a tiny model takes longer than its steps do. */
+const MIN_RUN_WORK = SECOND / 1000;
+
+/** A failing run, with the file that it was read from and the model that it was found in, if those are known. */
+export interface NearTrace extends FailingRun, Partial<Pick<Trace, "model" | "parameters">> {
+  readonly path?: string;
+}
+
+export interface NearSubject {
+  /** The model in which the trace is replayed. Its parameters are fixed. */
+  readonly model: Checkable;
+  /** The model that draws random parameters, if the trace was found in its runs. */
+  readonly drawing?: Checkable | undefined;
+}
+
+/** `work` applies unless `runs` is given. If it is infinite, the runs go on until the time limit. */
+export type NearRunOptions = Omit<SimulateOptions, "workers" | "shard" | "strict"> & { readonly work: number };
+
+/** Implements `check` with the option `near`. */
+export async function checkNear(
+  model: Checkable,
+  near: NonNullable<NearOption["near"]>,
+  { time, maxMemory, signal, strict }: CheckOptions,
+): Promise<SimulationResult> {
+  requireCheckable("check", model);
+  const trace = readNearTrace(near, ".");
+  const limits = { ...(time !== undefined && { time }), ...(maxMemory !== undefined && { maxMemory }) };
+  const work = time === undefined ? NEAR_WORK.thorough : Number.POSITIVE_INFINITY;
+  const result = await confirmFix(toNearSubject(model, trace), trace, { ...limits, ...(signal && { signal }), work });
+  if (strict && result.asExpected) requireNoWarnings(result);
+  return result;
+}
+
+/** Gives the parameters that a model draws the values that they have in a trace. */
+export function toNearSubject(model: Checkable, { parameters }: NearTrace): NearSubject {
+  if (model.draws === undefined) return { model };
+  return { model: instantiateDraw(model, { ...model.parameters, ...parameters }), drawing: model };
+}
+
+/** Throws SYN006 if `near` is neither a path nor a counterexample, and the errors of `readTrace`. */
+export function readNearTrace(near: unknown, folder: string): NearTrace {
+  if (typeof near === "string") return { ...readTrace(resolve(folder, near)), path: near };
+  if (isRun(near)) return { verdict: "violated", ...near };
+  throw new SynodError(
+    "badDefinition",
+    `\`near\` must be the path of a trace or a counterexample, not ${describeKind(near)}`,
+  );
+}
+
+function isRun(run: unknown): run is Omit<NearTrace, "verdict"> {
+  if (!isObject(run) || typeof run.property !== "string" || !Number.isInteger(run.initial)) return false;
+  const isStep = (step: unknown) => isObject(step) && Number.isInteger(step.choice) && !findEventProblem(step.event);
+  return Array.isArray(run.steps) && run.steps.every(isStep);
+}
+
+/**
+ * Replays a trace and, unless it still fails, makes random runs near it. `known` also has the properties that are left
+ * out of this check. Throws SYN002 or SYN025 if the runs could not show the trace's bug.
+ */
+export async function confirmFix(
+  { model, drawing }: NearSubject,
+  given: NearTrace,
+  options: NearRunOptions,
+  known = model.properties,
+): Promise<SimulationResult> {
+  const trace = resolveProperty({ ...model, properties: known }, given);
+  const { path, property: name, verdict } = trace;
+  const property = known.find((each) => each.name === name);
+  const lacksProperty = verdict !== "step threw" && property === undefined;
+  const failure = findRemainingViolation(model, { path: path ?? "the given trace", trace }, lacksProperty);
+  const warnings = warnAboutOtherModel(trace, model);
+  const subject = { model: addWarnings(model, warnings), drawing: drawing && addWarnings(drawing, warnings) };
+  if (failure !== undefined)
+    return addToRuns(await runNearTrace({ model: subject.model }, trace, { ...options, runs: 0 }), [failure]);
+
+  if (lacksProperty) throw createMissingPropertyError(model, trace);
+  if (property !== undefined && needsSearch(property))
+    throw new SynodError("undecided", `random runs near the trace cannot check ${name}`, {
+      hint: "A `possible` property needs a search, so check the model without the trace.",
+    });
+  const result = await runNearTrace(subject, trace, options);
+  // A few runs may miss a rare witness, which is no reason to doubt the fix.
+  const mayNeedMoreRuns = result.inconclusive?.kind === "vacuous" && result.near?.missing === undefined;
+  if (!mayNeedMoreRuns || options.work >= NEAR_WORK.thorough) return result;
+  const longer = { ...options, ...subtractTime(options, result.seconds), work: NEAR_WORK.thorough };
+  return await runNearTrace(subject, trace, longer);
+}
+
+/**
+ * Makes random runs near a trace. Shrinking has lowered the drawn parameters of a trace to the least that its bug
+ * needs, whereas what an incomplete fix leaves of the bug often needs more. So half of the runs then get new draws.
+ */
+export async function runNearTrace(
+  { model, drawing }: NearSubject,
+  trace: NearTrace,
+  options: NearRunOptions,
+): Promise<SimulationResult> {
+  const missing = findMissingInSystem(model.system, trace);
+  const near = {
+    ...(trace.path !== undefined && { trace: trace.path }),
+    steps: trace.steps.length,
+    matched: matchTrace(model.system, trace).steps.length,
+    ...(missing !== undefined && { missing }),
+  };
+  if (drawing === undefined) return withdrawIfMissing({ ...(await simulateNear(model, trace, options)), near });
+
+  // However much time there is, the draws must not wait long for their turn.
+  const half = halveLimits(options);
+  const fixed = await simulateNear(model, trace, half, NEAR_WORK.thorough / 2);
+  // The parameters of the trace may be too small for a witness, so only the draws have to reach those.
+  const isOpen = fixed.verdict === "no-failure" || ["vacuous", "missed"].includes(fixed.inconclusive?.kind ?? "");
+  if (!isOpen) return { ...fixed, near };
+  const drawn = await simulateNear(drawing, trace, { ...half, ...subtractTime(options, fixed.seconds) });
+  const seconds = fixed.seconds + drawn.seconds;
+  return withdrawIfMissing({ ...drawn, seconds, near: { ...near, fixedRuns: countRunsMade(fixed) } });
+}
+
+function halveLimits({ work, time, runs, ...options }: NearRunOptions): NearRunOptions {
+  return {
+    ...options,
+    work: work / 2,
+    ...(time !== undefined && { time: time / 2 }),
+    ...(runs !== undefined && { runs: Math.ceil(runs / 2) }),
+  };
+}
+
+const subtractTime = ({ time }: NearRunOptions, seconds: number) =>
+  time === undefined ? {} : { time: Math.max(0, time - seconds) };
+
+function simulateNear(
+  model: Checkable,
+  near: NearTrace,
+  { work, ...given }: NearRunOptions,
+  maxWork = Number.POSITIVE_INFINITY,
+): Promise<SimulationResult> {
+  // A run must have room for the whole trace, and for its detours.
+  const depth = Math.min(2 * near.steps.length, MAX_RUN_STEPS);
+  const options = { seed: SEED, ...(depth > (model.depth ?? DEFAULT_DEPTH) && { depth }), ...given };
+  if (options.runs !== undefined) return simulateInTurns(model, options, { near });
+  // With a number of runs, a simulation that reaches its time limit is inconclusive. Without one, that is its end.
+  const runs = Number.isFinite(work) && { runs: Math.ceil(work / MIN_RUN_WORK) };
+  return simulateInTurns(model, { ...options, ...runs }, { near, work: Math.min(work, maxWork) });
+}
+
+/** A model that lacks a node or a fault of the trace may pass although its bug is still there. */
+function withdrawIfMissing(result: SimulationResult): SimulationResult {
+  if (result.near?.missing === undefined || result.verdict !== "no-failure") return result;
+  const inconclusive = { kind: "vacuous", witnesses: [], actions: [] } as const;
+  return { ...result, verdict: "inconclusive", inconclusive, asExpected: false };
+}
+
+function createMissingPropertyError({ name }: Checkable, { model, property, with: added }: NearTrace): SynodError {
+  const origin = model === undefined ? "" : `The trace was found in ${model}. `;
+  const remedy = `${origin}If the property was renamed, set "property" in the trace to its new name.`;
+  return new SynodError("unknownProperty", `${name} has no property ${property}, which the trace violates`, {
+    hint: added === undefined ? remedy : `The trace was saved with more properties. Add${formatWithOptions(added)}`,
+  });
+}
+
+function warnAboutOtherModel({ model: other }: NearTrace, { name }: Checkable): string[] {
+  if (other === undefined || stripConfiguration(other) === stripConfiguration(name)) return [];
+  const sentence = `the trace was found in ${other}, which is another model`;
+  return [createWarning("trace-of-other-model", [stripConfiguration(other)], sentence)];
+}
