@@ -3,15 +3,15 @@ import { describe, expect, test } from "vitest";
 import { fixServicesProject, restoreProject, STARTERS } from "./projects.ts";
 
 const COUNTS = {
-  lock: { configurations: 2, tests: 1 },
-  paxos: { configurations: 10, tests: 6 },
-  raft: { configurations: 4, tests: 2 },
-  replication: { configurations: 4, tests: 1 },
-  services: { configurations: 1, tests: 1 },
+  lock: { searches: 2, random: 0, tests: 1 },
+  paxos: { searches: 8, random: 2, tests: 6 },
+  raft: { searches: 1, random: 3, tests: 2 },
+  replication: { searches: 3, random: 1, tests: 1 },
+  services: { searches: 1, random: 0, tests: 1 },
 } as const;
 
 describe.each(STARTERS)("the stored %s project", (starter) => {
-  const { configurations, tests } = COUNTS[starter];
+  const { searches, random, tests } = COUNTS[starter];
 
   async function restoreCorrectProject() {
     const project = await restoreProject(starter);
@@ -22,8 +22,8 @@ describe.each(STARTERS)("the stored %s project", (starter) => {
   test("passes a strict check", async () => {
     const { synod } = await restoreCorrectProject();
     const { status, stdout } = synod("check", "--strict", "--reporter", "json");
-    const { verdict, models } = JSON.parse(stdout);
-    expect({ status, verdict, configurations: models.length }).toEqual({ status: 0, verdict: "held", configurations });
+    const { models, simulations = [] } = JSON.parse(stdout);
+    expect({ status, searches: models.length, random: simulations.length }).toEqual({ status: 0, searches, random });
   });
 
   test("passes its own tests", async () => {
