@@ -1,15 +1,13 @@
 /**
- * The operations that sequential code can wait for: calls to other processes, concurrent branches, delays, and access
- * to the state of its own process.
+ * The operations that sequential code can wait for: calls to other processes, delays, and access to the state of its
+ * own process.
  */
 import { type Address, type Draft, SynodError } from "synod";
 import { Failure, type later } from "./outcome.ts";
-import { Awaitable, bodyOf, type Part, promiseOf, type Waiting } from "./replay/awaitable.ts";
+import { Awaitable, bodyOf, promiseOf } from "./replay/awaitable.ts";
 import { callOf, DEFAULT_CONNECTION, withConnection } from "./replay/connection.ts";
 import { ReplayedPromise } from "./replay/promise.ts";
 import type { Access, Run } from "./replay/run.ts";
-
-export type { Awaitable, Waiting };
 
 /** The side effects available to handlers and to `here`, in addition to changing the state. */
 export interface Doing {
@@ -27,60 +25,20 @@ export interface Doing {
   warn?(sentence: string): void;
 }
 
-type ResultOf<W> = W extends Part<infer T> ? T : Awaited<W>;
-
-/** Starts parts concurrently. A single part shares its parent's branch. */
-function startAll(run: Run, parts: readonly Waiting<unknown>[]): ReplayedPromise<unknown>[] {
-  if (parts.length === 1) return parts.map((part) => promiseOf(run, part));
-  return parts.map((part, place) => run.inBranch(place, () => promiseOf(run, part)));
-}
-
-/** A generator cannot await a part again, so it abandons any calls that are still open when the promise settles. */
-function leaving<T>(run: Run, promise: ReplayedPromise<T>, isLazy: boolean) {
-  return { promise: isLazy ? promise.finally(() => run.leaveBranches()) : promise };
-}
-
-/** Like `Promise.all`, but also accepts generators. If one part fails, the others keep running. */
-export const all = <const P extends readonly Waiting<unknown>[]>(parts: P) =>
-  new Awaitable({
-    parts,
-    start: (run, _, isLazy) => leaving(run, ReplayedPromise.all(startAll(run, parts)), isLazy),
-  }) as Awaitable<{ -readonly [K in keyof P]: ResultOf<P[K]> }>;
-
-const sleeps = new WeakSet<object>();
-
-/** Like `Promise.race`, but also accepts generators. The parts that lose keep running, except a generator's `sleep`. */
-export const race = <P extends readonly Waiting<unknown>[]>(parts: P) =>
-  new Awaitable({
-    parts,
-    start(run, _, isLazy) {
-      const promise = ReplayedPromise.race(startAll(run, parts));
-      const wake = () => {
-        for (const part of parts) if (sleeps.has(part)) Awaitable.withdraw(part);
-      };
-      return leaving(run, isLazy ? promise.finally(wake) : promise, isLazy);
-    },
-  }) as Awaitable<ResultOf<P[number]>>;
-
 /** Waits for an unspecified time. The wait may end at any point, subject to the timeout budget. */
-export function sleep(): Awaitable<void> {
-  const timer = new Awaitable<void>({ start: (run, stack) => run.promiseOf({ kind: "timer" }, stack) });
-  sleeps.add(timer);
-  return timer;
-}
+export const sleep = () => new Awaitable<void>({ start: (run, stack) => run.promiseOf({ kind: "timer" }, stack) });
 
 /** Awaits a part with a timeout. On expiry it throws the failure `timeout`, but the part keeps running. */
-export const within = <T>(part: Waiting<T>) =>
+export const within = <T>(part: PromiseLike<T>) =>
   new Awaitable<T>({
-    parts: [part],
-    start(run, stack, isLazy) {
+    start(run, stack) {
       const work = run.inBranch(0, () => promiseOf(run, part));
       const promise = new ReplayedPromise<T>((resolve, reject) => {
         const expire = () => reject(new Failure("timeout"));
         const timer = run.inBranch(1, () => run.start({ kind: "timer", isTimeout: true }, expire, stack));
         work.finally(() => run.withdraw(timer)).then(resolve, reject);
       });
-      return leaving(run, promise, isLazy);
+      return { promise };
     },
   });
 
@@ -88,7 +46,7 @@ export const within = <T>(part: Waiting<T>) =>
  * Runs code and keeps only its result. The state of a process otherwise includes every value that its flows have
  * received, so this reduces the state space.
  */
-export function scope<T>(body: () => Waiting<T>): Awaitable<T> {
+export function scope<T>(body: () => PromiseLike<T>): Awaitable<T> {
   const begin = bodyOf(body);
   const start = (run: Run) => {
     const region = run.newRegion();
@@ -116,7 +74,7 @@ export function scope<T>(body: () => Waiting<T>): Awaitable<T> {
  * Runs code and retries it for as long as it fails with one of the given messages. Failed attempts are dropped from the
  * history.
  */
-export function retrying<T>(reasons: readonly string[], body: () => Waiting<T>): Awaitable<T> {
+export function retrying<T>(reasons: readonly string[], body: () => PromiseLike<T>): Awaitable<T> {
   const begin = bodyOf(body);
   const start = (run: Run) => {
     const region = run.newRegion();
@@ -143,7 +101,7 @@ export function retrying<T>(reasons: readonly string[], body: () => Waiting<T>):
  * Runs code that calls a process over a dedicated connection, one call at a time. If the connection breaks or the
  * caller crashes, `hangUp` is eventually called.
  */
-export function connected<T>(hangUp: Awaitable<unknown>, body: () => Waiting<T>): Awaitable<T> {
+export function connected<T>(hangUp: Awaitable<unknown>, body: () => PromiseLike<T>): Awaitable<T> {
   const last = Awaitable.withdraw(hangUp);
   if (last === undefined) throw new SynodError("badDefinition", "the first argument of `connected` must be a call");
   const begin = bodyOf(body);
@@ -157,7 +115,7 @@ export function connected<T>(hangUp: Awaitable<unknown>, body: () => Waiting<T>)
 export const here = <T>(access: Access) =>
   new Awaitable<T>({ start: (run, stack) => run.promiseOf({ kind: "here", access }, stack) });
 
-type Answer<R> = R extends Generator<infer _, infer T, infer __> ? T : Exclude<Awaited<R>, typeof later>;
+type Answer<R> = Exclude<Awaited<R>, typeof later>;
 type Method<Received, R> = unknown extends Received
   ? () => Awaitable<Answer<R>>
   : Record<never, never> extends Received

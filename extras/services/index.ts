@@ -2,13 +2,11 @@
 
 export { type CacheState, defineCache } from "./cache.ts";
 export {
-  all,
   at,
   call,
   connected,
   type Doing,
   type Remote,
-  race,
   retrying,
   type Scope,
   scope,
@@ -22,10 +20,6 @@ export type { LoadOptions } from "./loading/options.ts";
 export { Failure, later } from "./outcome.ts";
 export { defineProcess, type Handling, type Process } from "./process.ts";
 export { defineQueue, type QueueState } from "./queue.ts";
-export type { Awaitable, Part, Waiting } from "./replay/awaitable.ts";
+export type { Awaitable } from "./replay/awaitable.ts";
 export { type Client, type Statements, storeAt, type WhereOf } from "./store/client.ts";
 export { defineStore, type StoreState, type Tables } from "./store/process.ts";
-
-// ---- Deprecated
-
-export * from "./deprecated.ts";

@@ -4,7 +4,7 @@ import { createRequire, isBuiltin } from "node:module";
 import { basename, dirname, isAbsolute, resolve as resolvePath } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { canonicalText, SynodError, sameValue } from "synod";
-import { all, at, call, connected, race, retrying, scope, sleep, within } from "../flows.ts";
+import { at, call, connected, retrying, scope, sleep, within } from "../flows.ts";
 import { Failure, later } from "../outcome.ts";
 import { EventLoop, type Instance, refuse, runningLoop } from "../replay/event-loop.ts";
 import { callerOf, whereIn } from "../replay/stack.ts";
@@ -64,7 +64,7 @@ function pathOf(location: URL | string, caller: string | undefined): string {
 }
 
 /** What a loaded module may import from Synod. Processes and properties are defined once, so they belong elsewhere. */
-const FOR_FLOWS = { all, at, call, connected, Failure, later, race, retrying, scope, sleep, storeAt, within };
+const FOR_FLOWS = { at, call, connected, Failure, later, retrying, scope, sleep, storeAt, within };
 const SYNOD_EXPORTS = { ...FOR_FLOWS, canonicalText, sameValue };
 
 const synodForFlows = new Proxy(SYNOD_EXPORTS, {

@@ -1,29 +1,12 @@
-/**
- * Operations that code can wait for with either `await` or `yield*`. Each one stands for a promise, and a generator
- * runs as an `async` function does, so there is no difference between the two once an operation has started.
- */
+/** Operations that code can wait for with `await`. Each one stands for a promise. */
 
+import { types } from "node:util";
 import { type Address, SynodError } from "synod";
-import { Failure, type Request } from "../outcome.ts";
+import type { Request } from "../outcome.ts";
 import { runningLoop } from "./event-loop.ts";
 import { PROMISE, type Promising, ReplayedPromise } from "./promise.ts";
 import { currentRun, Run } from "./run.ts";
 import type { Stack } from "./stack.ts";
-
-/**
- * Sequential code: a generator that awaits with `yield*` and returns a `T`.
- * @deprecated Generators keep working, but write new flows as `async` functions and read them with `load`.
- */
-// biome-ignore lint/suspicious/noExplicitAny: the resumed value has the awaited type, which `yield*` restores
-export type Flow<T> = Generator<Awaitable<any>, T, any>;
-
-/** Anything that can be awaited with `yield*`, such as a call or other sequential code. */
-export interface Part<T> {
-  [Symbol.iterator](): Flow<T>;
-}
-
-/** The return value of a function that waits: a promise, a generator or a single operation. */
-export type Waiting<T> = Part<T> | PromiseLike<T>;
 
 export interface Sending {
   readonly to: Address;
@@ -38,22 +21,20 @@ interface Started<T> {
 }
 
 export interface Recipe<T> {
-  /** Starts the operation. `stack` is where it was created, and `isLazy` is true if that was in a generator. */
-  start(run: Run, stack: Stack | undefined, isLazy: boolean): Started<T>;
+  /** Starts the operation. `stack` is where it was created. */
+  start(run: Run, stack: Stack | undefined): Started<T>;
   /** Set if the operation is a call. */
   readonly call?: Sending;
-  /** The operations that it will start. */
-  readonly parts?: readonly unknown[];
 }
 
-/** The operations that a generator, handler or timer has created, but neither awaited nor posted. */
+/** The operations that a handler, a timer or a callback of `here` has created, but not posted. */
 const unawaited = new Set<Awaitable<unknown>>();
 
 /**
- * An operation that produces a `T`. In `async` code it starts as soon as it is created, like a call to an `async`
- * function. Anywhere else it only describes the work, which starts at each `yield*`.
+ * An operation that produces a `T`. In a flow it starts as soon as it is created, like a call to an `async` function.
+ * Anywhere else it only describes the work, as the argument of `post` does.
  */
-export class Awaitable<T> implements Part<T>, Promise<T>, Promising<T> {
+export class Awaitable<T> implements Promise<T>, Promising<T> {
   readonly #recipe: Recipe<T>;
   readonly #stack: Stack | undefined;
   readonly #isEager: boolean;
@@ -69,8 +50,7 @@ export class Awaitable<T> implements Part<T>, Promise<T>, Promising<T> {
     const loop = runningLoop();
     this.#recipe = recipe;
     this.#stack = loop instanceof Run ? loop.stack() : undefined;
-    this.#isEager = loop !== undefined && !loop.isInGenerator;
-    settled(recipe.parts ?? []);
+    this.#isEager = loop !== undefined;
     // Starting an operation is an error while a module is being imported.
     if (this.#isEager) this.#start();
     else unawaited.add(this);
@@ -79,13 +59,8 @@ export class Awaitable<T> implements Part<T>, Promise<T>, Promising<T> {
   #start(): ReplayedPromise<T> {
     const run = currentRun();
     unawaited.delete(this);
-    this.#started = { ...this.#recipe.start(run, this.#stack, !this.#isEager), run };
+    this.#started = { ...this.#recipe.start(run, this.#stack), run };
     return this.#started.promise;
-  }
-
-  /** Returns the promise of an operation for `yield*`. */
-  static awaited<T>(operation: Awaitable<T>): ReplayedPromise<T> {
-    return operation.#isEager ? operation[PROMISE]() : operation.#start();
   }
 
   /** Cancels an unfinished operation, so that it never happens. Returns its request if it is a call. */
@@ -111,11 +86,6 @@ export class Awaitable<T> implements Part<T>, Promise<T>, Promising<T> {
     return this.#started?.run === currentRun() ? this.#started.promise : this.#start();
   }
 
-  /** @deprecated `yield*` keeps working, but use `await` in an `async` function that `load` reads. */
-  *[Symbol.iterator](): Flow<T> {
-    return yield this;
-  }
-
   get [Symbol.toStringTag](): string {
     return "Promise";
   }
@@ -139,73 +109,32 @@ export class Awaitable<T> implements Part<T>, Promise<T>, Promising<T> {
   }
 }
 
-/** Marks operations as awaited. Without an argument, marks all that have been created so far. */
-export function settled(made?: readonly unknown[]): void {
-  if (made === undefined) unawaited.clear();
-  else for (const each of made) unawaited.delete(each as Awaitable<unknown>);
+/** Marks all operations that have been created so far as awaited. */
+export function settled(): void {
+  unawaited.clear();
 }
 
-/** Returns whether a value is a generator or another `Part` that is not a single operation. */
-export function isGenerator(value: unknown): value is Part<unknown> {
-  if (typeof value !== "object" || value === null || value instanceof Awaitable) return false;
-  if (!(Symbol.iterator in value) || Array.isArray(value) || value instanceof Set || value instanceof Map) return false;
-  return Object.prototype.toString.call((value as Part<unknown>)[Symbol.iterator]()) === "[object Generator]";
+/** Returns the promise of an operation or a thenable. Throws SYN006 for a generator, whose code would never run. */
+export function promiseOf<T>(run: Run, waiting: PromiseLike<T>): ReplayedPromise<T> {
+  if (waiting instanceof Awaitable) return waiting[PROMISE]();
+  if (!types.isGeneratorObject(waiting)) return ReplayedPromise.resolve(waiting);
+  return run.abort(
+    new SynodError("badDefinition", `${run.what} uses a generator where a promise is needed`, {
+      hint: "Write an `async` function, export it from another module, and read that module with `load`.",
+    }),
+  );
 }
 
-/** Starts a promise, generator or operation, and returns the promise of its result. */
-export function promiseOf<T>(run: Run, waiting: Waiting<T>): ReplayedPromise<T> {
-  if (waiting instanceof Awaitable) return Awaitable.awaited(waiting);
-  if (isGenerator(waiting)) return driven(run, waiting[Symbol.iterator]() as Flow<T>);
-  return ReplayedPromise.resolve(waiting as PromiseLike<T>);
-}
-
-/** Wraps a callback, so that it runs as part of the generator or `async` function that passed it, and never throws. */
-export function bodyOf<A extends unknown[], T>(body: (...given: A) => Waiting<T>): (...given: A) => ReplayedPromise<T> {
-  const isInGenerator = runningLoop()?.isInGenerator ?? true;
+/** Wraps a callback, so that it returns a rejected promise instead of throwing. */
+export function bodyOf<A extends unknown[], T>(
+  body: (...given: A) => PromiseLike<T>,
+): (...given: A) => ReplayedPromise<T> {
   return (...given) => {
     const run = currentRun();
     try {
-      return run.inMode(isInGenerator, () => promiseOf(run, body(...given)));
+      return promiseOf(run, body(...given));
     } catch (thrown) {
-      return isInGenerator ? failedWith(run, thrown) : ReplayedPromise.reject(thrown);
+      return ReplayedPromise.reject(thrown);
     }
   };
-}
-
-/** A generator may fail only with a `Failure`. Any other exception is a mistake in the model. */
-function failedWith<T>(run: Run, thrown: unknown): ReplayedPromise<T> {
-  return thrown instanceof Failure ? ReplayedPromise.reject(thrown) : run.abort(thrown);
-}
-
-/** Runs a generator, resuming it with the result of each operation that it yields. */
-function driven<T>(run: Run, flow: Flow<T>): ReplayedPromise<T> {
-  const { promise, resolve, reject } = ReplayedPromise.withResolvers<T>();
-  const step = (resume: () => IteratorResult<unknown, T>) => {
-    try {
-      // An enclosing generator may have created operations that it has yet to start.
-      const enclosing = [...unawaited];
-      unawaited.clear();
-      const { done, value } = run.inMode(true, resume);
-      const next = done ? undefined : Awaitable.awaited(requireAwaitable(value, run.what));
-      Awaitable.requireAwaited(run.what, "Write `yield*` before it, or it will never run.");
-      for (const each of enclosing) unawaited.add(each);
-      if (next === undefined) resolve(value as T);
-      next?.then(
-        (result) => step(() => flow.next(result)),
-        (reason) => step(() => flow.throw(reason)),
-      );
-    } catch (thrown) {
-      if (thrown instanceof Failure) reject(thrown);
-      else run.abortLater(thrown);
-    }
-  };
-  step(() => flow.next());
-  return promise;
-}
-
-function requireAwaitable(yielded: unknown, what: string): Awaitable<unknown> {
-  if (yielded instanceof Awaitable) return yielded;
-  throw new SynodError("badDefinition", `${what} yields a ${typeof yielded}, not an awaitable`, {
-    hint: "Write `yield*` before a call, `all`, `race`, `within`, `sleep` or `here`.",
-  });
 }

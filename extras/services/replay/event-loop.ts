@@ -36,8 +36,6 @@ export class EventLoop {
   readonly unhandled = new Map<object, unknown>();
   /** Likely mistakes in the model. */
   readonly warnings = new Set<string>();
-  /** Set while a generator is running. Its operations start at `yield*`; all others start when they are created. */
-  isInGenerator = false;
   private readonly ticks: (() => void)[] = [];
   private readonly microtasks: (() => void)[] = [];
   private fatal: { readonly thrown: unknown } | undefined;
@@ -66,16 +64,6 @@ export class EventLoop {
   /** Runs code in a context in which `key` has a new value. */
   withValue<T>(key: object, value: unknown, run: () => T): T {
     return this.inContext(new Map(this.context).set(key, value), run);
-  }
-
-  inMode<T>(isInGenerator: boolean, run: () => T): T {
-    const outer = this.isInGenerator;
-    this.isInGenerator = isInGenerator;
-    try {
-      return run();
-    } finally {
-      this.isInGenerator = outer;
-    }
   }
 
   queueMicrotask(job: () => void): void {

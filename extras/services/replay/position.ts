@@ -1,8 +1,9 @@
 /** The position of a flow after a history: its open operations, and its outcome if it has ended. */
+import { types } from "node:util";
 import { promiseHooks } from "node:v8";
 import { canonicalText, SynodError } from "synod";
 import { Failure, type Settlement } from "../outcome.ts";
-import { bodyOf, isGenerator, settled, type Waiting } from "./awaitable.ts";
+import { bodyOf, settled } from "./awaitable.ts";
 import { type Instance, runningLoop } from "./event-loop.ts";
 import { type Entry, plainText } from "./history.ts";
 import { nativePromise } from "./promise.ts";
@@ -14,7 +15,7 @@ export interface Beginning {
   readonly self: string;
   /** Identifies the flow in error messages. */
   readonly what: string;
-  start(): Waiting<unknown>;
+  start(): PromiseLike<unknown>;
 }
 
 /** An entry of a history. For a `here`, `rehearse` runs the callback as well, which a replay normally skips. */
@@ -36,8 +37,6 @@ export interface Position {
   readonly forgettable: readonly Forgettable[];
   /** The open calls that are no longer awaited. */
   readonly abandoned: ReadonlySet<string>;
-  /** Whether the flow is a generator. */
-  readonly isGenerator: boolean;
   readonly usesIds: boolean;
   readonly repeats: number;
   readonly warnings: ReadonlySet<string>;
@@ -54,7 +53,7 @@ export function replay({ self, what, start }: Beginning, steps: readonly Step[],
   let ended: Settlement | undefined;
   let hasThrownError = false;
   const succeed = (ok: unknown) => {
-    const unstarted = isGenerator(ok) ? "generator" : typeof ok === "function" && "function";
+    const unstarted = types.isGeneratorObject(ok) ? "generator" : typeof ok === "function" && "function";
     if (unstarted) run.abortLater(new SynodError("badDefinition", `${what} returns a ${unstarted} that never runs`));
     ended = ok === undefined ? {} : { ok };
   };
@@ -64,12 +63,7 @@ export function replay({ self, what, start }: Beginning, steps: readonly Step[],
     hasThrownError = !(thrown instanceof Failure);
   };
   settled();
-  let code: Waiting<unknown> | undefined;
-  const begin = () => {
-    code = start();
-    return code;
-  };
-  run.turn(() => bodyOf(begin)().then(succeed, fail));
+  run.turn(() => bodyOf(start)().then(succeed, fail));
   for (const { entry, rehearse } of steps) {
     const wait = rehearse && run.waits.find(({ id }) => id === entry[0]);
     if (wait?.kind === "here") rehearse?.(wait.access);
@@ -88,8 +82,7 @@ export function replay({ self, what, start }: Beginning, steps: readonly Step[],
     signature: signatureOf(waits, connections, ended),
     forgettable,
     // Until an `async` function has ended, it may still await a promise that has lost a race.
-    abandoned: new Set([...run.leftBehind, ...(ended ? run.overtaken : [])]),
-    isGenerator: isGenerator(code),
+    abandoned: new Set(ended ? run.overtaken : []),
     usesIds: run.generated > 0,
     repeats,
     warnings,

@@ -10,7 +10,7 @@ import { SynodError } from "synod";
 import { runWithShiftedClocks } from "../../internal.ts";
 import { CONNECTION_LOST } from "../outcome.ts";
 import type { Instance } from "./event-loop.ts";
-import { decoded, type Entry, encoded, type History, isInside, plainText, reversed } from "./history.ts";
+import { decoded, type Entry, encoded, type History, isInside, reversed } from "./history.ts";
 import { type Beginning, type Position, replay, type Step, withoutNativePromises } from "./position.ts";
 import { type Access, type Forgettable, notRepeatable, type Wait } from "./run.ts";
 import { relevantStack } from "./stack.ts";
@@ -23,9 +23,6 @@ const HISTORY_BUDGET = 128;
 const WEIGHTS = { region: 1, here: 16 };
 /** The maximum number of replays used to show that what a finished flow has left open has no effect. */
 const MAX_PROBES = 32;
-
-/** The maximum number of results delivered to a failing flow in order to run its `finally` blocks. */
-const MAX_CLEANUPS = 10;
 
 const DEPENDS_ON_ORDER =
   "depends on the order of keys in its request or in a result, which is always sorted; use an array if order matters";
@@ -64,16 +61,13 @@ const stepsOf = (history: History): Step[] => history.map((entry) => ({ entry })
 
 export class Positions {
   private readonly beginningOf: (origin: Origin) => Beginning;
-  /** Whether the flow may create native promises that it does not await. Generators have always been allowed to. */
-  private readonly isLenient: boolean;
   private readonly vertices = new Map<string, Vertex>();
   private remembered = 0;
   /** The module instances of the latest replay. */
   private instances = new Map<object, Instance>();
 
-  constructor(beginningOf: (origin: Origin) => Beginning, isLenient: boolean) {
+  constructor(beginningOf: (origin: Origin) => Beginning) {
     this.beginningOf = beginningOf;
-    this.isLenient = isLenient;
   }
 
   forget(): void {
@@ -146,22 +140,6 @@ export class Positions {
     return wait.access;
   }
 
-  /**
-   * Returns whether a flow survives a lost connection. Its later calls are assumed to succeed, since they may only be
-   * cleanup.
-   */
-  handlesLoss(vertex: Vertex, id: string): boolean {
-    const history = [...vertex.history, cutOf(id)];
-    for (let cleanups = 0; cleanups < MAX_CLEANUPS && vertex.ended === undefined; cleanups++) {
-      const { ended, waits = [] } = this.tried(vertex.origin, history) ?? {};
-      const newest = waits.at(-1);
-      if (ended !== undefined || newest === undefined)
-        return plainText(ended) !== plainText({ failed: CONNECTION_LOST });
-      history.push([newest.id, {}]);
-    }
-    return true;
-  }
-
   /** Returns the position from which a durable flow resumes after a crash. Its open transactions restart. */
   reopened({ origin, history, connections }: Vertex): Vertex {
     const kept: Entry[] = [];
@@ -205,7 +183,7 @@ export class Positions {
   private replayedTwice(origin: Origin, history: History): Position {
     this.instances = new Map();
     const run = () => this.replayed(origin, stepsOf(history));
-    const first = this.isLenient ? run() : withoutNativePromises(run);
+    const first = withoutNativePromises(run);
     const agrees = (given: readonly [Origin, History]) =>
       runWithShiftedClocks(() => this.tried(...given))?.signature === first.signature;
     if (agrees(reversed([origin, history]))) return first;

@@ -26,8 +26,8 @@ export class ReplayedPromise<T> implements Promise<T> {
   constructor(executor: (resolve: Resolve<T>, reject: Reject) => void) {
     if (new.target !== ReplayedPromise)
       currentLoop().warnings.add("uses a subclass of Promise, whose methods return plain promises here");
-    // The bundler starts every `async` function in an executor, so generator mode ends here.
-    currentLoop().inMode(false, () => this.#resolveWith(executor));
+    currentLoop(); // Only to throw outside a flow.
+    this.#resolveWith(executor);
   }
 
   static {

@@ -6,8 +6,6 @@
  *
  * - `n` concurrent calls give up to `n!` histories. `scope` merges them.
  * - A call counts as abandoned only once its flow has ended, because `async` code might still await it.
- * - A callee's crash fails a generator's call only if the generator handles that failure, because released models rely
- *   on such a call waiting for the restart.
  *
  * Rejected alternatives: A `node:vm` context runs native `await` synchronously, but reports unhandled rejections late
  * and has its own `Error` and `Array`. Parsing SQL would let users find a bug but not check a fix that uses joins. A
@@ -36,7 +34,7 @@ export type Operation =
 
 interface Placed {
   readonly id: string;
-  /** The position among the concurrent parts of `all`, `race` and `within`, such as `/0/1`. It is used in names. */
+  /** Tells the work of a `within` (`/0`) from its timer (`/1`). It is used in names, and is otherwise empty. */
   readonly branch: string;
 }
 
@@ -86,8 +84,6 @@ export class Run extends EventLoop {
   repeats = 0;
   /** The calls that were open when a timer fired. */
   readonly overtaken = new Set<string>();
-  /** The calls that were still open in a part when a generator's `all`, `race` or `within` settled. */
-  readonly leftBehind = new Set<string>();
   private readonly open = new Map<string, { readonly wait: Wait; readonly settle: (entry: Entry[1]) => void }>();
   private readonly outermost: Region = { id: "", started: 0, since: 0 };
   private fed = 0;
@@ -144,7 +140,6 @@ export class Run extends EventLoop {
     this.open.delete(id);
     // A later attempt of `retrying` may use the same id.
     this.overtaken.delete(id);
-    this.leftBehind.delete(id);
     this.count(wait, outcome);
     // The shortest delay only lets other code run, and is no timeout.
     if (wait.kind === "timer" && wait.delay !== 1)
@@ -182,13 +177,6 @@ export class Run extends EventLoop {
 
   inBranch<T>(number: number, run: () => T): T {
     return this.withValue(BRANCH, `${this.context.get(BRANCH) ?? ""}/${number}`, run);
-  }
-
-  /** Marks the open calls in the branches that the running code has started as no longer awaited. */
-  leaveBranches(): void {
-    const prefix = `${this.context.get(BRANCH) ?? ""}/`;
-    for (const { id, kind, branch } of this.waits)
-      if (kind === "call" && branch.startsWith(prefix)) this.leftBehind.add(id);
   }
 
   newRegion(): Region & Placed {

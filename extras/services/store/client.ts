@@ -1,7 +1,7 @@
 /** The client of a store: typed statements, alone or in a transaction. */
 import type { Address } from "synod";
-import { type Awaitable, call, type Waiting } from "../flows.ts";
-import type { Part } from "../replay/awaitable.ts";
+import { call } from "../flows.ts";
+import type { Awaitable } from "../replay/awaitable.ts";
 import type { Tables } from "./process.ts";
 import type { Level, Select } from "./rows.ts";
 import { type Send, transactionAt } from "./transaction.ts";
@@ -102,9 +102,7 @@ export interface Client<T extends Tables<T>> extends Statements<T> {
    * failure`. It can get a `unique violation` instead if one of them skipped the lookup, or also searched by other
    * columns.
    */
-  transaction<R>(level: Level, body: (transaction: Statements<T>) => Waiting<R>): Awaitable<R>;
-  /** The same for a generator. `Parameters` sees only the last overload, whose callback works with `yield*`. */
-  transaction<R>(level: Level, body: (transaction: Statements<T>) => Part<R>): Awaitable<R>;
+  transaction<R>(level: Level, body: (transaction: Statements<T>) => PromiseLike<R>): Awaitable<R>;
 }
 
 /** Returns a client for the store at an address, as in `storeAt<Tables>("db 0").select("orders")`. */
@@ -118,7 +116,7 @@ export function storeAt<T extends Tables<T>>(to: Address): Client<T> {
   });
   return {
     ...statements((type, request) => call(to, type, request)),
-    transaction: <R>(level: Level, body: (transaction: Statements<T>) => Waiting<R>) =>
+    transaction: <R>(level: Level, body: (transaction: Statements<T>) => PromiseLike<R>) =>
       // Without a level, the store could not tell the statements from standalone ones.
       typeof level === "string"
         ? transactionAt(to, level, (send) => body(statements(send)))

@@ -1,7 +1,7 @@
 /** The client's side of a transaction: one connection, which ends with a commit or a rollback. */
 
 import type { Address } from "synod";
-import { Awaitable, bodyOf, type Waiting } from "../replay/awaitable.ts";
+import { Awaitable, bodyOf } from "../replay/awaitable.ts";
 import { callOf, withConnection } from "../replay/connection.ts";
 import { refuse } from "../replay/event-loop.ts";
 import type { Connection, Run } from "../replay/run.ts";
@@ -12,7 +12,7 @@ import type { Level } from "./rows.ts";
 export type Send = <T>(type: string, request: object) => Awaitable<T>;
 
 /** Runs code in a transaction. Every statement carries the isolation level, and the first one also has `begin`. */
-export function transactionAt<R>(to: Address, level: Level, body: (send: Send) => Waiting<R>): Awaitable<R> {
+export function transactionAt<R>(to: Address, level: Level, body: (send: Send) => PromiseLike<R>): Awaitable<R> {
   const begin = bodyOf(body);
   const transact = (connection: Connection, stack: Stack | undefined) => {
     let phase: "new" | "open" | "ended" = "new";

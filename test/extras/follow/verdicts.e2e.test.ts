@@ -94,11 +94,7 @@ test("a line can specify the result of a call", () => {
   const counter = defineProcess({ name: "counter", initial: () => ({ n: 0 }), on: { add: (self) => ++self.n } });
   const client = defineProcess({
     name: "client",
-    once: {
-      *main() {
-        yield* at<typeof counter>("counter 0").add();
-      },
-    },
+    once: { main: () => at<typeof counter>("counter 0").add() },
   });
   const nodes = { counter: [counter], client: [client] };
   const log = logOf(modelOf(actorSystem({ nodes, network: bag({ noop: "leave" }) })));

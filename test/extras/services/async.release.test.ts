@@ -1,5 +1,5 @@
 // Plain `async` functions, each checked over all runs of a small service.
-import { endsOnlyWhen, eventually, type Faults } from "synod";
+import { endsOnlyWhen, eventually } from "synod";
 import { describe, expect, test } from "vitest";
 import { temporaryFolder } from "../../support/folder.ts";
 import { type Setup, type Shop, shopIn } from "./shop.ts";
@@ -146,20 +146,6 @@ describe("calls can fail", () => {
     expect(await statusOf('await say("a");', setup)).toBe("violated");
   });
 
-  test("a generator that does not handle it waits for the restart, unless connections may be lost", async () => {
-    const source = 'export function* main() { try { yield* say("a"); } finally { yield* server.ping(); } }';
-    const properties = [eventually("heard", hasHeard("a"))];
-    const statusWith = async (faults: Faults) =>
-      (await checked(source, { properties, faults, serverCrashes: true })).properties[0]?.status;
-    expect(await statusWith({ restart: 1 })).toBe("held");
-    expect(await statusWith({ loss: { times: 1, calls: true } })).toBe("violated");
-  });
-
-  test("a generator that retries meets the crash of its callee", async () => {
-    const source = 'export function* main() { try { yield* say("a"); } catch { yield* say("again"); } }';
-    expect((await checked(source, { serverCrashes: true, faults: { restart: 1 } })).heard).toContain("a again");
-  });
-
   test("the request of a lost connection may arrive at any time", async () => {
     expect(await heard(retry, { faults: { loss: { times: 1, calls: true } } })).toEqual(["a again", "again a"]);
   });
@@ -210,7 +196,7 @@ describe("retries, scopes, memory and durable flows", () => {
   test("one `sleep` can be the deadline of two races", async () => {
     const body = `
       const deadline = sleep();
-      await say([await race([server.ping(), deadline]), await race([server.ping(), deadline])]);`;
+      await say([await Promise.race([server.ping(), deadline]), await Promise.race([server.ping(), deadline])]);`;
     expect(await heard(body)).toContain("pong,");
   });
 

@@ -45,6 +45,28 @@ const lateTimeout: Plan = {
   timeouts: 1,
 };
 
+/** After a crash, a durable flow repeats both its current call and an earlier one that has timed out. */
+const repeatedTimeout: Plan = {
+  servers: 2,
+  callers: [
+    {
+      isDurable: false,
+      flows: [
+        {
+          isLoop: false,
+          isDurable: true,
+          ops: [
+            { kind: "call", to: 0, does: "add", isWithin: true },
+            { kind: "call", to: 1, does: "add", isWithin: false },
+          ],
+        },
+      ],
+    },
+  ],
+  crashes: 1,
+  timeouts: 1,
+};
+
 const add = { to: 0, does: "add" };
 
 /** The reply to the first of two concurrent calls arrives last, and its value is the one that is written. */
@@ -64,6 +86,7 @@ const overtaking = (isDurable: boolean, crashes: number): Plan => ({
 test.each<[string, Plan]>([
   ["a late crash", lateCrash],
   ["a late timeout", lateTimeout],
+  ["a timeout before a crash of a durable flow", repeatedTimeout],
   ["overtaking replies", overtaking(false, 0)],
   ["overtaking replies and a crash", overtaking(false, 1)],
   ["overtaking replies and a crash of a durable flow", overtaking(true, 1)],

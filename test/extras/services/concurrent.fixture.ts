@@ -1,6 +1,9 @@
 /** A client whose flow has two calls open at once. Earlier releases saved a trace for each of its properties. */
 import { actorSystem, always, bag, defineModel, eventually, violation } from "synod";
-import { all, at, defineProcess, Failure, later, retrying, within } from "synod/services";
+import { defineProcess, Failure, later, load } from "synod/services";
+import type * as Flows from "./loaded/concurrent.ts";
+
+const flows = load<typeof Flows>(new URL("./loaded/concurrent.ts", import.meta.url));
 
 const server = defineProcess({
   name: "server",
@@ -17,28 +20,10 @@ const server = defineProcess({
   },
 });
 
-const remote = at<typeof server>("server 0");
-
-function* poll() {
-  yield* remote.poll();
-}
-
 const client = defineProcess({
   name: "client",
   initial: () => ({ seen: 0, isDone: false }),
-  once: {
-    *main({ here }) {
-      const [seen] = yield* all([within(remote.read()), remote.write({ price: 2 })]);
-      yield* here((self) => {
-        self.seen = seen;
-      });
-      // A failed attempt leaves the state as it was.
-      yield* all([retrying(["busy"], poll), remote.wait()]);
-      yield* here((self) => {
-        self.isDone = true;
-      });
-    },
-  },
+  once: { main: flows.readAndPoll },
 });
 
 const system = actorSystem({

@@ -1,50 +1,13 @@
 // The features of sequential code, each checked over all runs of a small service.
 import { actorSystem, bag, type Checkable, check, eventually, type Faults, sometimes } from "synod";
-import {
-  all,
-  at,
-  connected,
-  defineProcess,
-  Failure,
-  type Flow,
-  later,
-  race,
-  retrying,
-  type Scope,
-  sleep,
-  within,
-} from "synod/services";
+import { at, defineProcess, load, retrying, within } from "synod/services";
 import { expect, test } from "vitest";
+import type * as Flows from "./loaded/flows.ts";
+import type { Code, Local } from "./loaded/flows.ts";
+import { server } from "./talker.fixture.ts";
 
-const server = defineProcess({
-  name: "server",
-  initial: () => ({ said: [] as string[], isOpen: false, failures: 0 }),
-  on: {
-    say(self, { word }: { word: string }) {
-      self.said = [...self.said, word].sort();
-      return word;
-    },
-    open(self) {
-      self.isOpen = true;
-    },
-    wait: (self) => (self.isOpen ? "open" : later),
-    fail(self) {
-      self.failures += 1;
-      if (self.failures < 3) throw new Failure("busy");
-      return self.failures;
-    },
-    toss: (_self, _request: object, { choose }) => choose(["heads", "tails"]),
-  },
-  optional: ["say", "open", "wait", "fail", "toss"],
-});
+const flows = load<typeof Flows>(new URL("./loaded/flows.ts", import.meta.url));
 const remote = at<typeof server>("server 0");
-
-interface Local {
-  results: unknown[];
-  count: number;
-}
-
-type Code = (scope: Scope<Local>) => Flow<unknown>;
 
 /** A process that runs some code once and stores the result. */
 function running(code: Code, { durable = [] as string[] } = {}) {
@@ -52,15 +15,7 @@ function running(code: Code, { durable = [] as string[] } = {}) {
     name: "client",
     initial: (): Local => ({ results: [], count: 0 }),
     durable: ["results", ...durable],
-    once: {
-      *main(scope) {
-        if ((yield* scope.here(({ results }) => results.length)) > 0) return;
-        const result = yield* code(scope);
-        yield* scope.here((self) => {
-          self.results.push(result ?? "nothing");
-        });
-      },
-    },
+    once: { main: (scope) => flows.storeResult(scope, code) },
   });
 }
 
@@ -94,27 +49,16 @@ async function resultsOf(
   return { found: [...found].sort().map((text) => JSON.parse(text)), isSure };
 }
 
-function* twice(one: string, other: string) {
-  return `${yield* remote.say({ word: one })}${yield* remote.say({ word: other })}`;
-}
-
 test("a call returns what the handler returns", async () => {
-  expect(await resultsOf(() => twice("a", "b"))).toEqual({ found: ["ab"], isSure: true });
+  expect(await resultsOf(() => flows.sayBoth("a", "b"))).toEqual({ found: ["ab"], isSure: true });
 });
 
-test("`all` runs parts concurrently and returns their results in order", async () => {
-  function* code() {
-    return yield* all([twice("a", "b"), remote.say({ word: "c" }), remote.wait(), remote.open()]);
-  }
-  expect(await resultsOf(code)).toEqual({ found: [["ab", "c", "open", null]], isSure: true });
+test("`Promise.all` runs calls concurrently and returns their results in order", async () => {
+  expect(await resultsOf(flows.runConcurrently)).toEqual({ found: [["ab", "c", "open", null]], isSure: true });
 });
 
-test("`race` returns the first result, and the last call may still take effect", async () => {
-  function* code() {
-    const first = yield* race([remote.say({ word: "a" }), remote.say({ word: "b" })]);
-    return [first, yield* remote.say({ word: "c" })];
-  }
-  expect(await resultsOf(code)).toEqual({
+test("`Promise.race` returns the first result, and the last call may still take effect", async () => {
+  expect(await resultsOf(flows.continueAfterRace)).toEqual({
     found: [
       ["a", "c"],
       ["b", "c"],
@@ -124,76 +68,33 @@ test("`race` returns the first result, and the last call may still take effect",
 });
 
 test("a failure can be caught, and `finally` blocks run", async () => {
-  function* code(): Flow<unknown> {
-    const steps: unknown[] = [];
-    try {
-      steps.push(yield* remote.fail());
-    } catch (failure) {
-      steps.push((failure as Failure).message);
-    } finally {
-      steps.push(yield* remote.say({ word: "at last" }));
-    }
-    return steps;
-  }
-  expect(await resultsOf(code)).toEqual({ found: [["busy", "at last"]], isSure: true });
+  expect(await resultsOf(flows.catchAndCleanUp)).toEqual({ found: [["busy", "at last"]], isSure: true });
 });
 
 test.each<[how: string, code: Code, warnings: string[]]>([
-  [
-    "from a call",
-    () => remote.fail()[Symbol.iterator](),
-    ['client: main ends with the failure "busy", which it does not catch'],
-  ],
-  [
-    "that it throws itself",
-    // biome-ignore lint/correctness/useYield: it fails at once
-    function* () {
-      throw new Failure("no luck");
-    },
-    [],
-  ],
-  [
-    "after catching another",
-    function* () {
-      try {
-        yield* remote.fail();
-      } catch {
-        throw new Failure("no luck");
-      }
-    },
-    [],
-  ],
+  ["from a call", () => remote.fail(), ['client: main ends with the failure "busy", which it does not catch']],
+  ["that it throws itself", flows.failAtOnce, []],
+  ["after catching another", flows.replaceFailure, []],
 ])("reports the right warnings for a flow that ends with a failure %s", async (_, code, warnings) => {
   const result = await check({ name: "failing", parameters: {}, ...serviceOf(code), properties: [] });
   expect(result.warnings).toEqual(warnings);
 });
 
 test("`retrying` reruns code for the listed failure reasons", async () => {
-  expect((await resultsOf(() => retrying(["busy"], () => remote.fail())[Symbol.iterator]())).found).toEqual([3]);
+  expect((await resultsOf(() => retrying(["busy"], () => remote.fail()))).found).toEqual([3]);
 });
 
 test("a call with a timeout either returns or fails, and timeouts stay within the budget", async () => {
-  function* code(): Flow<unknown> {
-    try {
-      return yield* within(remote.say({ word: "a" }));
-    } catch {
-      return yield* within(remote.say({ word: "b" }));
-    }
-  }
-  expect(await resultsOf(code, { timeout: 1 })).toEqual({ found: ["a", "b"], isSure: true });
-  expect(await resultsOf(code, { timeout: 0 })).toEqual({ found: ["a"], isSure: true });
+  expect(await resultsOf(flows.retryAfterTimeout, { timeout: 1 })).toEqual({ found: ["a", "b"], isSure: true });
+  expect(await resultsOf(flows.retryAfterTimeout, { timeout: 0 })).toEqual({ found: ["a"], isSure: true });
 });
 
 test("`sleep` can end at any point", async () => {
-  function* code() {
-    const [, answer] = yield* all([sleep(), remote.say({ word: "a" })]);
-    return answer;
-  }
-  expect(await resultsOf(code)).toEqual({ found: ["a"], isSure: true });
+  expect(await resultsOf(flows.sleepDuringCall)).toEqual({ found: ["a"], isSure: true });
 });
 
 test("explores every reply of a nondeterministic handler", async () => {
-  expect((await resultsOf(() => remote.toss()[Symbol.iterator]())).found).toEqual(["heads", "tails"]);
+  expect((await resultsOf(() => remote.toss())).found).toEqual(["heads", "tails"]);
 });
 
 test("a crash ends a flow, and its last request may or may not arrive", async () => {
@@ -202,7 +103,7 @@ test("a crash ends a flow, and its last request may or may not arrive", async ()
     if (nodes.client[0]?.results.length === 1) said.push(nodes.server[0]?.said.join("") ?? "");
     return false;
   };
-  const service = serviceOf(() => twice("a", "b"), { restart: 1 });
+  const service = serviceOf(() => flows.sayBoth("a", "b"), { restart: 1 });
   await check({ name: "crash", parameters: {}, ...service, properties: [sometimes("looked at", look)] });
   expect([...new Set(said)].sort()).toEqual(["aab", "aabb", "ab"]);
 });
@@ -213,7 +114,7 @@ test("a durable flow resumes after a crash and repeats only its last call", asyn
     if (nodes.client[0]?.results.length === 1) said.push(nodes.server[0]?.said.join("") ?? "");
     return false;
   };
-  const service = serviceOf(() => twice("a", "b"), { restart: 1 }, { durable: ["main"] });
+  const service = serviceOf(() => flows.sayBoth("a", "b"), { restart: 1 }, { durable: ["main"] });
   await check({ name: "durable", parameters: {}, ...service, properties: [sometimes("looked at", look)] });
   expect([...new Set(said)].sort()).toEqual(["aab", "ab", "abb"]);
 });
@@ -222,22 +123,11 @@ test("a process can call another's flow and gets the reply when that flow ends",
   const middle = defineProcess({
     name: "middle",
     durable: [],
-    flows: {
-      *both(_, { word }: { word: string }) {
-        return yield* twice(word, word);
-      },
-    },
+    flows: { both: (_, { word }: { word: string }) => flows.sayBoth(word, word) },
   });
-  function* code(): Flow<unknown> {
-    try {
-      return yield* at<typeof middle>("middle 0").both({ word: "a" });
-    } catch (failure) {
-      return (failure as Failure).message;
-    }
-  }
   const found = async (faults: Faults) => {
     const results = new Set<string>();
-    const nodes = { server: [server], client: [running(code)], middle: [middle] };
+    const nodes = { server: [server], client: [running(flows.callMiddle)], middle: [middle] };
     const look = sometimes<Seen>("looked at", (view) => {
       for (const result of view.nodes.client[0]?.results ?? []) results.add(String(result));
       return false;
@@ -252,62 +142,28 @@ test("a process can call another's flow and gets the reply when that flow ends",
 
 test.each<[mistake: string, code: Code, sentence: RegExp]>([
   [
-    "a forgotten yield*",
-    function* () {
-      remote.say({ word: "a" });
-      yield* remote.open();
-    },
-    /client 0: main calls say of server 0, but does not await it/,
-  ],
-  [
     "a flow that retains the memory of its process",
-    function* ({ here }) {
-      const kept = yield* here((self) => ({ count: () => self.count }));
-      return kept.count();
-    },
+    flows.keepClosure,
     /client 0: main: result of `here`.ok.count is a function, which cannot be part of a state/,
   ],
   [
     "a flow that retains part of the memory of its process",
-    function* ({ here }) {
-      let kept: Local | undefined;
-      yield* here((self) => {
-        kept = self;
-      });
-      return kept?.count;
-    },
+    flows.keepState,
     /client 0: main accesses the state of its process outside `here`/,
   ],
   [
     "a flow that leaks a value from `here` other than its result",
-    function* ({ here }) {
-      let count = 0;
-      yield* here((self) => {
-        count = self.count + 1;
-      });
-      if (count > 0) yield* remote.open();
-    },
+    flows.leakCount,
     /client 0: main is not deterministic: it behaves differently when replayed/,
   ],
   [
-    "something that cannot be awaited",
-    function* (): Flow<unknown> {
-      return yield 5 as never;
-    },
-    /client 0: main yields a number, not an awaitable/,
-  ],
-  [
     "a call to a process that does not exist",
-    function* () {
-      yield* at<typeof server>("sever 0").open();
-    },
+    () => at<typeof server>("sever 0").open(),
     /client 0 calls sever 0, which does not exist/,
   ],
   [
     "a call to a handler that does not exist",
-    function* () {
-      yield* (remote as unknown as { close: typeof remote.open }).close();
-    },
+    () => (remote as unknown as { close: typeof remote.open }).close(),
     /client 0 calls close of server 0, which has no such handler/,
   ],
 ])("reports %s in one sentence", async (_, code, sentence) => {
@@ -315,45 +171,47 @@ test.each<[mistake: string, code: Code, sentence: RegExp]>([
   await expect(checked()).rejects.toThrow(sentence);
 });
 
+function* sayAsGenerator() {
+  yield remote.say({ word: "a" });
+}
+
+test.each<[place: string, main: () => unknown]>([
+  ["a flow", sayAsGenerator],
+  ["a callback", () => retrying([], sayAsGenerator as never).catch(() => "caught")],
+  ["the operation of `within`", () => within(sayAsGenerator() as never)],
+])("rejects a generator as %s, whose code would never run", async (_, main) => {
+  const nodes = { server: [server], client: [defineProcess({ name: "client", once: { main: main as never } })] };
+  const checked = async () => {
+    const system = actorSystem({ nodes, network: bag({ noop: "leave" }) });
+    return check({ name: "generator", parameters: {}, system, properties: [] });
+  };
+  await expect(checked()).rejects.toThrow("client 0: main uses a generator where a promise is needed");
+});
+
 test("an endless loop around a call reaches a reported bound", async () => {
-  function* code() {
-    for (;;) yield* remote.open();
-  }
-  const { bounds, warnings } = await check({ name: "endless", parameters: {}, ...serviceOf(code), properties: [] });
+  const { bounds, warnings } = await check({
+    name: "endless",
+    parameters: {},
+    ...serviceOf(flows.callForever),
+    properties: [],
+  });
   expect(bounds).toContainEqual(expect.objectContaining({ name: "flow length", limit: 200, reached: true }));
   expect(warnings).toContainEqual(expect.stringContaining("client: main is cut off after 200 results"));
 });
 
-test("a generator that loses a race keeps running", async () => {
-  function* code(): Flow<void> {
-    function* work() {
-      yield* remote.wait();
-      yield* remote.fail();
-    }
-    yield* race([work(), remote.say({ word: "a" })]);
-    yield* remote.open();
-  }
+test("a function that loses a race keeps running", async () => {
   const goesOn = sometimes<Seen>("goes on", ({ nodes }) => nodes.server[0]?.failures === 1);
-  const { verdict } = await check({ name: "loser", parameters: {}, ...serviceOf(code), properties: [goesOn] });
+  const { verdict } = await check({
+    name: "loser",
+    parameters: {},
+    ...serviceOf(flows.outliveRace),
+    properties: [goesOn],
+  });
   expect(verdict).toBe("held");
 });
 
-test("`connected` keeps the variables that a generator sets and the errors that it throws", async () => {
-  class SoldOut extends Failure {}
-  function* code(): Flow<unknown> {
-    let word = "";
-    try {
-      yield* connected(remote.open(), function* () {
-        word = yield* remote.say({ word: "a" });
-        throw new SoldOut();
-      });
-    } catch (failure) {
-      yield* remote.say({ word: "b" });
-      return [word, failure instanceof SoldOut];
-    }
-    return "committed";
-  }
-  expect((await resultsOf(code)).found).toEqual([["a", true]]);
+test("`connected` keeps the variables that its callback sets and the errors that it throws", async () => {
+  expect((await resultsOf(flows.throwWhileConnected)).found).toEqual([["a", true]]);
 });
 
 test("a sender that retries delivers a webhook although its receiver crashes", async () => {
@@ -371,33 +229,22 @@ test("a sender that retries delivers a webhook although its receiver crashes", a
   expect([await statusOf([]), await statusOf(["connection lost"])]).toEqual(["violated", "held"]);
 });
 
-test("parts can be nested", async () => {
-  const code = () => within(all([remote.say({ word: "a" }), race([remote.say({ word: "b" })])]));
-  expect(await resultsOf(code as unknown as Code, { timeout: 0 })).toEqual({ found: [["a", "b"]], isSure: true });
+test("operations can be nested", async () => {
+  expect(await resultsOf(flows.nestOperations, { timeout: 0 })).toEqual({ found: [["a", "b"]], isSure: true });
 });
 
 test("rejects a failure caused by a value leaked from `here` instead of ending the flow", async () => {
-  function* code({ here }: Scope<Local>): Flow<unknown> {
-    let kept = 0;
-    yield* here(() => {
-      kept = 1;
-    });
-    if (kept === 0) throw new Failure("nothing was kept");
-    return yield* remote.say({ word: "a" });
-  }
-  await expect(resultsOf(code)).rejects.toThrow("is not deterministic: it behaves differently when replayed");
+  await expect(resultsOf(flows.failWithoutLeak)).rejects.toThrow(
+    "is not deterministic: it behaves differently when replayed",
+  );
 });
 
 test("a durable flow resumes with the reply from another flow", async () => {
   const relay = defineProcess({
     name: "relay",
-    flows: {
-      *pass(_scope, { word }: { word: string }): Flow<string> {
-        return yield* remote.say({ word });
-      },
-    },
+    flows: { pass: (_scope, { word }: { word: string }) => remote.say({ word }) },
   });
-  const client = running(() => at<typeof relay>("relay 0").pass({ word: "a" }) as never, { durable: ["main"] });
+  const client = running(() => at<typeof relay>("relay 0").pass({ word: "a" }), { durable: ["main"] });
   const nodes = { server: [server], relay: [relay], client: [client] };
   const system = actorSystem({ nodes, network: bag({ noop: "leave" }) }) as Checkable<Seen>["system"];
   const hasEnded = ({ nodes: seen }: Seen) => seen.client[0]?.results[0] === "a";
@@ -407,6 +254,6 @@ test("a durable flow resumes with the reply from another flow", async () => {
 
 test("a process cannot use the field names reserved for its flows", () => {
   const initial = () => ({ lost: [] });
-  const process = defineProcess({ name: "shop", initial, loops: { *main(): Flow<void> {} } });
+  const process = defineProcess({ name: "shop", initial, loops: { main: () => remote.open() } });
   expect(() => process.initial(0)).toThrow("the process shop cannot have a field lost");
 });

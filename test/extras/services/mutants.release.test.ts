@@ -1,32 +1,14 @@
 // `synod mutants` on the source of services, through the command line.
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import type { MutantResult } from "../../../src/tools/mutants/result.ts";
 import { temporaryFolder } from "../../support/folder.ts";
-import { lineOf, projectIn } from "../../tools/mutants/project.ts";
+import { projectIn } from "../../tools/mutants/project.ts";
 
 const parent = temporaryFolder("service-mutants");
 
 const summary = ({ original, replacement, status }: MutantResult) => `${status}: ${original} → ${replacement}`;
 
 describe("mutates", () => {
-  test("a service", () => {
-    const text = readFileSync(join(import.meta.dirname, "tickets.fixture.ts"), "utf8").replace(
-      "[worker, worker]",
-      "[worker]",
-    );
-    const { mutate } = projectIn(parent, { "tickets.ts": text });
-    const lines = `${lineOf(text, "db.update")}-${lineOf(text, "db.insert")}`;
-    expect(mutate(`tickets.ts --budget 60 --mutate tickets.ts:${lines}`).mutants.map(summary)).toMatchInlineSnapshot(`
-      [
-        "caught: yield* db.update("concerts", { set: { left: concert.left - 1 } }); → ",
-        "caught: concert.left - 1 → concert.left",
-        "caught: yield* db.insert("tickets", { id: body.order }); → ",
-      ]
-    `);
-  });
-
   test("a service that loads `async` code", () => {
     const flows = 'import { call } from "synod/services"; export const main = async () => call("till 0", "add");';
     const text = `

@@ -2,13 +2,15 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { actorSystem, always, bag, check, eventually, type Faults, scenario, shrink, simulate, violation } from "synod";
-import { all, at, defineProcess } from "synod/services";
+import { defineProcess, load } from "synod/services";
 import { describe, expect, test } from "vitest";
 import { describeEvent } from "../../../src/modelling/trace/describe.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../../support/folder.ts";
 import { run } from "../../support/run-cli.ts";
+import type * as Flows from "./loaded/concurrent.ts";
 import { type Setup, type Shop, shopIn } from "./shop.ts";
 
+const flows = load<typeof Flows>(new URL("./loaded/concurrent.ts", import.meta.url));
 const checked = shopIn(temporaryFolder("ordering"));
 const project = temporaryFolder("ordering-starter", IN_REPOSITORY);
 const main = (body: string) => `export async function main() { ${body} }`;
@@ -120,26 +122,10 @@ describe("the race of an in-process cache", () => {
       },
     },
   });
-  const remote = at<typeof backend>("backend 0");
   const api = defineProcess({
     name: "api",
     initial: () => ({ cached: 0 }),
-    once: {
-      *main({ here }) {
-        let cached = 0;
-        function* read() {
-          cached = yield* remote.read();
-        }
-        function* write() {
-          yield* remote.write({ price: 2 });
-          cached = 0;
-        }
-        yield* all([read(), write()]);
-        yield* here((self) => {
-          self.cached = cached;
-        });
-      },
-    },
+    once: { main: flows.raceForCache },
   });
   const system = actorSystem({ nodes: { api: [api], backend: [backend] }, network: bag({ noop: "leave" }) });
   const isFresh = always<ReturnType<typeof system.state>>("is-fresh", ({ nodes }) =>
@@ -149,7 +135,7 @@ describe("the race of an in-process cache", () => {
   const STEPS = [
     "api 0 → backend 0 read (response delayed) returns 1",
     "api 0 → backend 0 write price 2",
-    "api 0 receives the response to read [main/0]",
+    "api 0 receives the response to read [main]",
     "api 0 main",
   ];
 

@@ -20,16 +20,17 @@ import {
   defineProcess,
   defineQueue,
   defineStore,
-  Failure,
-  type Part,
+  load,
   retrying,
   type StoreState,
-  storeAt,
 } from "../../../extras/services/index.ts";
+import type * as Flows from "./loaded/parts.ts";
+import type { Tables } from "./loaded/parts.ts";
 import { resultsOf } from "./results.ts";
 
+const flows = load<typeof Flows>(new URL("./loaded/parts.ts", import.meta.url));
+
 const queue = defineQueue([{ order: 7 }]);
-const jobs = at<typeof queue>("queue 0");
 
 const providerThat = (how: { readonly keysExpire: boolean }) =>
   defineHttpService({
@@ -42,17 +43,12 @@ const providerThat = (how: { readonly keysExpire: boolean }) =>
     },
     ...how,
   });
-const { charge } = at<ReturnType<typeof providerThat>>("provider 0");
 
 /** Runs `code` forever in two workers. Returns whether an order is charged at most once, and eventually. */
-async function statusesOf(code: () => Part<unknown>, faults: Faults, keysExpire = false): Promise<string[]> {
+async function statusesOf(code: () => PromiseLike<unknown>, faults: Faults, keysExpire = false): Promise<string[]> {
   const worker = defineProcess({
     name: "worker",
-    loops: {
-      *work() {
-        yield* code();
-      },
-    },
+    loops: { work: code },
     durable: [],
   });
   const system = actorSystem({
@@ -73,24 +69,14 @@ async function statusesOf(code: () => Part<unknown>, faults: Faults, keysExpire 
   return result.properties.map(({ status }) => status);
 }
 
-const worksFirst = (isKeyed: boolean) =>
-  function* () {
-    const { id, body } = yield* jobs.receive();
-    yield* charge({ ...body, ...(isKeyed && { idempotencyKey: `job ${id}` }) });
-    yield* jobs.delete({ id });
-  };
+const worksFirst = (isKeyed: boolean) => () => flows.chargeThenDelete({ isKeyed });
 
 test("a job that is deleted after the work is redelivered if its worker crashes", async () => {
   expect(await statusesOf(worksFirst(true), { restart: 1 })).toEqual(["held", "held"]);
 });
 
 test("a job that is deleted before the work is lost if its worker crashes", async () => {
-  const deletesFirst = function* () {
-    const { id, body } = yield* jobs.receive();
-    yield* jobs.delete({ id });
-    yield* charge(body);
-  };
-  expect(await statusesOf(deletesFirst, { restart: 1, timeout: 0 })).toEqual(["held", "violated"]);
+  expect(await statusesOf(flows.deleteThenCharge, { restart: 1, timeout: 0 })).toEqual(["held", "violated"]);
 });
 
 test("a job that outlasts its visibility timeout is delivered twice, even without a crash", async () => {
@@ -100,15 +86,7 @@ test("a job that outlasts its visibility timeout is delivered twice, even withou
 test("parts whose timers never expire do not make a check inconclusive", async () => {
   const lock = defineLock();
   const cache = defineCache<number>();
-  const client = defineProcess({
-    name: "client",
-    once: {
-      *main() {
-        const token = yield* at<typeof lock>("lock 0").acquire();
-        yield* at<typeof cache>("cache 0").set({ key: "a", value: token });
-      },
-    },
-  });
+  const client = defineProcess({ name: "client", once: { main: flows.cacheToken } });
   const nodes = { client: [client], lock: [lock], cache: [cache], queue: [queue] };
   const system = actorSystem({ nodes, network: bag({ noop: "leave" }), faults: { timeout: 0 } });
   expect((await check({ name: "calm", parameters: {}, system, properties: [] })).verdict).toBe("held");
@@ -123,16 +101,9 @@ test.each([
   [1, ["[1]", "[2]"]],
   [2, ["[1]", "[2]", "[3]"]],
 ])("a deleted job is delivered again at most as often as survivingCopies allows: %s", async (survivingCopies, all) => {
-  const drain = function* () {
-    yield* jobs.delete({ id: (yield* jobs.receive()).id });
-    yield* jobs.send({ body: { order: 8 } });
-    for (let deliveries = 1; ; deliveries++) {
-      const { id, body } = yield* jobs.receive();
-      if (body.order === 8) return deliveries;
-      yield* jobs.delete({ id });
-    }
-  };
-  expect(await resultsOf({ queue: [defineQueue([{ order: 7 }], { survivingCopies })] }, drain)).toEqual(all);
+  expect(await resultsOf({ queue: [defineQueue([{ order: 7 }], { survivingCopies })] }, flows.countDeliveries)).toEqual(
+    all,
+  );
 });
 
 const counting = (more: { keysConflict?: boolean; durable?: string[] } = {}) =>
@@ -158,16 +129,9 @@ test("the refusal is not stored, so a retry gets the first response", async () =
 });
 
 test("the refusal does not reveal whether the first request has taken effect", async () => {
-  const looks = function* () {
-    try {
-      yield* keyed();
-      return "answered";
-    } catch (failure) {
-      if (!(failure instanceof Failure)) throw failure;
-      return yield* counter.count();
-    }
-  };
-  expect(await resultsOf({ provider: [counting()] }, keyed, looks)).toEqual(expect.arrayContaining(["[1,0]", "[1,1]"]));
+  expect(await resultsOf({ provider: [counting()] }, keyed, flows.countAfterRefusal)).toEqual(
+    expect.arrayContaining(["[1,0]", "[1,1]"]),
+  );
 });
 
 test("a paused request does not take effect twice if the service crashes", async () => {
@@ -186,33 +150,10 @@ test.each([
   [0, "violated"],
   [undefined, "held"],
 ])("a reader can cache a stale value that only expiry removes: timeouts %s, %s", async (timeout, status) => {
-  interface Tables {
-    prices: { id: number; amount: number };
-  }
   const store = defineStore<Tables>({ rows: { prices: [{ id: 0, amount: 1 }] } });
   const cache = defineCache<number>();
-  const db = storeAt<Tables>("db 0");
-  const cached = at<typeof cache>("cache 0");
-  const key = "price 0";
-  const reader = defineProcess({
-    name: "reader",
-    once: {
-      *read() {
-        if ((yield* cached.get({ key })) !== null) return;
-        const [price] = yield* db.select("prices");
-        if (price) yield* cached.set({ key, value: price.amount });
-      },
-    },
-  });
-  const writer = defineProcess({
-    name: "writer",
-    once: {
-      *write() {
-        yield* db.update("prices", { set: { amount: 2 } });
-        yield* cached.delete({ key });
-      },
-    },
-  });
+  const reader = defineProcess({ name: "reader", once: { read: flows.readPrice } });
+  const writer = defineProcess({ name: "writer", once: { write: flows.writePrice } });
   const system = actorSystem({
     nodes: { db: [store], cache: [cache], reader: [reader], writer: [writer] },
     network: bag({ noop: "leave" }),

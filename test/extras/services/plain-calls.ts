@@ -34,6 +34,8 @@ interface Flow {
   answer?: number | undefined;
   /** The concurrent calls whose replies have yet to arrive. */
   open: OpenCall[];
+  /** The calls that have timed out. A durable flow repeats them after a crash, since it may still await them. */
+  timedOut: readonly Request[];
 }
 
 interface OpenCall {
@@ -124,6 +126,7 @@ export class PlainCalls {
   private goOn(flow: Flow, mayRestart = false): void {
     let op = this.opsOf(flow)[flow.at];
     for (; op?.kind === "skip"; op = this.opsOf(flow)[flow.at]) flow.at += flow.value === 1 ? 2 : 1;
+    if (op === undefined) flow.timedOut = [];
     if (op?.kind === "all")
       flow.open = op.calls.map(({ to, does }, number) => ({ number, request: { to, does, value: flow.value } }));
     else if (op !== undefined) flow.waits = op.kind === "call" ? "request" : "turn";
@@ -178,6 +181,7 @@ export class PlainCalls {
         take(`timeout of ${place}`, true, (next) => {
           next.timeouts -= 1;
           if (flow.waits === "request") next.late.push(this.requestOf(flow));
+          at(next).timedOut = [...flow.timedOut, this.requestOf(flow)];
           this.receive(at(next), 0);
         });
     });
@@ -217,6 +221,7 @@ export class PlainCalls {
         if (call.answer === undefined) world.late.push(call.request);
         call.answer = undefined;
       }
+      if (flows[flow.number]?.isDurable) world.late.push(...flow.timedOut);
       if (!flows[flow.number]?.isDurable) Object.assign(flow, begun(caller, flow.number));
       else if (flow.waits === "answer") Object.assign(flow, { waits: "request", answer: undefined });
     }
@@ -264,4 +269,5 @@ const begun = (caller: number, number: number): Flow => ({
   waits: undefined,
   answer: undefined,
   open: [],
+  timedOut: [],
 });

@@ -1,8 +1,11 @@
 /** Generates random services, whose flows run a few operations on local memory and on shared servers. */
 import fc from "fast-check";
 import { actorSystem, bag, type System } from "synod";
-import { all, at, defineProcess, Failure, later, type Scope, within } from "synod/services";
-import { done, type Memory, type Op, type Plan, served } from "./plain-calls.ts";
+import { defineProcess, later, load, type Scope } from "synod/services";
+import type * as Flows from "./loaded/random-services.ts";
+import { type Memory, type Op, type Plan, served } from "./plain-calls.ts";
+
+const { runOperations } = load<typeof Flows>(new URL("./loaded/random-services.ts", import.meta.url));
 
 const SERVERS = 2;
 
@@ -74,36 +77,7 @@ const server = defineProcess({
   on: { add: handler("add"), swap: handler("swap"), take: handler("take") },
 });
 
-const codeOf = (ops: readonly Op[]) =>
-  function* ({ here }: Scope<Local>) {
-    let value = 0;
-    for (let place = 0; place < ops.length; place++) {
-      const op = ops[place] as Op;
-      if (op.kind === "skip") place += value === 1 ? 1 : 0;
-      else if (op.kind === "all") {
-        const request = { value };
-        const branch = function* ({ to, does }: (typeof op.calls)[number]) {
-          value = yield* at<typeof server>(`server ${to}`)[does as "add"](request);
-        };
-        yield* all(op.calls.map(branch));
-      } else if (op.kind === "here") {
-        const before = value;
-        value = yield* here((self) => {
-          const [memory, next] = done(self.memory, op.does, before);
-          self.memory = memory;
-          return next;
-        });
-      } else {
-        const call = at<typeof server>(`server ${op.to}`)[op.does as "add"]({ value });
-        try {
-          value = yield* op.isWithin ? within(call) : call;
-        } catch (failure) {
-          if (!(failure instanceof Failure)) throw failure;
-          value = 0;
-        }
-      }
-    }
-  };
+const codeOf = (ops: readonly Op[]) => (scope: Scope<Local>) => runOperations(scope, ops);
 
 /** Builds the Synod system for a plan. */
 export function systemOf({ servers, callers, crashes, timeouts }: Plan): System<Memory> {

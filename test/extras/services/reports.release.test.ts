@@ -49,11 +49,7 @@ const shop = (budget: number) =>
       });
       const customer = defineProcess({
         name: "customer",
-        once: {
-          *main() {
-            yield* at<typeof register>("register 0").buy();
-          },
-        },
+        once: { main: () => at<typeof register>("register 0").buy() },
       });
       const nodes = { register: [register], customer: [customer, customer] };
       return {

@@ -1,29 +1,19 @@
 /** Finds every combination of results that concurrent clients can get from built-in components. */
 import { actorSystem, always, bag, type CheckResult, check } from "synod";
-import { defineProcess, Failure, type Part } from "../../../extras/services/index.ts";
+import { defineProcess, load } from "synod/services";
 import { textOf } from "./interleavings.ts";
+import type * as Flows from "./loaded/clients.ts";
+
+const flows = load<typeof Flows>(new URL("./loaded/clients.ts", import.meta.url));
 
 type Nodes = Readonly<Record<string, readonly object[]>>;
-type Code = () => Part<unknown>;
+type Code = () => PromiseLike<unknown>;
 
 const clientOf = (code: Code) =>
   defineProcess({
     name: "client",
     initial: (): { result: string | null } => ({ result: null }),
-    once: {
-      *main({ here }) {
-        let result: string;
-        try {
-          result = textOf(yield* code());
-        } catch (failure) {
-          // Catching everything shows that the client cannot hide an invalid statement.
-          result = failure instanceof Failure ? `!${failure.message}` : "caught";
-        }
-        yield* here((self) => {
-          self.result = result;
-        });
-      },
-    },
+    once: { main: (scope) => flows.storeOutcome(scope, code, textOf) },
   });
 
 /** Wraps every handler, so that the purity audit also covers those that Synod trusts in a user's model. */

@@ -31,7 +31,7 @@ const serverOf = (mayCrash: boolean) =>
 
 /** What every loaded source starts with. It is one line, so that the source's first line is the second of the file. */
 const PRELUDE =
-  'import { all, at, call, connected, Failure, race, retrying, scope, sleep, storeAt, within } from "synod/services"; ' +
+  'import { at, call, connected, Failure, retrying, scope, sleep, storeAt, within } from "synod/services"; ' +
   'const server = at("server 0"), db = storeAt("db 0"), say = (word) => server.say({ word });';
 
 export interface Shop {

@@ -4,18 +4,16 @@ import { describe, expect, expectTypeOf, test } from "vitest";
 import {
   defineProcess,
   defineStore,
-  type Flow,
-  type Part,
+  load,
   type Statements,
   type StoreState,
   storeAt,
 } from "../../../extras/services/index.ts";
+import type * as Flows from "./loaded/statements.ts";
+import type { Tables, UserFilter } from "./loaded/statements.ts";
 import { explored, resultsOf } from "./results.ts";
 
-interface Tables {
-  jobs: { id: number; rank: number | null; owner?: string };
-  users: { id: number; email: string; version: number };
-}
+const flows = load<typeof Flows>(new URL("./loaded/statements.ts", import.meta.url));
 
 type Options = NonNullable<Parameters<typeof defineStore<Tables>>[0]>;
 
@@ -25,11 +23,8 @@ const jobs = [1, 2, 2, null].map((rank, id) => ({ id, rank }));
 const storeWith = (options: Options = {}) => ({ db: [defineStore<Tables>({ rows: { jobs }, ...options })] });
 const store = storeWith({ columns });
 
-const ids = (code: () => Part<readonly { id: number }[]>) =>
-  function* () {
-    return (yield* code()).map(({ id }) => id).join("");
-  };
-const serializable = (body: (tx: Statements<Tables>) => Flow<unknown>) => () => db.transaction("serializable", body);
+const ids = (code: () => PromiseLike<readonly { id: number }[]>) => () =>
+  code().then((rows) => rows.map(({ id }) => id).join(""));
 
 describe("the usual fixes", () => {
   test.each([
@@ -63,35 +58,19 @@ describe("the usual fixes", () => {
   });
 
   test.each(["for update", "for update skip locked"] as const)("two workers claim different jobs %s", async (lock) => {
-    const claim = () =>
-      db.transaction("read committed", function* (tx) {
-        const [job] = yield* tx.select("jobs", { where: { owner: null }, orderBy: ["rank", "id"], limit: 1, lock });
-        if (job) yield* tx.update("jobs", { where: { id: job.id }, set: { owner: "me" } });
-        return job?.id;
-      });
+    const claim = () => flows.claimJob(lock);
     expect(await resultsOf(store, claim, claim)).toEqual(["[0,1]", "[1,0]"]);
   });
 
   test("a version guard never lets an older version overwrite a newer one", async () => {
-    const save = (version: number) =>
-      function* () {
-        const onConflict = { set: { version }, where: { version: { "<": version } } };
-        const count = yield* db.insert("users", { id: 0, email: "a", version }, { onConflict });
-        return [count, (yield* db.select("users"))[0]?.version];
-      };
+    const save = (version: number) => () => flows.saveVersion(version);
     expect(await resultsOf(store, save(2), save(3))).toEqual(["[[0,3],[1,3]]", "[[1,2],[1,3]]", "[[1,3],[1,3]]"]);
   });
 
   test("the type of a result follows `returning`", async () => {
-    const code = function* () {
-      const count = yield* db.update("jobs", { where: { id: 0 }, set: { rank: 5 } });
-      const some = yield* db.delete("jobs", { where: { id: 0 }, returning: ["rank"] });
-      const whole = yield* db.insert("jobs", { id: 9, rank: 0 }, { returning: true });
-      expectTypeOf(count).toEqualTypeOf<number>();
-      expectTypeOf(some).toEqualTypeOf<readonly { rank: number | null }[]>();
-      expectTypeOf(whole).toEqualTypeOf<readonly Tables["jobs"][]>();
-      return [count, some, whole];
-    };
+    type Results = readonly [number, readonly { rank: number | null }[], readonly Tables["jobs"][]];
+    expectTypeOf<Awaited<ReturnType<typeof flows.collectResults>>>().toEqualTypeOf<Results>();
+    const code = flows.collectResults;
     expect(await resultsOf(store, code)).toEqual(["[[1,[{rank:5}],[{id:9,rank:0}]]]"]);
   });
 });
@@ -111,22 +90,9 @@ describe("standalone statements", () => {
   });
 
   test("in loops neither pause forever nor starve a waiting statement", async () => {
-    const looping = defineProcess({
-      name: "looping",
-      loops: {
-        *main() {
-          yield* raise();
-        },
-      },
-    });
-    const worker = defineProcess({
-      name: "worker",
-      once: {
-        *main() {
-          yield* db.update("jobs", { where: { id: 0 }, set: { owner: "me" } });
-        },
-      },
-    });
+    const looping = defineProcess({ name: "looping", loops: { main: raise } });
+    const own = () => db.update("jobs", { where: { id: 0 }, set: { owner: "me" } });
+    const worker = defineProcess({ name: "worker", once: { main: own } });
     const nodes = { ...store, looping: [looping, looping], worker: [worker] };
     const system = actorSystem({ nodes, network: bag({ noop: "leave" }) });
     const isOwned = (state: { nodes: { db: readonly StoreState<Tables>[] } }) =>
@@ -138,12 +104,8 @@ describe("standalone statements", () => {
 
 describe("serializable transactions", () => {
   const unique = storeWith({ columns, unique: { users: [["email"]] } });
-  const register = (id: number, where?: { id: number } | { email: string } | { version: number }) =>
-    serializable(function* (tx) {
-      if (where && (yield* tx.select("users", { where })).length > 0) return 0;
-      return yield* tx.insert("users", { id, email: "a", version: 0 });
-    });
-  const hasViolation = async (...codes: (() => Part<unknown>)[]) =>
+  const register = (id: number, where?: UserFilter) => () => flows.registerUser(id, where);
+  const hasViolation = async (...codes: (() => PromiseLike<unknown>)[]) =>
     (await resultsOf(unique, ...codes)).join().includes("unique violation");
 
   test("get no unique violation if both have looked for the key", async () => {
@@ -157,25 +119,13 @@ describe("serializable transactions", () => {
   });
 
   test("may or may not count the row that DO NOTHING skips as read", async () => {
-    const join = serializable(function* (tx) {
-      const isNew = yield* tx.insert("jobs", { id: 0, rank: 0 }, { onConflict: "do nothing" });
-      return isNew ? "no job" : yield* tx.insert("users", { id: 0, email: "a", version: 0 });
-    });
-    const remove = serializable(function* (tx) {
-      return (yield* tx.select("users")).length > 0 ? "kept" : yield* tx.delete("jobs", { where: { id: 0 } });
-    });
-    expect(await resultsOf(store, join, remove)).toEqual(
+    expect(await resultsOf(store, flows.joinJob, flows.removeUnusedJob)).toEqual(
       expect.arrayContaining(["[1,1]", "[1,!serialization failure]"]),
     );
   });
 
   test("never both append after the same last row", async () => {
-    const append = (id: number) =>
-      serializable(function* (tx) {
-        const [last] = yield* tx.select("jobs", { orderBy: "id desc", limit: 1 });
-        yield* tx.insert("jobs", { id, rank: 0 });
-        return last?.id;
-      });
+    const append = (id: number) => () => flows.appendJob(id);
     const results = await resultsOf(store, append(8), append(9));
     expect(results).toContain("[3,8]");
     expect(results).not.toContain("[3,3]");
@@ -183,12 +133,12 @@ describe("serializable transactions", () => {
 });
 
 describe("unknown words", () => {
-  type Untyped = Record<keyof typeof db, (...given: unknown[]) => Part<unknown>>;
+  type Untyped = Record<keyof typeof db, (...given: unknown[]) => PromiseLike<unknown>>;
   const { select, update, insert, delete: remove, transaction } = db as unknown as Untyped;
   const row = { id: 7, rank: 0 };
   const body = (tx: Statements<Tables>) => tx.select("jobs");
 
-  test.each<[string, string, () => Part<unknown>]>([
+  test.each<[string, string, () => PromiseLike<unknown>]>([
     ['unknown operator "gte"', 'Did you mean ">="?', () => select("jobs", { where: { rank: { gte: 0 } } })],
     ['unknown operator "in"', "for IN an array", () => select("jobs", { where: { rank: { in: [0] } } })],
     ["a value other than null", '"<>"', () => select("jobs", { where: { rank: { "is not": 1 } } })],
@@ -239,10 +189,10 @@ describe("unknown words", () => {
     await expect(explored(store, code)).rejects.toThrow('select looks for "1" in jobs.id, which has 1');
   });
 
-  const warningsOf = async (code: () => Part<unknown>) =>
+  const warningsOf = async (code: () => PromiseLike<unknown>) =>
     (await explored(storeWith(), code)).warnings.filter((each) => each.includes("`columns`"));
 
-  test.each<[string, () => Part<unknown>]>([
+  test.each<[string, () => PromiseLike<unknown>]>([
     ["the table job (did you mean jobs?)", () => select("job")],
     ["the column state, which no row of jobs has", () => select("jobs", { where: { state: "new" } })],
     ["(did you mean rank?)", () => update("jobs", { set: { rnak: 1 } })],
@@ -251,10 +201,10 @@ describe("unknown words", () => {
   });
 
   test("without `columns`, empty tables and optional columns cause no warning", async () => {
-    const code = function* () {
-      yield* select("logs", { where: { level: 1 }, lock: false });
-      yield* db.update("jobs", { where: { owner: null }, set: { owner: "me" } });
-    };
+    const code = () =>
+      select("logs", { where: { level: 1 }, lock: false }).then(() =>
+        db.update("jobs", { where: { owner: null }, set: { owner: "me" } }),
+      );
     expect(await warningsOf(code)).toEqual([]);
   });
 });

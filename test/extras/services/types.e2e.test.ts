@@ -1,5 +1,5 @@
 // Calls are typed from their handlers. `npm run typecheck` fails if a line that must not compile does.
-import { all, at, defineProcess, type Flow, later, race } from "synod/services";
+import { at, defineProcess, later } from "synod/services";
 import { expect, test } from "vitest";
 
 const shop = defineProcess({
@@ -14,27 +14,29 @@ const shop = defineProcess({
   },
   flows: {
     // When a process calls itself, TypeScript needs an explicit return type.
-    *order(_, { pieces }: { pieces: number }): Flow<{ bill: string }> {
-      return { bill: yield* at<typeof shop>("shop 0").buy({ pieces }) };
+    order(_, { pieces }: { pieces: number }): Promise<{ bill: string }> {
+      return at<typeof shop>("shop 0")
+        .buy({ pieces })
+        .then((bill) => ({ bill }));
     },
   },
 });
 
-function* client(): Flow<void> {
+async function client(): Promise<void> {
   const remote = at<typeof shop>("shop 0");
-  const text: string = yield* remote.buy({ pieces: 2 });
-  const count: number = yield* remote.wait();
-  const { bill }: { bill: string } = yield* remote.order({ pieces: 1 });
-  const both: [string, number] = yield* all([remote.buy({ pieces: 1 }), remote.wait()]);
-  const first: string | number = yield* race([remote.buy({ pieces: 1 }), remote.wait()]);
+  const text: string = await remote.buy({ pieces: 2 });
+  const count: number = await remote.wait();
+  const { bill }: { bill: string } = await remote.order({ pieces: 1 });
+  const both: [string, number] = await Promise.all([remote.buy({ pieces: 1 }), remote.wait()]);
+  const first: string | number = await Promise.race([remote.buy({ pieces: 1 }), remote.wait()]);
   // @ts-expect-error
-  const wrong: number = yield* remote.buy({ pieces: 2 });
+  const wrong: number = await remote.buy({ pieces: 2 });
   // @ts-expect-error
-  yield* remote.buy({ pieces: "2" });
+  await remote.buy({ pieces: "2" });
   // @ts-expect-error
-  yield* remote.buy();
+  await remote.buy();
   // @ts-expect-error
-  yield* remote.sell({ pieces: 2 });
+  await remote.sell({ pieces: 2 });
   // @ts-expect-error
   at<typeof shop>("shop");
   void [text, count, bill, both, first, wrong];

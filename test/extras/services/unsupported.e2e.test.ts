@@ -19,10 +19,10 @@ const player = defineProcess({
   name: "player",
   initial: () => ({ score: 0 }),
   once: {
-    *play({ here }) {
-      const score = yield* at<typeof die>("die 0").roll({});
-      yield* here((self) => void Object.assign(self, { score }));
-    },
+    play: ({ here }) =>
+      at<typeof die>("die 0")
+        .roll({})
+        .then((score) => here((self) => void Object.assign(self, { score }))),
   },
 });
 

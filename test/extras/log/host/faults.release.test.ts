@@ -4,7 +4,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import type { Address } from "synod";
-import { defineProcess } from "synod/services";
+import { defineProcess, sleep } from "synod/services";
 import { afterEach, expect, test } from "vitest";
 import { Caller, followJournals, type HostOptions, host, type Letter } from "../../../../extras/log/host/index.ts";
 import { bundled } from "../../../support/bundled.ts";
@@ -177,7 +177,7 @@ test("a node refuses to start without an endpoint or with another node's journal
 
 test("rejects a process with sequential code", async () => {
   const options = await optionsFor("flows");
-  const flows = defineProcess({ name: "counter", loops: { *wait() {} } });
+  const flows = defineProcess({ name: "counter", loops: { wait: sleep } });
   expect(() => host(flows, options)).toThrow("counter 0 has `sequential` code, which only a model checker can run");
 });
 

@@ -1,3 +1,0 @@
-/** What `synod/services` exports only for flows that are written as generators. */
-
-export type { Flow } from "./replay/awaitable.ts";
