@@ -83,14 +83,6 @@ export const shrinkingFaults: readonly CaughtByTest[] = [
     name: "keeps up the heartbeat",
   },
   {
-    what: "the shrinker never looked for another route to the violation",
-    file: "src/random/shrink/other-routes.ts",
-    right: 'if (checked.end !== "violated") return undefined;',
-    wrong: 'if (checked.end !== "left") return undefined;',
-    test: "test/random/shrink/passes.test.ts",
-    name: "guided runs find another route",
-  },
-  {
     what: "delta debugging never removed a single event",
     file: "src/random/shrink/removals.ts",
     right: "size > 0; size",

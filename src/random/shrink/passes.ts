@@ -3,7 +3,7 @@
  * - Detours, which are the parts between two equal states, are cut out.
  * - A long run loses whole requests and leader changes.
  * - Delta debugging removes events.
- * - An exhaustive search, random variations and guided random runs look for shorter runs.
+ * - An exhaustive search and random variations look for shorter runs.
  * - Numbers are lowered, and the remaining steps are put in causal order.
  *
  * The result violates the same property, though possibly with different evidence. The passes read no clock: each has
@@ -14,13 +14,7 @@
 import { sum } from "../../base/numbers.ts";
 import { hasObjects } from "../../modelling/define/host.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
-import {
-  type EvaluableProperty,
-  isEvaluable,
-  isLiveness,
-  isRecovery,
-  isUnderLoad,
-} from "../../modelling/define/property.ts";
+import { isEvaluable, isLiveness, isRecovery, isUnderLoad } from "../../modelling/define/property.ts";
 import type { EventSequence } from "../../modelling/trace/replay-to-violation.ts";
 import { SECOND } from "../../search/engine/costs.ts";
 import { forecastSize } from "../../search/engine/forecast.ts";
@@ -30,18 +24,15 @@ import { type CandidateRun, type CandidateRunner, type ShrinkableProperty, STEP_
 import { sortCausally } from "./causal-order.ts";
 import { removeDetours } from "./detours.ts";
 import { shortenHistory } from "./long-runs.ts";
-import { generateSimplifications, isBetter, isLower, lowerNumbers } from "./lower-numbers.ts";
-import { RouteSearch } from "./other-routes.ts";
+import { generateSimplifications, isLower, lowerNumbers } from "./lower-numbers.ts";
 import { applyRemoval, listRemovals } from "./removals.ts";
 import { type ShorterRunResult, type ShrinkCoroutine, searchShorterRun } from "./shorter-run.ts";
 import { VariationSearch } from "./variations.ts";
 
 /** The default limit on the states of the search for a shorter run. */
 const MAX_STATES = 50_000;
-/** A longer run is too expensive to shrink again and again. */
-const MAX_REROUTED_LENGTH = 100;
-/** Guided runs of objects are slow, and a shorter run than this has hardly any route that variations would miss. */
-const MIN_REROUTED_LENGTH_WITH_OBJECTS = 16;
+/** A longer run is too expensive to vary again and again. */
+const MAX_VARIED_LENGTH = 100;
 
 /** The work after which the passes for long runs give way to the others. */
 const HISTORY_WORK = 4 * SECOND;
@@ -74,7 +65,7 @@ export interface PassOptions {
    * if its levels grow too fast to get near the length of the known run.
    */
   readonly maxStates?: number | undefined;
-  /** Leaves out the costly passes, and gives the search for a shorter run only a moment. */
+  /** Leaves out the variations, and gives the search for a shorter run only a moment. */
   readonly isQuick?: boolean | undefined;
   /** Returns the limits on time and memory for a search that starts now. */
   readonly limits?: () => Partial<ResolvedLimits>;
@@ -82,7 +73,7 @@ export interface PassOptions {
   readonly onStopped?: (limit: "time" | "memory" | "interrupted") => void;
   /** Returns whether to abandon the last passes, which only improve readability and never pause. */
   readonly isSpent: () => boolean;
-  /** Called before the costly passes, with a readable form of the run so far. */
+  /** Called before the variations, with a readable form of the run so far. */
   readonly onDraft?: ((draft: EventSequence) => void) | undefined;
   readonly narrate?: ((sentence: string) => void) | undefined;
 }
@@ -101,9 +92,8 @@ export class ShrinkPasses<State> {
   private readonly maxStates: number;
   /** The shortest failing run so far, for a caller that cannot wait for the result. */
   best: EventSequence | undefined;
-  /** The work of the exhaustive search, as of its latest checkpoint, and the guided search. Both count in `work`. */
+  /** The work of the exhaustive search, as of its latest checkpoint. */
   private searchWork = 0;
-  private routes: RouteSearch<State> | undefined;
 
   /** `runs` must check only this property. Its `initial` changes if a shorter run starts in another state. */
   constructor(
@@ -122,7 +112,7 @@ export class ShrinkPasses<State> {
   /** The work done so far. It passes through the same values on every machine. */
   get work(): number {
     const { stepsTried, objectWork } = this.runs;
-    return STEP_WORK * stepsTried + objectWork + this.searchWork + (this.routes?.work ?? 0);
+    return STEP_WORK * stepsTried + objectWork + this.searchWork;
   }
 
   /** The work including the calls of the model's functions, which a long run needs many of. */
@@ -168,13 +158,10 @@ export class ShrinkPasses<State> {
     run = searched.run;
     if (isRemovalUnfinished && !isProved) run = yield* this.removeEvents(run);
 
-    // The costly passes. They and `makeReadable` apply only to properties of states and steps, and not to liveness.
+    // The variations and `makeReadable` apply only to properties of states and steps, and not to liveness.
     if (isEvaluable(property) && !isProved && !this.options.isQuick) {
       onDraft?.({ ...this.makeReadable(run), initial: runs.initial });
-      const varied = yield* this.tryVariations(run);
-      run = yield* this.tryOtherRoutes(varied, property);
-      const hasNewRoute = run !== varied;
-      if (hasNewRoute) run = yield* this.tryVariations(run);
+      run = yield* this.tryVariations(run);
     }
     // A search takes the first outcome that fails, which need not be the simplest.
     run = yield* this.simplifyOutcomes(run);
@@ -213,12 +200,12 @@ export class ShrinkPasses<State> {
   }
 
   /** Removes groups of events until neither that nor a simpler outcome improves the run any further. */
-  private *removeEvents(original: CandidateRun<State>, pairs?: "without pairs"): ShrinkCoroutine<CandidateRun<State>> {
+  private *removeEvents(original: CandidateRun<State>): ShrinkCoroutine<CandidateRun<State>> {
     let best = original;
     let isShorter = true;
     while (isShorter) {
       isShorter = false;
-      for (const removal of listRemovals(best.steps, pairs)) {
+      for (const removal of listRemovals(best.steps)) {
         if (yield) return best;
         const steps = applyRemoval(best.steps, removal);
         const found = steps.length < best.steps.length ? this.runs.tryCandidate(steps) : undefined;
@@ -269,7 +256,7 @@ export class ShrinkPasses<State> {
 
   /** Escapes a local minimum that is a few edits away from a shorter run. */
   private *tryVariations(original: CandidateRun<State>): ShrinkCoroutine<CandidateRun<State>> {
-    if (original.steps.length > MAX_REROUTED_LENGTH) return original;
+    if (original.steps.length > MAX_VARIED_LENGTH) return original;
     const variations = new VariationSearch(this.runs, original);
     while (variations.hasWorkLeft) {
       if (yield) break;
@@ -277,38 +264,6 @@ export class ShrinkPasses<State> {
       this.recordIfShortest(variations.best);
     }
     return variations.best === original ? original : yield* this.removeEvents(variations.best);
-  }
-
-  /** Escapes a deeper local minimum, such as a needless leader, with guided runs from the states of the best run. */
-  private *tryOtherRoutes(
-    original: CandidateRun<State>,
-    property: EvaluableProperty<State>,
-  ): ShrinkCoroutine<CandidateRun<State>> {
-    const { runs } = this;
-    if (hasObjects(this.model.system) && original.steps.length < MIN_REROUTED_LENGTH_WITH_OBJECTS) return original;
-    const routes = new RouteSearch({ system: this.model.system, properties: [property] });
-    this.routes = routes;
-    const { initial: originalInitial } = runs;
-    let best = original;
-    while (best.steps.length <= MAX_REROUTED_LENGTH && routes.hasWorkLeft) {
-      if (yield) break;
-      const { initial } = runs;
-      const found = runs.runGuarded(() => routes.playBranch({ initial, steps: best.steps }));
-      if (found === undefined) continue;
-      // The new run may start in another initial state. If the run is rejected, the old one is restored below.
-      runs.initial = found.initial;
-      const { stepsTried } = runs;
-      const failing = runs.tryCandidate(runs.internSteps(found.steps), "exact");
-      const other = failing && (yield* this.removeEvents(failing, "without pairs"));
-      routes.charge(runs.stepsTried - stepsTried);
-      if (other === undefined || other.steps.length > best.steps.length) runs.initial = initial;
-      else if (other.steps.length < best.steps.length) best = yield* this.removeEvents(other);
-      else best = other;
-    }
-    if (isBetter(best.steps, original.steps)) return best;
-    // Another run that is just as good was only a stepping stone.
-    runs.initial = originalInitial;
-    return original;
   }
 
   /** Searches for a violation in fewer than `length` steps, and gives up once that looks too expensive. */

@@ -67,16 +67,8 @@ test("a shorter run that violates only another property is rejected", async () =
   expect(await shrink(model, failureOf("safe", "abc")).then(wordOf, String)).toBe("abc");
 });
 
-test("guided runs find another route if the search is cut short", async () => {
-  // Without a limit on work, the shrinker would spend its whole allowance on looking for a third route.
-  const effort = { maxStates: 1, allowance: new WorkAllowance(100_000) };
-  const shrunk = await shrinkRun(twoRoutes(avoiding("safe", "abc", "de")), failureOf("safe", "abc"), effort);
-  expect(wordOf(shrunk)).toBe("de");
-});
-
 test("random variations replace two events with another one", async () => {
   const model = spelling("abcx", anyWord, avoiding("safe", "abc", "ax"));
-  // This work is spent before the guided runs begin.
   const effort = { maxStates: 1, allowance: new WorkAllowance(25_000) };
   expect(wordOf(await shrinkRun(model, failureOf("safe", "abc"), effort))).toBe("ax");
 });

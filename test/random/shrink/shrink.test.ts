@@ -88,7 +88,7 @@ describe.each([
     expect(shrunk).toMatchObject({ property, isShortest: true, before: run.length });
   });
 
-  // Without a search, the shrinker spends its whole allowance on looking for other routes.
+  // Without a search, the shrinker spends its whole allowance on variations.
   test("shrinks without a search but is not marked as shortest", async () => {
     const shrunk = await shrink(model, { property, initial: 0, steps: run }, { maxStates: 1 });
     expect(shrunk?.isShortest).toBe(false);

@@ -3,7 +3,6 @@
  * (campaign.ts). This class takes the steps on the checked walk, enforces the limits, and can save a state and return
  * to it later.
  */
-import type { Event } from "../../../modelling/define/event.ts";
 import type { Random } from "../../walk/random.ts";
 import { drawStepOutcome, type WalkStep } from "../../walk/step.ts";
 import type { RandomWalk, Schedule } from "../../walk/walk.ts";
@@ -22,8 +21,6 @@ export interface GuidedRunLimits {
   readonly depth: number;
   /** The most steps, not counting the heartbeats and deliveries while the run lets time pass (waiting.ts). */
   readonly length?: number;
-  /** The most timeouts, faults and actions. Heartbeats are free only if there is no such limit. */
-  readonly cost?: number;
 }
 
 /** A saved state, with all that is needed to continue the run from it. */
@@ -32,9 +29,6 @@ export interface GuidedCheckpoint extends Checkpoint, CorpusState {
   readonly actor: number;
   readonly handled: HandledEvent | undefined;
 }
-
-/** Returns whether an event counts towards the cost of a run. */
-export const hasCost = ({ kind }: Event): boolean => kind !== "deliver";
 
 export class GuidedRun implements DrivenRun {
   readonly checked: CheckedWalk<unknown>;
@@ -45,8 +39,9 @@ export class GuidedRun implements DrivenRun {
   readonly heuristics: Heuristics;
   /** The number of the run in its campaign. The extra runs of sweeps.ts and focus.ts do not count. */
   number = 0;
-  /** The length and the cost, as `GuidedRunLimits` counts them. */
+  /** The length, as `GuidedRunLimits` counts it. */
   length = 0;
+  /** The number of timeouts, faults and actions so far, apart from heartbeats. */
   cost = 0;
   /** The deliveries and timeouts that have changed a node so far, latest first (handled-events.ts). */
   handled: HandledEvent | undefined;
@@ -58,13 +53,13 @@ export class GuidedRun implements DrivenRun {
   private saved: GuidedCheckpoint | undefined;
 
   constructor(checked: CheckedWalk<unknown>, limits: GuidedRunLimits, heuristics = selectHeuristicsExcept()) {
-    const { depth, length = depth, cost = Number.POSITIVE_INFINITY } = limits;
+    const { depth, length = depth } = limits;
     this.heuristics = heuristics;
     this.checked = checked;
     this.walk = checked.walk;
     this.time = checked.time;
     this.participants = listParticipants(this.walk.system, this.walk.getInitialCells(0));
-    this.limits = { depth, length, cost };
+    this.limits = { depth, length };
   }
 
   /** Whether a violation or the time limit has ended the run. Moving elsewhere would hide that from the caller. */
@@ -128,14 +123,14 @@ export class GuidedRun implements DrivenRun {
 
   /** Takes an outcome of a pending move, and returns false if the limits forbid that. */
   tryStep(group: number, index: number, step: WalkStep): boolean {
-    const isAllowed = this.isOpen && this.canAfford(group, index);
-    if (isAllowed) this.take(group, index, step);
-    return isAllowed;
+    if (!this.isOpen) return false;
+    this.take(group, index, step);
+    return true;
   }
 
-  /** Takes a random outcome of a pending move. Returns false if it has none, or costs too much. */
+  /** Takes a random outcome of a pending move. Returns false if it has none. */
   tryMove(group: number, index: number, random: Random): boolean {
-    const step = this.canAfford(group, index) ? this.walk.getStep(group, index) : null;
+    const step = this.walk.getStep(group, index);
     if (step !== null) this.take(group, index, drawStepOutcome(step, random));
     return step !== null;
   }
@@ -143,7 +138,7 @@ export class GuidedRun implements DrivenRun {
   /** Inserts the duplication of an earlier message into the run, and returns the delivery of the copy. */
   duplicateLate(random: Random): PendingMove | undefined {
     // The two steps are the duplication and the delivery.
-    if (!this.heuristics.lateDuplicates || this.cost >= this.limits.cost || !this.hasRoomFor(2)) return undefined;
+    if (!this.heuristics.lateDuplicates || !this.hasRoomFor(2)) return undefined;
     const pending = insertLateDuplicate(this.checked, random);
     if (pending === undefined) return undefined;
     this.cost++;
@@ -156,14 +151,10 @@ export class GuidedRun implements DrivenRun {
     return this.walk.depth + steps <= this.limits.depth && this.length + steps <= this.limits.length;
   }
 
-  private canAfford(group: number, index: number): boolean {
-    return this.cost < this.limits.cost || !hasCost(this.walk.listMoves(group)[index]!.event);
-  }
-
   private take(group: number, index: number, step: WalkStep): void {
     const { walk } = this;
     this.checked.take(group, index, step);
-    const isCostly = hasCost(walk.last!.event) && (!this.time.wasHeartbeat || Number.isFinite(this.limits.cost));
+    const isCostly = walk.last!.event.kind !== "deliver" && !this.time.wasHeartbeat;
     if (isCostly) this.cost++;
     if (isCostly || !this.isWaiting) this.length++;
     this.handled = appendLastStep(this.handled, walk, this.participants);
