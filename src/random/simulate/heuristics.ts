@@ -5,9 +5,6 @@
 import { SynodError } from "../../errors.ts";
 
 const ALL_HEURISTICS = {
-  // Paced runs.
-  lastingFaults: true,
-  savedCrashes: true,
   // Guided runs.
   corpus: true,
   waits: true,

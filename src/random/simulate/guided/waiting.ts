@@ -7,8 +7,9 @@
  * away, and waits slow the search.
  */
 
+import type { PauseState } from "../../../modelling/actors/time/pauses.ts";
 import type { InternedEvent } from "../../walk/interned-event.ts";
-import { isInFault } from "../paced/lasting-faults.ts";
+import type { RandomWalk } from "../../walk/walk.ts";
 import type { Propagation } from "./propagation.ts";
 
 /** The probability of a wait while a partition or a pause lasts, and otherwise if messages have deadlines. */
@@ -24,6 +25,14 @@ const MAX_TICKS = 1024;
 const isTimer = ({ event: { kind } }: InternedEvent) => kind === "timeout" || kind === "expire";
 const isAction = ({ event: { kind } }: InternedEvent) => kind === "act";
 const acceptAll = () => true;
+
+/** Returns whether a link is cut or a node is paused. */
+function isInFault({ system, cells }: RandomWalk<unknown>): boolean {
+  return system.components.some(({ internal }, component) => {
+    if (internal === "cut links") return (cells[component]!.value as readonly string[]).length > 0;
+    return internal === "pause" && (cells[component]!.value as PauseState).isPaused;
+  });
+}
 
 /**
  * Decides at random whether to wait. If neither a fault nor a message in flight can hold up the timers, ordinary steps

@@ -7,21 +7,15 @@
 import type { Random } from "../../walk/random.ts";
 import { drawStepOutcome, type WalkStep } from "../../walk/step.ts";
 import type { CheckedWalk, RandomRunEnd } from "../checking/checked-walk.ts";
-import type { Heuristics } from "../heuristics.ts";
-import type { ChooseEvent } from "./choose.ts";
-import { addLastingFaults } from "./lasting-faults.ts";
 import { RunPacing } from "./pacing.ts";
 import { PendingEvents } from "./pending-events.ts";
-import { deferCrashes } from "./saved-crashes.ts";
 
 export class PacedRuns<State> {
   private readonly checked: CheckedWalk<State>;
-  private readonly heuristics: Heuristics;
   private readonly pending: PendingEvents<State>;
 
-  constructor(checked: CheckedWalk<State>, heuristics: Heuristics) {
+  constructor(checked: CheckedWalk<State>) {
     this.checked = checked;
-    this.heuristics = heuristics;
     this.pending = new PendingEvents(checked.walk);
   }
 
@@ -34,8 +28,8 @@ export class PacedRuns<State> {
   ): RandomRunEnd {
     const { checked, pending } = this;
     const { walk } = checked;
-    const choose = this.createChooser(kind, random);
-    const chooseNext = () => choose({ events: pending.events, last: walk.last, depth: walk.depth });
+    const pace = kind === "paced" ? new RunPacing(random) : undefined;
+    const chooseNext = () => pace?.choose(pending.events, walk) ?? random.below(pending.events.length);
     pending.clear();
     while (checked.end === undefined) {
       // Steps that change nothing could go on forever, so after one the run ends unless some step changes the state.
@@ -49,14 +43,5 @@ export class PacedRuns<State> {
       checked.take(group, index, step);
     }
     return checked.end;
-  }
-
-  /** Returns the function that picks events, with the heuristics for lasting faults and saved crashes around it. */
-  private createChooser(kind: "paced" | "uniform", random: Random): ChooseEvent {
-    const { checked, heuristics } = this;
-    const pace = kind === "paced" ? new RunPacing(random) : undefined;
-    const chooseBasic: ChooseEvent = (view) => pace?.choose(view) ?? random.below(view.events.length);
-    const chooseWithFaults = heuristics.lastingFaults ? addLastingFaults(chooseBasic, checked, random) : chooseBasic;
-    return heuristics.savedCrashes ? deferCrashes(chooseWithFaults, checked.walk, random) : chooseWithFaults;
   }
 }

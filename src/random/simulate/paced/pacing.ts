@@ -13,7 +13,7 @@
 
 import type { InternedEvent } from "../../walk/interned-event.ts";
 import type { Random } from "../../walk/random.ts";
-import { isDeliveryOrAction, type RunView } from "./choose.ts";
+import type { RandomWalk } from "../../walk/walk.ts";
 
 /** The share of the runs that are eager. */
 const EAGER_SHARE = 3 / 5;
@@ -28,6 +28,8 @@ const CRASH_DELAY_BITS = 4;
 
 type MovePredicate = (move: InternedEvent) => boolean;
 
+/** The actions in question are those of a transition system. */
+const isDeliveryOrAction: MovePredicate = (move) => !move.isSpontaneous;
 const isCrash: MovePredicate = ({ traits }) => traits.fault === "crash";
 const isLoss: MovePredicate = ({ event }) => event.kind === "lose";
 /** Returns whether two events are of one type. All losses count as one, whatever the message. */
@@ -58,8 +60,8 @@ export class RunPacing {
     this.reactionsBeforeCrash = random.magnitude(CRASH_DELAY_BITS);
   }
 
-  /** Returns the index of the event to try next. */
-  choose({ events, last, depth }: RunView): number {
+  /** Returns the index of the pending event to try next. If that does nothing, the next call comes without it. */
+  choose(events: readonly InternedEvent[], { last, depth }: Pick<RandomWalk<unknown>, "last" | "depth">): number {
     // The events among which an ordinary step picks.
     const isOffered: MovePredicate = (move) => isDeliveryOrAction(move) || this.isEagerFor(move);
     if (depth > this.depth) {
