@@ -48,5 +48,5 @@ await main(
     loop: (settings) => compare(PUBLISHED, [plainLoop(MODELS)], settings),
     engines: compareEngines,
   },
-  ["row", "runs", "seconds", "against", "without"],
+  ["row", "runs", "seconds", "against"],
 );

@@ -38,12 +38,7 @@ function projectIn(folder: string, checkout: string): string {
 /** How Synod and the plain scheduler report a bug. */
 const FOUND = /violated\s+(?:after|by)/;
 
-function methodOf(
-  title: string,
-  project: string,
-  commandFor: (bug: Bug, seed: number) => Command,
-  without = "",
-): Method {
+function methodOf(title: string, project: string, commandFor: (bug: Bug, seed: number) => Command): Method {
   return {
     title,
     knows: ({ file }) => existsSync(join(project, file)),
@@ -52,8 +47,7 @@ function methodOf(
       rmSync(join(project, "reports"), { recursive: true, force: true });
       const { program, args } = commandFor(bug, seed);
       // The small Raft takes the name of its bug from the environment.
-      const variables = [`BUG=${bug.name}`, `SYNOD_WITHOUT_HEURISTICS=${without}`];
-      const command = { program: "env", args: ["-C", project, ...variables, program, ...args] };
+      const command = { program: "env", args: ["-C", project, `BUG=${bug.name}`, program, ...args] };
       const { cost, end } = await run(command, project, { exitCodes: VERDICT_CODES, limit, until: FOUND });
       if (end === 1) throw new BenchFailure(`${title} failed on ${bug.name} without showing a counterexample`);
       return end === "matched" && cost.cpu <= limit ? cost.cpu : MISSED;
@@ -67,21 +61,14 @@ export const byPlainScheduler = ({ folder }: Settings): Method =>
     args: ["--import", "tsx", "plain-scheduler.ts", `${seed}`],
   }));
 
-/** Returns the command of this checkout, the same `--without` some heuristics, and that of `--against`. */
-export function bySynod(command: "check" | "simulate", { folder, against, without }: Settings): Method[] {
+/** Returns the command of this checkout, and that of `--against`. */
+export function bySynod(command: "check" | "simulate", { folder, against }: Settings): Method[] {
   // `--time` only lifts the default limit on runs. The seed of `check` is fixed.
   const optionsFor = (seed: number) =>
     command === "simulate" ? ["--seed", `${seed}`, "--shrink-time", "0", "--time", "24h"] : [];
-  const methodIn = (checkout: string, title: string, switchedOff?: string) =>
-    methodOf(
-      title,
-      projectIn(folder, checkout),
-      ({ file }, seed) => synodCommand([command, `${file}/natural`, ...optionsFor(seed)], checkout),
-      switchedOff,
+  const methodIn = (checkout: string, title: string) =>
+    methodOf(title, projectIn(folder, checkout), ({ file }, seed) =>
+      synodCommand([command, `${file}/natural`, ...optionsFor(seed)], checkout),
     );
-  return [
-    methodIn(ROOT, command),
-    ...(without === undefined ? [] : [methodIn(ROOT, `without ${without}`, without)]),
-    ...(against === undefined ? [] : [methodIn(against, "other checkout")]),
-  ];
+  return [methodIn(ROOT, command), ...(against === undefined ? [] : [methodIn(against, "other checkout")])];
 }

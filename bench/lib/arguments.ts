@@ -8,7 +8,6 @@ const OPTIONS = {
   runs: { type: "string" },
   seconds: { type: "string" },
   against: { type: "string" },
-  without: { type: "string" },
   quick: { type: "boolean" },
   check: { type: "boolean" },
   "save-baseline": { type: "boolean" },

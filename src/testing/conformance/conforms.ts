@@ -18,7 +18,6 @@ import { attachTrace } from "../../modelling/trace/exception.ts";
 import { replay } from "../../modelling/trace/replay.ts";
 import { readTrace, type Trace } from "../../modelling/trace/trace-file.ts";
 import { generateCandidates, type ShrinkCandidate } from "../../random/shrink/candidates.ts";
-import { selectHeuristicsExcept } from "../../random/simulate/heuristics.ts";
 import { IndependentRuns } from "../../random/simulate/independent-runs.ts";
 import { deriveRunSeed } from "../../random/walk/random.ts";
 import type { Schedule } from "../../random/walk/walk.ts";
@@ -113,9 +112,8 @@ class ConformanceTest {
     this.host = host;
     this.options = options;
     this.deadline = deadline;
-    // Use every heuristic but the simulator. Its runs are very long, and each step costs a call of the implementation.
-    const heuristics = { ...selectHeuristicsExcept(), simulator: false };
-    this.runs = new IndependentRuns(role.model, { depth: options.depth, heuristics });
+    // The simulator's runs are very long, and each step costs a call of the implementation.
+    this.runs = new IndependentRuns(role.model, { depth: options.depth, skipsSimulator: true });
     this.coverage = new ConformanceCoverage(role);
   }
 

@@ -20,7 +20,6 @@ import type { EventSequence } from "../../../modelling/trace/replay-to-violation
 import type { Random } from "../../walk/random.ts";
 import type { CellMigration, Schedule } from "../../walk/walk.ts";
 import type { CheckedWalk } from "../checking/checked-walk.ts";
-import type { Heuristics } from "../heuristics.ts";
 import { ComparisonCache } from "./comparisons.ts";
 import { Corpora } from "./corpora.ts";
 import { GuidedFocus } from "./focus.ts";
@@ -55,7 +54,6 @@ const PLAYS_PER_BATCH = 24;
 export interface CampaignOptions extends GuidedRunLimits {
   /** Set if no run should go on to the end, because other runs do. */
   readonly isBrief?: boolean;
-  readonly heuristics?: Heuristics;
   /** A trace that some of the runs follow. */
   readonly near?: EventSequence | undefined;
 }
@@ -78,7 +76,7 @@ export class Campaign<State> {
   private plays = 0;
 
   constructor(checked: CheckedWalk<State>, options: CampaignOptions) {
-    const run = new GuidedRun(checked as CheckedWalk<unknown>, options, options.heuristics);
+    const run = new GuidedRun(checked as CheckedWalk<unknown>, options);
     const comparisons = new ComparisonCache();
     this.options = options;
     this.run = run;
@@ -153,7 +151,7 @@ export class Campaign<State> {
   private playRun(random: Random): void {
     const { run, waves, options } = this;
     const isFullRun = run.number++ % FULL_RUN_ONE_IN === 0 && !options.isBrief;
-    const isFromInitial = isFullRun || !run.heuristics.corpus || random.chance(INITIAL_STATE_SHARE);
+    const isFromInitial = isFullRun || random.chance(INITIAL_STATE_SHARE);
     const from = isFromInitial ? undefined : this.corpora.choose(random);
     if (from === undefined) run.start(random.below(run.walk.system.initial.length));
     else run.resume(from);
@@ -171,10 +169,9 @@ export class Campaign<State> {
    * Called after each step. Looks for signs of damage, and offers the state to the corpora unless it is a recent one.
    */
   private readonly recordStep = (): void => {
-    const { heuristics, number } = this.run;
-    if (heuristics.forgottenStates && number >= PROBES_AFTER) this.forgottenStates.recordStep();
+    if (this.run.number >= PROBES_AFTER) this.forgottenStates.recordStep();
     if (this.corpora.recognisesState()) return;
-    if (heuristics.sweeps) this.inversions.recordStep();
+    this.inversions.recordStep();
     // A run that has shown something new gets at least one more wave.
     if (this.corpora.offer()) this.wavesLeft = Math.max(this.wavesLeft, 1);
   };

@@ -12,12 +12,10 @@ import type { WalkMailbox } from "../../walk/mailbox.ts";
 import type { Random } from "../../walk/random.ts";
 import type { RandomWalk } from "../../walk/walk.ts";
 import type { ModelTime } from "../checking/model-time.ts";
-import type { Heuristics } from "../heuristics.ts";
 import { type GuidedParticipant, groupNodesByRole } from "./participants.ts";
 
 /** What this file needs of the run that it extends (run.ts). */
 export interface DrivenRun {
-  readonly heuristics: Heuristics;
   readonly walk: RandomWalk<unknown>;
   readonly time: ModelTime;
   readonly participants: readonly GuidedParticipant[];

@@ -8,7 +8,6 @@ import { drawStepOutcome, type WalkStep } from "../../walk/step.ts";
 import type { RandomWalk, Schedule } from "../../walk/walk.ts";
 import type { CheckedWalk, Checkpoint } from "../checking/checked-walk.ts";
 import type { ModelTime } from "../checking/model-time.ts";
-import { type Heuristics, selectHeuristicsExcept } from "../heuristics.ts";
 import type { CorpusState } from "./corpus.ts";
 import { appendLastStep, type HandledEvent } from "./handled-events.ts";
 import { insertLateDuplicate } from "./late-duplicates.ts";
@@ -36,7 +35,6 @@ export class GuidedRun implements DrivenRun {
   readonly time: ModelTime;
   readonly participants: readonly GuidedParticipant[];
   readonly limits: Required<GuidedRunLimits>;
-  readonly heuristics: Heuristics;
   /** The number of the run in its campaign. The extra runs of sweeps.ts and focus.ts do not count. */
   number = 0;
   /** The length, as `GuidedRunLimits` counts it. */
@@ -52,9 +50,8 @@ export class GuidedRun implements DrivenRun {
   /** The checkpoint of the current state, if one has been made. Each step clears it. */
   private saved: GuidedCheckpoint | undefined;
 
-  constructor(checked: CheckedWalk<unknown>, limits: GuidedRunLimits, heuristics = selectHeuristicsExcept()) {
+  constructor(checked: CheckedWalk<unknown>, limits: GuidedRunLimits) {
     const { depth, length = depth } = limits;
-    this.heuristics = heuristics;
     this.checked = checked;
     this.walk = checked.walk;
     this.time = checked.time;
@@ -138,7 +135,7 @@ export class GuidedRun implements DrivenRun {
   /** Inserts the duplication of an earlier message into the run, and returns the delivery of the copy. */
   duplicateLate(random: Random): PendingMove | undefined {
     // The two steps are the duplication and the delivery.
-    if (!this.heuristics.lateDuplicates || !this.hasRoomFor(2)) return undefined;
+    if (!this.hasRoomFor(2)) return undefined;
     const pending = insertLateDuplicate(this.checked, random);
     if (pending === undefined) return undefined;
     this.cost++;

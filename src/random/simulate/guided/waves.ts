@@ -55,7 +55,7 @@ export class Waves {
     const { propagation } = this;
     propagation.nextHop = [];
     // Some waves let time pass instead (waiting.ts). If no timer fires meanwhile, an ordinary wave follows.
-    if (this.run.heuristics.waits && shouldWait(propagation)) {
+    if (shouldWait(propagation)) {
       const hasFired = wait(propagation);
       if (hasFired) return true;
     }
