@@ -84,14 +84,6 @@ export const engineFaults: readonly CaughtByTest[] = [
     name: "an exception that only guided runs reach",
   },
   {
-    what: "a guard in a random run saw copies of equal objects, and enabled a step that the search does not have",
-    file: "src/random/walk/working-copy.ts",
-    right: "if (this.isReadOnly) return watchBytes(part?.value);",
-    wrong: "",
-    test: "test/random/simulate/in-place.test.ts",
-    name: "a guard that compares equal objects",
-  },
-  {
     what: "a mutant kept the last character of the code that it replaced",
     file: "src/tools/mutants/source/mutators.ts",
     right: "renderReplacement(edit), edit.syntax.end]",

@@ -63,14 +63,6 @@ export const recoveryFaults: readonly CaughtByTest[] = [
     name: "merely unlikely",
   },
   {
-    what: "a recovery passed over a step that a bound cuts off",
-    file: "src/modelling/actors/in-place.ts",
-    right: "if (shared.isSynchronous) abandon();",
-    wrong: "",
-    test: RULES,
-    name: "spoiling the recovery",
-  },
-  {
     what: "a recovery healed a permanent partition",
     file: "src/random/recovery/recovers.ts",
     right: '? "stay cut" : "heal"',

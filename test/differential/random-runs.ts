@@ -1,9 +1,9 @@
 /**
  * Random runs of random definitions. Each must be a run of the naive explorer, and its properties must be decided
- * alike, whether the memoised results are kept or discarded all the time, and whether reducers run in place or not.
+ * alike, whether the memoised results are kept or discarded all the time.
  */
 import assert from "node:assert/strict";
-import { type Checkable, canonicalText, type System, sameValue } from "synod";
+import { type Checkable, canonicalText, sameValue } from "synod";
 import { listEnabledSteps } from "../../src/modelling/trace/interpret.ts";
 import { replay } from "../../src/modelling/trace/replay.ts";
 import type { Value } from "../../src/modelling/values/value.ts";
@@ -42,17 +42,11 @@ function runsOf(model: Subject, seed: number, options: RunnerOptions) {
   });
 }
 
-/** Returns the same system without its shortcuts for random runs. */
-function onDrafts({ inPlace: _, ...system }: System<unknown>): System<unknown> {
-  return { ...system, fresh: (mode) => onDrafts(system.fresh(mode)) };
-}
-
-/** Returns the runs, after checking that they depend neither on what is memoised nor on how reducers are run. */
+/** Returns the runs, after checking that they do not depend on what is memoised. */
 export function sameInAllModes(model: Subject, seed: number) {
   const runs = runsOf(model, seed, {});
   const text = canonicalText(runs);
   assert.equal(canonicalText(runsOf(model, seed, { maxBytes: Number.NEGATIVE_INFINITY, audit: "none" })), text);
-  assert.equal(canonicalText(runsOf({ ...model, system: onDrafts(model.system) }, seed, { audit: "none" })), text);
   return runs;
 }
 

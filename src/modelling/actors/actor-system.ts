@@ -53,7 +53,7 @@ import { findOversights, warnOfUnknownBounds, warnOfUnknownTypes } from "./overs
 import { computeInitialState, handlesAtOnce } from "./reaction.ts";
 import { compileSequentialCode } from "./sequential.ts";
 import type { ReducerFindings } from "./shared-context.ts";
-import { createSplitting, createWiring, describeInboxes, listInPlaceReducers } from "./shortcuts.ts";
+import { createSplitting, createWiring, describeInboxes } from "./shortcuts.ts";
 import { runStartHandlers, START_EVENT } from "./start.ts";
 import { createStepNamer, STEP_KINDS } from "./step-names.ts";
 import { addCutOffEffects, applyAdditions, removeFaults } from "./synchronous.ts";
@@ -181,7 +181,6 @@ function compileActorSystem<R extends NodesByRole, O extends ObserversByName>(
         compiledActors: { steps, budgets },
       },
     }),
-    inPlace: new Map(layers.allowInPlaceReducers ? listInPlaceReducers(nodeGroups, groups) : []),
 
     // The required steps and the bounds, and which bounds a check has run into so far.
     actions: listRequiredActions(nodes, budgets, nameStep),

@@ -10,7 +10,7 @@ import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import { createHandlerWarning, type DistinctWarnings } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
 import type { Address, Message } from "../define/event.ts";
-import type { ObservedActivity } from "../define/in-place-types.ts";
+import type { InboxEnvelope } from "../define/network.ts";
 import type { Component, Effect, Update } from "../define/system.ts";
 import type { DeferredWork } from "../values/deferred/deferred-work.ts";
 import { runWithShiftedClocks } from "../values/purity/ambient.ts";
@@ -27,6 +27,7 @@ import { describeUndefinedFields, findUndefinedFields } from "../values/purity/t
 import { isKind, sameValue, type Value } from "../values/value.ts";
 import type { AnyObserver, Crash, ObserverInstance } from "./actors.ts";
 import type { EnvelopeReads } from "./envelopes.ts";
+import type { SentMessage } from "./environment.ts";
 
 /** The number of events kept per observer. */
 const MAX_RECEIVED_EVENTS = 16;
@@ -38,6 +39,13 @@ interface ObservationContext {
   readonly envelopes: EnvelopeReads;
   readonly skippedAudits: SkippedAudits;
   readonly findings: { readonly warnings: DistinctWarnings };
+}
+
+/** What observers may see of a step. */
+interface ObservedActivity {
+  readonly received: InboxEnvelope | undefined;
+  readonly recorded: readonly Value[];
+  readonly sent: readonly SentMessage[];
 }
 
 /** A message with its sender and receiver, as it is received or sent. It is the argument of `observeMessage`. */
@@ -99,7 +107,7 @@ export const observesMessages = ({ of, observeMessage }: AnyObserver, node: Addr
  * handed to `skippedAudits`, so that it can be run later.
  */
 export class Observations {
-  readonly seesMessages: boolean;
+  private readonly seesMessages: boolean;
   private readonly address: Address;
   private readonly shared: ObservationContext;
   private readonly observers: readonly ObserverInstance[];

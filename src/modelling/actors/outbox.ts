@@ -52,7 +52,10 @@ export class Outbox {
 
   private readonly internEnvelope = (message: Message): InboxEnvelope => {
     const from = this.node.identity.address;
-    return getOrCompute(this.envelopes, toTransientText(message), () => Object.freeze({ from, message }));
+    const createEnvelope = () => Object.freeze({ from, message });
+    // Random runs intern messages themselves, and seldom send the same one twice.
+    if (this.shared.mode === "uncached") return createEnvelope();
+    return getOrCompute(this.envelopes, toTransientText(message), createEnvelope);
   };
 
   /** Returns the update that adds messages to an inbox. */
@@ -65,7 +68,7 @@ export class Outbox {
       mayBeNoop: network.kind !== "fifo",
     });
     const [first] = envelopes;
-    return envelopes.length === 1 && first !== undefined
+    return envelopes.length === 1 && first !== undefined && this.shared.mode !== "uncached"
       ? getOrCompute(this.sends, first, createUpdate)
       : createUpdate();
   }

@@ -1,10 +1,9 @@
 /**
  * Describes the structure of an actor system to the engines, so that they can take shortcuts. A group is a set of steps
- * that read the same components (slots of the state). There are three descriptions, whose types are in
+ * that read the same components (slots of the state). There are two descriptions, whose types are in
  * ../define/system.ts:
  * - the splitting lists the inboxes whose messages are independent, which a search may then store or split separately;
- * - the wiring lists the events and inputs of each group, so that a random run can compute one step at a time;
- * - the in-place reducers let a random run change a node's state directly (in-place.ts).
+ * - the wiring lists the events and inputs of each group, so that a random run can compute one step at a time.
  */
 
 import { actsOn, isNodeFault } from "../define/event-kinds.ts";
@@ -14,14 +13,12 @@ import {
   type Group,
   type GroupWiring,
   type InboxSplitting,
-  type InPlaceReducer,
   type MessageFaultGroup,
   type System,
   type WiredGroup,
 } from "../define/system.ts";
 import type { ActorNode } from "./actors.ts";
 import type { FaultBudget } from "./faults.ts";
-import { createInPlaceReducers } from "./in-place.ts";
 import type { NodeGroup } from "./node-groups.ts";
 import type { NodeSteps } from "./node-steps.ts";
 import { findFiredClock } from "./time/clock-layer.ts";
@@ -94,16 +91,6 @@ export interface CompiledActors {
 /** Returns the nodes and budgets of a system, or undefined if it has no wiring or a wrapper has changed its groups. */
 export const getCompiledActors = (system: System<unknown>) =>
   findWiring(system)?.compiledActors as CompiledActors | undefined;
-
-/** Pairs the `expand` function of each group of handlers with its in-place reducers. */
-export function listInPlaceReducers(
-  nodeGroups: readonly NodeGroup[],
-  groups: readonly Group[],
-): [Group["expand"], InPlaceReducer][] {
-  return nodeGroups.flatMap((each, at): [Group["expand"], InPlaceReducer][] =>
-    isHandlerGroup(each) ? [[(groups[at] as Group).expand, createInPlaceReducers(each.steps)]] : [],
-  );
-}
 
 /**
  * Returns whether a group runs handlers whose events can be listed in advance. The events of sequential code cannot be,

@@ -159,7 +159,7 @@ export class CrashSteps implements GroupSteps, ReadTreeSource<number> {
     const consumption = kind === "deliver" ? [new ReceiveChange(this.inbox, cause!)] : spends;
     const moves = effects.map(({ event }) => tables.moves.intern(event));
     return effects.map((effect, at) => ({
-      ...tables.toStep(effect, consumption, timeouts),
+      ...tables.toStep(effect, cells, consumption, timeouts),
       traced: { event: moves[at]!.event, choice: countBefore(moves, at) },
     }));
   }

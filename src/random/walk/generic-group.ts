@@ -96,7 +96,7 @@ export class GenericGroupSteps implements GroupSteps, ReadTreeSource<number> {
     const known = effects.map(({ event }) => tables.moves.intern(event));
     // A custom group may ignore the filter and return the effect of a declined event. Do not list that event twice.
     const others = offered.filter((move) => !known.includes(move));
-    const steps = [...effects.map((effect) => tables.toStep(effect)), ...others.map(() => undefined)];
+    const steps = [...effects.map((effect) => tables.toStep(effect, this.cells)), ...others.map(() => undefined)];
     return { moves: [...known, ...others], steps };
   }
 
@@ -106,7 +106,7 @@ export class GenericGroupSteps implements GroupSteps, ReadTreeSource<number> {
     const matchesMove = createMoveFilter(move, tables.moves);
     const selectStep = (effects: readonly Effect[]) => {
       const moveEffects = effects.filter(({ event }) => matchesMove(stripOutcome(event)));
-      return tables.selectStep(moveEffects, (effect) => tables.toStep(effect), countBefore(moves, index));
+      return tables.selectStep(moveEffects, (effect) => tables.toStep(effect, cells), countBefore(moves, index));
     };
     const source = { tables, group, move, cells, values: this.readValues(), selectStep };
     return computeStep(source, (filter, effects) => this.audit(filter, effects));

@@ -173,7 +173,7 @@ class MessageFaultSteps implements GroupSteps {
     const { tables, faults } = this;
     const values = tables.system.groups[faults.group]!.reads.map((component) => cells[component]!.value);
     const effects = tables.expand(faults.group, values, createMoveFilter(moves[index]!, tables.moves));
-    return tables.selectStep(effects, (effect) => tables.toStep(effect), countBefore(moves, index));
+    return tables.selectStep(effects, (effect) => tables.toStep(effect, cells), countBefore(moves, index));
   }
 
   /** Returns whether the fault can hit the message at an index. Adjacent copies of a message count as one. */

@@ -8,11 +8,8 @@
 
 import { combineHash } from "../../base/hash.ts";
 import { PrivateFieldHost } from "../../base/private-field-host.ts";
-import { areBytesInUse } from "../../modelling/values/bytes.ts";
 import { freeze } from "../../modelling/values/purity/freeze.ts";
-import { holdsBytes, toPrivateBytes } from "../../modelling/values/purity/private-bytes.ts";
 import { canonicalText, type Value } from "../../modelling/values/value.ts";
-import { makeLazyCopy } from "./lazy-map.ts";
 
 export const LEAF = 0;
 export const ARRAY = 1;
@@ -78,10 +75,10 @@ export class InternedValue {
     this.size = size;
   }
 
-  /** The frozen value. It is built on demand, because most local states never need theirs. */
+  /** The frozen value. It is built on demand. */
   get value(): Value {
     if (this.cachedValue === undefined && this.kind !== LEAF) {
-      const value = assembleValue(this, getFrozenValue);
+      const value = assembleValue(this);
       // This constructor adds a hidden field to `value`, through which `findInterned` gets back to this object.
       new InternedValueStamp(value, this);
       this.cachedValue = freeze(value);
@@ -101,56 +98,21 @@ export class InternedValue {
   }
 }
 
-const getFrozenValue = (interned: InternedValue) => interned.value;
-
-/** A Map of objects with more entries than this is quicker to copy on demand. */
-const LAZY_MAP_THRESHOLD = 32;
-
-/** Returns a mutable copy of the plain value, with a distinct object at each location. */
-export function toMutableCopy(interned: InternedValue): Value {
-  const { kind, parts, size } = interned;
-  if (kind === LEAF) return toPrivateBytes(interned.value);
-  // In a Map of primitives, each entry adds only two to the size: its key and its value.
-  const isLargeMapOfObjects = kind === MAP && parts.length > LAZY_MAP_THRESHOLD && size > 3 * parts.length;
-  if (!isLargeMapOfObjects) return assembleValue(interned, toMutableCopy);
-  // A lazy copy holds the shared values until they are read, and relies on their being frozen. Bytes cannot be frozen.
-  if (areBytesInUse() && holdsBytes(interned.value)) return assembleValue(interned, toMutableCopy);
-  return makeLazyCopy(assembleValue(interned, getFrozenValue) as Map<Value, Value>, thawValue);
-}
-
-/** Returns a mutable copy of the frozen value of an interned value. Any other value is returned as it is. */
-function thawValue(value: Value): Value {
-  const interned = typeof value === "object" && value !== null ? findInterned(value) : undefined;
-  return interned === undefined ? value : toMutableCopy(interned);
-}
-
-/** Builds the plain array, Set, Map or object, converting each part with `toValue`. */
-function assembleValue({ kind, keys, parts, shape }: InternedValue, toValue: (part: InternedValue) => Value): object {
-  if (kind === ARRAY) {
-    const items: Value[] = [];
-    for (let at = 0; at < parts.length; at++) items.push(toValue(parts[at]!));
-    return items;
-  }
-  if (kind === SET) {
-    const members = new Set();
-    for (let at = 0; at < keys.length; at++) members.add(toValue(keys[at]!));
-    return members;
-  }
+/** Builds the plain array, Set, Map or object from the values of its keys and parts. */
+function assembleValue({ kind, keys, parts, shape }: InternedValue): object {
+  if (kind === ARRAY) return parts.map(({ value }) => value);
+  if (kind === SET) return new Set(keys.map(({ value }) => value));
   if (kind === MAP) {
     const entries = new Map();
-    for (let at = 0; at < keys.length; at++) {
-      const key = keys[at]!.value;
-      // Keys stay frozen even in a mutable copy, but that does not protect bytes.
-      entries.set(toValue === toMutableCopy ? toPrivateBytes(key) : key, toValue(parts[at]!));
-    }
+    for (let at = 0; at < keys.length; at++) entries.set(keys[at]!.value, parts[at]!.value);
     return entries;
   }
   const { names, places, placeByName } = shape!;
   // Assigning to `__proto__` would change the prototype instead of adding a field.
   if (placeByName.has("__proto__"))
-    return Object.fromEntries(names.map((name, at) => [name, toValue(parts[places[at]!]!)]));
+    return Object.fromEntries(names.map((name, at) => [name, parts[places[at]!]!.value]));
   const fields: Record<string, Value> = {};
-  for (let at = 0; at < names.length; at++) fields[names[at]!] = toValue(parts[places[at]!]!);
+  for (let at = 0; at < names.length; at++) fields[names[at]!] = parts[places[at]!]!.value;
   return fields;
 }
 

@@ -4,9 +4,7 @@
  * the same components) then read those too. A component is identified by its index in the state, `cells`.
  */
 
-import { formatLink } from "../../modelling/actors/partitions.ts";
 import type { PauseState } from "../../modelling/actors/time/pauses.ts";
-import type { Address } from "../../modelling/define/event.ts";
 import type { Component } from "../../modelling/define/system.ts";
 import type { InternedValue } from "./interned-value.ts";
 import { WalkMailbox } from "./mailbox.ts";
@@ -31,9 +29,8 @@ export class LayerReads {
   readonly zone: number | undefined;
   readonly hasConnections: boolean;
   private readonly interner: ValueInterner;
-  /** The components that say whether the node is paused and which links are cut, if the system has those faults. */
+  /** The component that says whether the node is paused, if the system has that fault. */
   private readonly pause: number | undefined;
-  private readonly cutLinks: number | undefined;
 
   constructor({ system, wiring, interner }: WalkTables, group: number) {
     const { layers } = wiring!.ofNodes[group]!;
@@ -45,7 +42,6 @@ export class LayerReads {
     this.keys = layers.filter((component) => component !== this.zone);
     this.hasConnections = find("connections") !== undefined;
     this.pause = find("pause");
-    this.cutLinks = find("cut links");
   }
 
   isPaused(cells: WalkCells): boolean {
@@ -61,16 +57,5 @@ export class LayerReads {
     return cell instanceof WalkMailbox
       ? this.interner.internArray(cell.arrivals.map(({ internedEnvelope }) => internedEnvelope))
       : cell;
-  }
-
-  /** Returns the messages that are not sent over a cut link. */
-  filterReachable<Sent extends { readonly to: Address }>(
-    from: Address,
-    sent: readonly Sent[],
-    cells: WalkCells,
-  ): readonly Sent[] {
-    if (this.cutLinks === undefined) return sent;
-    const cut = cells[this.cutLinks]!.value as readonly string[];
-    return sent.filter(({ to }) => !cut.includes(formatLink(from, to)));
   }
 }

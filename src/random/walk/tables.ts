@@ -102,10 +102,10 @@ export class WalkTables implements CellStorage {
     return this.interner.internValidated(value, name, isOfNode ? "are refused" : "are one", old);
   }
 
-  /** Converts a component's plain value to a mailbox or an interned value. */
-  toCell(component: number, value: Value): WalkCell {
+  /** Converts a component's plain value to a mailbox or an interned value. `old` is as in `internComponent`. */
+  toCell(component: number, value: Value, old?: WalkCell): WalkCell {
     const node = this.findMailboxOwner(component);
-    if (node === undefined) return this.internComponent(component, value);
+    if (node === undefined) return this.internComponent(component, value, old as InternedValue | undefined);
     const arrivals = (value as Inbox).map(({ from, message }) => this.moves.internDelivery(node, from, message));
     return new WalkMailbox(this.wiring!.inboxes[0]!.network, arrivals);
   }
@@ -134,18 +134,21 @@ export class WalkTables implements CellStorage {
   }
 
   /**
-   * Converts an effect to a step. The caller may supply `first` changes, such as "remove this message", which apply to
-   * any state. They replace the effect's write to the component `skipped`, which is right for only one state.
+   * Converts an effect in the state `before` to a step. The caller may supply `first` changes, such as "remove this
+   * message", which apply to any state. They replace the effect's write to the component `skipped`, which is right for
+   * only one state.
    */
   toStep(
-    { writes, updates, syncs, resets, bound }: Effect,
+    { writes, updates, syncs = 0, resets = NOTHING, bound }: Effect,
+    before: WalkCells,
     first: readonly CellChange[] = NOTHING,
     skipped = -1,
   ): WalkStep {
     const changes = [...first];
     const sent: InternedEvent[] = [];
     for (const [component, value] of writes)
-      if (component !== skipped) changes.push(new WriteChange(component, this.toCell(component, value)));
+      if (component !== skipped)
+        changes.push(new WriteChange(component, this.toCell(component, value, before[component])));
     for (const [component, update] of updates) {
       const node = this.findMailboxOwner(component);
       if (node === undefined) {
@@ -160,7 +163,10 @@ export class WalkTables implements CellStorage {
         }
       }
     }
-    const step = this.createStep(changes, sent, syncs, resets);
+    this.bytes += STEP_BYTES + CHANGE_BYTES * changes.length;
+    // A reducer may send in the order of an object's keys, which depends on earlier runs.
+    sent.sort((a, b) => a.hash - b.hash);
+    const step = { changes, sent: sent.length === 0 ? NOTHING : sent, syncs, resets };
     return bound === undefined ? step : { ...step, bound };
   }
 
@@ -178,25 +184,6 @@ export class WalkTables implements CellStorage {
       traced: { event: moves[at]!.event, choice: countBefore(moves, at) },
     }));
     return { ...outcomes[0]!, outcomes };
-  }
-
-  /**
-   * Creates a step and accounts for its memory. It sorts `sent`, because a reducer may send in the order of an object's
-   * keys, which depends on earlier runs.
-   */
-  createStep(
-    changes: readonly CellChange[],
-    sent: InternedEvent[],
-    syncs = 0,
-    resets: readonly string[] = NOTHING,
-  ): WalkStep {
-    this.bytes += STEP_BYTES + CHANGE_BYTES * changes.length;
-    return {
-      changes,
-      sent: sent.length === 0 ? NOTHING : sent.sort((a, b) => a.hash - b.hash),
-      syncs,
-      resets: resets.length === 0 ? NOTHING : resets,
-    };
   }
 }
 

@@ -27,7 +27,6 @@ import {
   SET,
   type ValueKind,
 } from "./interned-value.ts";
-import { forEachStored } from "./lazy-map.ts";
 
 const NONE: readonly InternedValue[] = [];
 
@@ -58,8 +57,8 @@ let tableCount = 0;
 export class ValueInterner {
   /** An estimate of the memory that the table holds. */
   bytes = 0;
-  /** Set when a Set had equal members or a Map had equal keys, which were merged. The caller resets it. */
-  hasMerged = false;
+  /** Set when a Set had equal members or a Map had equal keys, which were merged. */
+  private hasMerged = false;
   /** Identifies this interner in the `table` field of its values. */
   private readonly number = ++tableCount;
   private readonly leaves = new Map<Value, InternedValue>();
@@ -115,26 +114,6 @@ export class ValueInterner {
 
   internArray(parts: readonly InternedValue[]): InternedValue {
     return this.internComposite(ARRAY, NONE, parts);
-  }
-
-  /** Returns an object with some fields replaced or added. An undefined part deletes its field. */
-  replaceFields(
-    record: InternedValue,
-    names: readonly string[],
-    replacements: readonly (InternedValue | undefined)[],
-  ): InternedValue {
-    const shape = record.shape!;
-    const parts = record.parts.slice();
-    for (let at = 0; at < names.length; at++) {
-      const place = shape.placeByName.get(names[at]!);
-      // Adding or deleting a field changes the shape, so take the slow way through a plain object.
-      if (place === undefined || replacements[at] === undefined) {
-        const changes = Object.fromEntries(names.map((name, each) => [name, replacements[each]?.value]));
-        return this.intern({ ...(record.value as object), ...changes });
-      }
-      parts[place] = replacements[at]!;
-    }
-    return this.internComposite(RECORD, shape.keys, parts, shape);
   }
 
   private internBytes(bytes: Uint8Array): InternedValue {
@@ -223,7 +202,7 @@ export class ValueInterner {
     const keys: InternedValue[] = [];
     const parts: InternedValue[] = [];
     const oldKeys = old?.keys ?? NONE;
-    forEachStored(entries, (item, name) => {
+    entries.forEach((item, name) => {
       // A copy of the old Map has its entries in the same order, so try the old entry at this index first.
       const at = keys.length;
       const oldKey = at < oldKeys.length ? oldKeys[at] : undefined;

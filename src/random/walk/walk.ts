@@ -10,7 +10,7 @@
  *
  * Steps are memoised, but nothing that a walk returns depends on what is memoised. A move that is known to do nothing
  * is therefore still drawn and dropped. Local states and messages are hash-consed, but inboxes are not, because they
- * hardly ever repeat. With time or connections, reducers run on drafts.
+ * hardly ever repeat.
  *
  * One thing does depend on earlier runs. The public function `schedules` gives a predicate the walk's own frozen
  * values, so if a model builds equal objects in different orders, the order of their fields may vary. Sorting the

@@ -1,4 +1,4 @@
-// Random runs execute reducers on mutable copies. Habits that the search tolerates must mean the same there.
+// Habits that the search tolerates must mean the same in random runs, whose simulator gives reducers mutable copies.
 import { actorSystem, always, bag, type Checkable, check, defineNode, simulate, violation } from "synod";
 import { expect, test } from "vitest";
 import { RandomRunner, ROUND_LENGTH } from "../../../src/random/simulate/runner.ts";

@@ -1,8 +1,8 @@
 // The shortcuts for long logs save work, and change no step.
+import { produce } from "immer";
 import { actorSystem, always, bag, defineNode, sameValue } from "synod";
 import { type Fact, replicatedStateMachine } from "synod/properties";
 import { expect, test } from "vitest";
-import { toMutableCopy } from "../../../src/random/walk/interned-value.ts";
 import { ValueInterner } from "../../../src/random/walk/value-interner.ts";
 import { compareSimulated } from "../../differential/simulated-runs.ts";
 import { modelOf } from "../../support/model-of.ts";
@@ -22,11 +22,12 @@ const EDITS: Record<string, (log: Log) => unknown> = {
   prepend: (log) => log.set(-1, { epoch: 0, voters: [] }),
 };
 
-test.each(Object.entries(EDITS))("the copy of a long Map behaves like any other: %s", (_, edit) => {
+test.each(Object.entries(EDITS))("an edited long Map is interned like any other: %s", (_, edit) => {
   const interner = new ValueInterner([]);
   const old = interner.intern(newLog());
-  const [copy, expected] = [toMutableCopy(old) as Log, newLog()];
-  edit(copy);
+  // As in a step, the copy shares its untouched entries with the old Map.
+  const copy = produce(old.value as Log, (draft) => void edit(draft));
+  const expected = newLog();
   edit(expected);
   expect(interner.intern(copy, old) === interner.intern(expected)).toBe(true);
   expect([sameValue(copy, expected), sameValue(old.value, newLog())]).toEqual([true, true]);
