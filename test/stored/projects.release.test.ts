@@ -21,7 +21,7 @@ describe.each(STARTERS)("the stored %s project", (starter) => {
 
   test("passes a strict check", async () => {
     const { synod } = await restoreCorrectProject();
-    const { status, stdout } = synod("check", "--strict", "--reporter", "json");
+    const { status, stdout } = synod("check", "--strict", "--no-statistics", "--reporter", "json");
     const { models, simulations = [] } = JSON.parse(stdout);
     expect({ status, searches: models.length, random: simulations.length }).toEqual({ status: 0, searches, random });
   });
