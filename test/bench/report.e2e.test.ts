@@ -1,10 +1,9 @@
-// A report must list the skipped checkers with the reason for each, and every plot must have axes.
+// A report must list the skipped checkers with the reason for each.
 import { expect, test } from "vitest";
 import { readArguments } from "../../bench/lib/arguments.ts";
 import { howToInstall, SPIN, versionOf } from "../../bench/lib/tools.ts";
 import { reportText } from "../../bench/search/report.ts";
 import { ROWS } from "../../bench/search/suite.ts";
-import { renderPlotSvg } from "../../src/report/parts/plot.ts";
 
 const readOptions = (args: readonly string[]) => readArguments(args, ["quick", "runs"]);
 
@@ -18,32 +17,6 @@ test("lists a peer that is not installed as skipped, with a hint", () => {
 
 test("reports no version for a missing tool", () => {
   expect(versionOf({ ...SPIN, program: "no-such-checker" })).toBeUndefined();
-});
-
-test("labels the plot axes with powers of ten and supports dark mode", () => {
-  const series = [
-    {
-      name: "synod",
-      points: [
-        { x: 1e4, y: 2e5 },
-        { x: 1e6, y: 9e5 },
-      ],
-    },
-  ];
-  const picture = renderPlotSvg("distinct states", [{ title: "states per CPU second", series }]);
-  for (const text of [
-    "distinct states",
-    "states per CPU second",
-    "synod",
-    ">4<",
-    ">6<",
-    "prefers-color-scheme: dark",
-  ]) {
-    expect(picture).toContain(text);
-  }
-  // Both axes span two decades, so the first point is at the left edge and the last is at the right edge.
-  expect(picture).toContain('points="52,');
-  expect(picture).not.toContain("NaN");
 });
 
 test("--quick defaults to one run per row", () => {

@@ -10,13 +10,11 @@
 import { performance } from "node:perf_hooks";
 import { restoreBuild } from "../../modelling/define/builds.ts";
 import { suppressExceptionsByName } from "../../modelling/define/ignoring-exceptions.ts";
-import { instantiateDraw } from "../../modelling/define/instances.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { throttleCheck } from "../../search/engine/limits.ts";
 import type { RandomRunEnd, WalkSubject } from "./checking/checked-walk.ts";
 import { type ChunkPosition, ChunkSequence } from "./chunks.ts";
 import { DrawRecorder } from "./draws/recorder.ts";
-import { DrawSequence } from "./draws/sequence.ts";
 import { shouldUseSimulator } from "./plan.ts";
 import { type ChunkRecorder, type ChunkStatistics, SimulationRecorder } from "./recorder.ts";
 import { type Shard, type SimulatedRuns, sumSimulatedRuns } from "./results/result.ts";
@@ -107,19 +105,11 @@ function createRecorder<State>(
   subject: WalkSubject<State> | Checkable<State>,
   options: RunnerOptions & RandomRunPlan,
 ): ChunkRecorder<State> {
-  const isCheck = options.purpose === "check";
   // A check schedules by counted work, which leaves out memoised calls. So each of its chunks gets a new runner, whose
   // empty caches make the work the same in any thread.
-  if (!("draws" in subject && subject.draws)) {
-    if (isCheck) return { getRunner: () => createCheckRunner(subject, options) };
-    return new SimulationRecorder(subject, options);
-  }
-  if (!isCheck) return new DrawRecorder(subject, subject.draws, options);
-  const sequence = new DrawSequence(subject.draws, options.seed);
-  return {
-    getRunner: ({ first }) =>
-      createCheckRunner(instantiateDraw(subject, sequence.getCombination(first)), { ...options, isOfDraw: true }),
-  };
+  if (options.purpose === "check") return { getRunner: () => createCheckRunner(subject, options) };
+  if ("draws" in subject && subject.draws) return new DrawRecorder(subject, subject.draws, options);
+  return new SimulationRecorder(subject, options);
 }
 
 function createCheckRunner<State>(subject: WalkSubject<State>, options: RunnerOptions): RandomRunner<State> {

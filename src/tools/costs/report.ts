@@ -13,7 +13,7 @@ import {
   wrapText,
 } from "../../report/parts/layout.ts";
 import { escapeMarkdown, formatMarkdownTable } from "../../report/parts/markup.ts";
-import { BY_SIZE, type PlotPanel, type PlotPoint, renderPlotSvg } from "../../report/parts/plot.ts";
+import { type PlotPanel, type PlotPoint, renderPlotSvg } from "./plot.ts";
 import type { Cost, CostRow, CostSheet, WitnessCost } from "./costs.ts";
 
 /** Returns the Markdown page and its plots, keyed by file name relative to the page. */
@@ -32,7 +32,7 @@ export function renderCostPage(sheets: readonly CostSheet[]) {
     const name = `costs.${[model, by].map((text) => text.toLowerCase().replaceAll(/[^a-z0-9]+/g, "-")).join(".")}.svg`;
     const plots = buildPlots(sheet);
     const isDrawn = plots.length > 0 && !sizes.map(Number).some(Number.isNaN);
-    if (isDrawn) pictures[name] = renderPlotSvg(by, plots, BY_SIZE);
+    if (isDrawn) pictures[name] = renderPlotSvg(by, plots);
     return [
       `## ${title}`,
       formatMarkdownTable(["run", "", ...sizes.map((size) => escapeMarkdown(size))], body),

@@ -16,7 +16,6 @@ import { createJsonReport } from "../../../report/json.ts";
 import { createJunitReport } from "../../../report/junit.ts";
 import type { CommandRun, Report, Reporter, Setting } from "../../../report/run.ts";
 import { listResults, separateSimulations, TOOL, toErrorData } from "../../../report/run.ts";
-import { renderCoverageSvg } from "../../../report/simulation-coverage.ts";
 import { EXIT } from "../cli/exit.ts";
 import { isFileArgument } from "../cli/model-argument.ts";
 import { COMMANDS_WITH_REPORTS, type CommandOptions } from "../cli/options.ts";
@@ -61,7 +60,7 @@ export type NamedReporter = { readonly name: string; readonly report: Reporter<C
  */
 export async function loadReporters(command: "check" | "simulate", folder: string, options: CommandOptions) {
   requireSupportedReporters(command, options);
-  const found: NamedReporter[] = options.coverage ? [{ name: "coverage", report: reportCoverage }] : [];
+  const found: NamedReporter[] = [];
   for (const name of new Set(options.reporters.filter((each) => each !== "text"))) {
     const report = BUILT_IN_REPORTERS.get(name)?.report ?? (await loadCustomReporter(folder, name));
     found.push({ name, report });
@@ -172,15 +171,6 @@ function reportWeights({ outcomes }: CommandRun): Report {
     return Number.isNaN(weight) ? [] : [[result.name, weight]];
   });
   return { files: { "costs.json": `${JSON.stringify(Object.fromEntries(weights), null, 2)}\n` } };
-}
-
-function reportCoverage({ outcomes }: CommandRun): Report {
-  const plots = listResults(outcomes).flatMap((result) => {
-    if (!isSimulation(result) || result.coverage === undefined) return [];
-    const { name, coverage } = result;
-    return [[`coverage/${name.replaceAll("/", ".")}.svg`, renderCoverageSvg(name, coverage)]];
-  });
-  return { files: Object.fromEntries(plots) };
 }
 
 const UNFINISHED = new SynodError("unfinished", "this run has not finished: it is still running, or was killed");

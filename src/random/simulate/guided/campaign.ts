@@ -18,7 +18,7 @@
 import { getOrCompute } from "../../../base/memo.ts";
 import type { EventSequence } from "../../../modelling/trace/replay-to-violation.ts";
 import type { Random } from "../../walk/random.ts";
-import type { CellMigration, Schedule } from "../../walk/walk.ts";
+import type { CellMigration } from "../../walk/walk.ts";
 import type { CheckedWalk } from "../checking/checked-walk.ts";
 import { ComparisonCache } from "./comparisons.ts";
 import { Corpora } from "./corpora.ts";
@@ -112,12 +112,6 @@ export class Campaign<State> {
     const inverted = this.hasStepsLeft("sweeps") ? this.inversions.pick() : undefined;
     if (inverted !== undefined) return this.runAndCharge("sweeps", () => sweep(run, propagation, inverted));
     this.runAndCharge("runs", () => this.playRun(random));
-  }
-
-  /** Repeats a known run as far as the limits allow, and offers its states to the corpora. */
-  follow(schedule: Schedule): void {
-    this.run.onStep = this.recordStep;
-    this.run.follow(schedule);
   }
 
   /** Converts the saved states after the walk has discarded its caches. The current run cannot go on. */

@@ -5,7 +5,7 @@
  */
 import type { Random } from "../../walk/random.ts";
 import { drawStepOutcome, type WalkStep } from "../../walk/step.ts";
-import type { RandomWalk, Schedule } from "../../walk/walk.ts";
+import type { RandomWalk } from "../../walk/walk.ts";
 import type { CheckedWalk, Checkpoint } from "../checking/checked-walk.ts";
 import type { ModelTime } from "../checking/model-time.ts";
 import type { CorpusState } from "./corpus.ts";
@@ -83,16 +83,6 @@ export class GuidedRun implements DrivenRun {
     this.cost = saved.cost;
     this.handled = saved.handled;
     this.saved = saved;
-  }
-
-  /** Starts again, and takes the steps of a schedule while they are enabled and allowed. Returns whether all were. */
-  follow({ initial, steps }: Schedule): boolean {
-    this.start(initial);
-    for (const step of steps) {
-      const place = this.isOpen ? this.walk.findStep(step) : undefined;
-      if (place === undefined || !this.tryStep(...place)) return false;
-    }
-    return true;
   }
 
   /** Returns a checkpoint of the current state. Repeated calls in one state return the same object. */

@@ -83,11 +83,8 @@ export class CoverageRecorder<State> {
 
   /** Finishes the current run. Abandoned runs are discarded. */
   endRun(isAbandoned: boolean): void {
-    const states = new Float64Array(this.currentRunStates.splice(0)).sort();
-    // Remove the duplicates from the sorted array in place.
-    let distinct = 0;
-    for (const state of states) if (distinct === 0 || state !== states[distinct - 1]) states[distinct++] = state;
-    if (!isAbandoned) this.runs.push(distinct === states.length ? states : states.slice(0, distinct));
+    const states = this.currentRunStates.splice(0);
+    if (!isAbandoned) this.runs.push(new Float64Array(states));
   }
 
   /** Returns the coverage since the last call. */

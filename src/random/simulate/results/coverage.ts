@@ -2,7 +2,7 @@
  * Aggregates the coverage of random runs: distinct states, the discovery rate, local states, and step types per phase.
  * Each thread records its own rounds (coverage-recorder.ts). Coverage never affects the verdict.
  */
-import { VisitCounts } from "./visit-counts.ts";
+import { FingerprintSet } from "./fingerprint-set.ts";
 
 /** How often a type of step (`sort`) was taken in a phase, which is a node's role with its `phase` field, if any. */
 export interface PhaseStepCount {
@@ -13,7 +13,7 @@ export interface PhaseStepCount {
 
 /** The coverage of one round, in a form that can be sent to another thread. */
 export interface RoundCoverage {
-  /** The fingerprints of the distinct states of each run. */
+  /** The fingerprints of the states of each run. */
   readonly runs: readonly Float64Array[];
   /** Fingerprints of local states. Those that this thread has reported in earlier rounds may be left out. */
   readonly localStates: readonly number[];
@@ -38,13 +38,6 @@ export interface CoverageResult {
   readonly statesAreMore: boolean;
   /** The number of distinct local states of all nodes or, in a plain system, of component values, up to 2^20. */
   readonly localStates: number;
-  /**
-   * The Good-Turing estimate (0 to 1) of the fraction of states in the next run that will be new. Like the next
-   * estimate, it assumes independent runs, so it holds only for a strategy without guided runs.
-   */
-  readonly newShare: number;
-  /** The Chao lower bound on the states such runs can reach, based on the states seen in exactly one or two runs. */
-  readonly estimatedStates: number;
   readonly newPerThousandRuns: number;
   /** The discovery curve. */
   readonly curve: readonly CurvePoint[];
@@ -59,9 +52,8 @@ const MAX_LOCAL_STATES = 1 << 20;
 
 /** Aggregates the coverage of rounds, which must be added in order. */
 export class CoverageTally {
-  /** Counts the runs that visited each state. */
-  private readonly seen = new VisitCounts(MAX_STATES);
-  private readonly localStates = new VisitCounts(MAX_LOCAL_STATES);
+  private readonly seen = new FingerprintSet(MAX_STATES);
+  private readonly localStates = new FingerprintSet(MAX_LOCAL_STATES);
   private readonly points: CurvePoint[] = [{ runs: 0, states: 0 }];
   private runs = 0;
   /** Keyed by step type and phase. */
@@ -89,15 +81,12 @@ export class CoverageTally {
     let stride = STRIDE;
     while (runs / stride >= MAX_POINTS) stride *= 2;
     const points = this.points.filter((point) => point.runs % stride === 0);
-    const { once, twice, total: visits } = this.seen;
     const curve = points.at(-1)?.runs === runs ? points : [...points, { runs, states }];
     const exercised = [...this.exercised].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, each]) => each);
     return {
       states,
       statesAreMore: states >= MAX_STATES,
       localStates: this.localStates.size,
-      newShare: visits === 0 ? 1 : once / visits,
-      estimatedStates: Math.round(states + (once * (once - 1)) / (2 * (twice + 1))),
       newPerThousandRuns: computeDiscoveryRate(curve),
       curve,
       exercised,

@@ -2,7 +2,7 @@
  * Draws line plots side by side in one SVG file that supports light and dark themes. A plotting library would be
  * Synod's largest dependency.
  */
-import { escapeXml } from "./markup.ts";
+import { escapeXml } from "../../report/parts/markup.ts";
 
 export type PlotPanel = { readonly title: string; readonly series: readonly PlotSeries[] };
 
@@ -38,16 +38,6 @@ const STYLE = `
     .mark, .paper { fill: #0d1117; }
   }`;
 
-/** Returns the ticks for an axis with the given values. The first and last ticks are the ends of the axis. */
-type AxisScale = (values: readonly number[]) => number[];
-
-/** A logarithmic scale with ticks at whole powers of ten. The values are exponents. */
-function computeLogTicks(values: readonly number[]): number[] {
-  const low = Math.floor(Math.min(...values));
-  const high = Math.max(low + 1, Math.ceil(Math.max(...values)));
-  return Array.from({ length: high - low + 1 }, (_, at) => low + at);
-}
-
 /** A linear scale from zero, with at most five intervals of a round size. */
 function computeLinearTicks(values: readonly number[]): number[] {
   const most = Math.max(1, ...values);
@@ -56,32 +46,15 @@ function computeLinearTicks(values: readonly number[]): number[] {
   return Array.from({ length: Math.ceil(most / step) + 1 }, (_, at) => at * step);
 }
 
-type PlotScaling = { readonly x: AxisScale; readonly y: AxisScale };
-
-const LOGARITHMIC: PlotScaling = { x: computeLogTicks, y: computeLogTicks };
-/** Linear axes for plots against the size of a model, with a tick at each size. */
-export const BY_SIZE: PlotScaling = { x: (sizes) => [...new Set(sizes)].sort((a, b) => a - b), y: computeLinearTicks };
-
-/** Lays out an axis between two pixel positions. Returns its ticks and a function that maps values to pixels. */
-function layOutAxis(scale: AxisScale, values: readonly number[], from: number, to: number) {
-  const isLogarithmic = scale === computeLogTicks;
-  const measure = (value: number) => (isLogarithmic ? Math.log10(value) : value);
-  const formatTick = (tick: number) => (isLogarithmic ? `10<tspan dy="-5" font-size="9">${tick}</tspan>` : tick);
-  const ticks = scale(values.map(measure));
+/** Lays out an axis between two pixel positions, from its first tick to its last. `at` maps a value to a pixel. */
+function layOutAxis(ticks: readonly number[], from: number, to: number) {
   const low = ticks[0] ?? 0;
   const high = ticks.at(-1) ?? 0;
   const toPixel = (at: number) => roundPixels(from + (high === low ? 0.5 : (at - low) / (high - low)) * (to - from));
-  return {
-    ticks: ticks.map((tick) => ({ at: toPixel(tick), label: formatTick(tick) })),
-    at: (value: number) => toPixel(measure(value)),
-  };
+  return { ticks: ticks.map((tick) => ({ at: toPixel(tick), label: tick })), at: toPixel };
 }
 
-export function renderPlotSvg(
-  xTitle: string,
-  panels: readonly PlotPanel[],
-  scaling: PlotScaling = LOGARITHMIC,
-): string {
+export function renderPlotSvg(xTitle: string, panels: readonly PlotPanel[]): string {
   const width = WIDTH * panels.length;
   const names = (panels[0]?.series ?? []).map(({ name }) => name);
   // An entry of the legend has a sample of its line, and about 7 pixels for each character of its name.
@@ -100,18 +73,19 @@ ${renderMarker({ x: x + 14, y }, at)}
 <style>${STYLE}
 </style>
 <rect class="paper" width="${width}" height="${height}"/>
-${panels.map((panel, at) => renderPanel(panel, xTitle, at * WIDTH, scaling)).join("\n")}
+${panels.map((panel, at) => renderPanel(panel, xTitle, at * WIDTH)).join("\n")}
 ${legend.join("\n")}
 </svg>
 `;
 }
 
-function renderPanel({ title, series }: PlotPanel, xTitle: string, offset: number, scaling: PlotScaling): string {
+function renderPanel({ title, series }: PlotPanel, xTitle: string, offset: number): string {
   const points = series.flatMap((each) => each.points);
-  const xs = points.map((point) => point.x);
+  // The horizontal axis has a tick at each size of the model.
+  const sizes = [...new Set(points.map((point) => point.x))].sort((a, b) => a - b);
   const ys = points.map((point) => point.y);
-  const x = layOutAxis(scaling.x, xs, LEFT, WIDTH - RIGHT);
-  const y = layOutAxis(scaling.y, ys, HEIGHT - BOTTOM, TOP);
+  const x = layOutAxis(sizes, LEFT, WIDTH - RIGHT);
+  const y = layOutAxis(computeLinearTicks(ys), HEIGHT - BOTTOM, TOP);
   const columns = x.ticks.map(({ at, label }) => {
     return `<line class="grid" x1="${at}" x2="${at}" y1="${TOP}" y2="${HEIGHT - BOTTOM}"/>
 <text text-anchor="middle" x="${at}" y="${HEIGHT - BOTTOM + 18}">${label}</text>`;
