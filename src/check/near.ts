@@ -9,12 +9,13 @@ import { formatWithOptions } from "../base/shell.ts";
 import { createWarning } from "../base/warning.ts";
 import { SynodError } from "../errors.ts";
 import { findMissingInSystem } from "../job/saved/renamed.ts";
-import { findRemainingViolation } from "../job/saved/replay.ts";
+import { findRemainingViolation, replayFailure } from "../job/saved/replay.ts";
 import { addToRuns } from "../job/saved/results.ts";
 import { resolveProperty } from "../job/saved/same-named.ts";
 import { requireNoWarnings } from "../modelling/define/accepted-warnings.ts";
 import { stripConfiguration } from "../modelling/define/configuration.ts";
-import { instantiateDraw } from "../modelling/define/instances.ts";
+import { validateFields } from "../modelling/define/fields.ts";
+import { instantiateDraw, pickParameterFields } from "../modelling/define/instances.ts";
 import { addWarnings, type Checkable, requireCheckable } from "../modelling/define/model.ts";
 import { MAX_RUN_STEPS } from "../modelling/define/model-validation.ts";
 import type { FailingRun } from "../modelling/trace/exception.ts";
@@ -25,9 +26,9 @@ import { DEFAULT_DEPTH } from "../random/simulate/plan.ts";
 import { needsSearch } from "../random/simulate/results/inventory.ts";
 import { countRunsMade, type SimulationResult } from "../random/simulate/results/result.ts";
 import { type SimulateOptions, simulateInTurns } from "../random/simulate/simulate.ts";
-import { matchTrace } from "../random/walk/trace-matcher.ts";
+import { measureMatch } from "../random/walk/trace-matcher.ts";
 import { SECOND } from "../search/engine/costs.ts";
-import type { CheckOptions, NearOption } from "./options.ts";
+import { CHECK_OPTION_FIELDS, type CheckOptions, type NearOption } from "./options.ts";
 import { SEED } from "./random-runs.ts";
 
 /** The work of the runs when a user asks for them, and when they must fit into a test or a longer check. */
@@ -54,16 +55,21 @@ export type NearRunOptions = Omit<SimulateOptions, "workers" | "shard" | "strict
 export async function checkNear(
   model: Checkable,
   near: NonNullable<NearOption["near"]>,
-  { time, maxMemory, signal, strict }: CheckOptions,
+  options: CheckOptions,
 ): Promise<SimulationResult> {
   requireCheckable("check", model);
+  const { time, maxMemory, signal, strict } = options;
   const trace = readNearTrace(near, ".");
-  const limits = { ...(time !== undefined && { time }), ...(maxMemory !== undefined && { maxMemory }) };
-  const work = time === undefined ? NEAR_WORK.thorough : Number.POSITIVE_INFINITY;
-  const result = await confirmFix(toNearSubject(model, trace), trace, { ...limits, ...(signal && { signal }), work });
+  const checked = addWarnings(model, validateFields("the options argument of check", options, CHECK_OPTION_FIELDS));
+  const limits = { time, maxMemory, signal, work: chooseNearWork(time) };
+  const result = await confirmFix(toNearSubject(checked, trace), trace, limits);
   if (strict && result.asExpected) requireNoWarnings(result);
   return result;
 }
+
+/** With a time limit, the runs go on until that. */
+export const chooseNearWork = (time: number | undefined): number =>
+  time === undefined ? NEAR_WORK.thorough : Number.POSITIVE_INFINITY;
 
 /** Gives the parameters that a model draws the values that they have in a trace. */
 export function toNearSubject(model: Checkable, { parameters }: NearTrace): NearSubject {
@@ -87,25 +93,24 @@ function isRun(run: unknown): run is Omit<NearTrace, "verdict"> {
   return Array.isArray(run.steps) && run.steps.every(isStep);
 }
 
-/**
- * Replays a trace and, unless it still fails, makes random runs near it. `known` also has the properties that are left
- * out of this check. Throws SYN002 or SYN025 if the runs could not show the trace's bug.
- */
+/** Replays a trace and, unless it still fails, makes runs near it. Throws if they could not show its bug. */
 export async function confirmFix(
   { model, drawing }: NearSubject,
   given: NearTrace,
   options: NearRunOptions,
-  known = model.properties,
 ): Promise<SimulationResult> {
-  const trace = resolveProperty({ ...model, properties: known }, given);
-  const { path, property: name, verdict } = trace;
-  const property = known.find((each) => each.name === name);
+  const trace = resolveProperty(model, given);
+  const { path = "the given trace", property: name, verdict } = trace;
+  const property = model.properties.find((each) => each.name === name);
   const lacksProperty = verdict !== "step threw" && property === undefined;
-  const failure = findRemainingViolation(model, { path: path ?? "the given trace", trace }, lacksProperty);
+  const replayed = replayFailure(model, { path, trace });
+  const failure = findRemainingViolation(model, { path, trace }, lacksProperty, replayed);
   const warnings = warnAboutOtherModel(trace, model);
   const subject = { model: addWarnings(model, warnings), drawing: drawing && addWarnings(drawing, warnings) };
-  if (failure !== undefined)
-    return addToRuns(await runNearTrace({ model: subject.model }, trace, { ...options, runs: 0 }), [failure]);
+  if (failure !== undefined) {
+    const withoutRuns = await runNearTrace({ model: subject.model }, trace, { ...options, runs: 0 });
+    return addToRuns(withoutRuns, [{ ...pickParameterFields(model), ...failure }]);
+  }
 
   if (lacksProperty) throw createMissingPropertyError(model, trace);
   if (property !== undefined && needsSearch(property))
@@ -115,9 +120,10 @@ export async function confirmFix(
   const result = await runNearTrace(subject, trace, options);
   // A few runs may miss a rare witness, which is no reason to doubt the fix.
   const mayNeedMoreRuns = result.inconclusive?.kind === "vacuous" && result.near?.missing === undefined;
-  if (!mayNeedMoreRuns || options.work >= NEAR_WORK.thorough) return result;
-  const longer = { ...options, ...subtractTime(options, result.seconds), work: NEAR_WORK.thorough };
-  return await runNearTrace(subject, trace, longer);
+  const longer = { ...options, time: subtractTime(options, result), work: NEAR_WORK.thorough };
+  const isRepeated = mayNeedMoreRuns && options.work < longer.work;
+  // The replay withdraws a pass if it has left its property undecided.
+  return addToRuns(isRepeated ? await runNearTrace(subject, trace, longer) : result, [replayed]);
 }
 
 /**
@@ -132,8 +138,7 @@ export async function runNearTrace(
   const missing = findMissingInSystem(model.system, trace);
   const near = {
     ...(trace.path !== undefined && { trace: trace.path }),
-    steps: trace.steps.length,
-    matched: matchTrace(model.system, trace).steps.length,
+    ...measureMatch(model.system, trace),
     ...(missing !== undefined && { missing }),
   };
   if (drawing === undefined) return withdrawIfMissing({ ...(await simulateNear(model, trace, options)), near });
@@ -144,36 +149,30 @@ export async function runNearTrace(
   // The parameters of the trace may be too small for a witness, so only the draws have to reach those.
   const isOpen = fixed.verdict === "no-failure" || ["vacuous", "missed"].includes(fixed.inconclusive?.kind ?? "");
   if (!isOpen) return { ...fixed, near };
-  const drawn = await simulateNear(drawing, trace, { ...half, ...subtractTime(options, fixed.seconds) });
+  const drawn = await simulateNear(drawing, trace, { ...half, time: subtractTime(options, fixed) });
   const seconds = fixed.seconds + drawn.seconds;
   return withdrawIfMissing({ ...drawn, seconds, near: { ...near, fixedRuns: countRunsMade(fixed) } });
 }
 
 function halveLimits({ work, time, runs, ...options }: NearRunOptions): NearRunOptions {
-  return {
-    ...options,
-    work: work / 2,
-    ...(time !== undefined && { time: time / 2 }),
-    ...(runs !== undefined && { runs: Math.ceil(runs / 2) }),
-  };
+  return { ...options, work: work / 2, time: time && time / 2, runs: runs && Math.ceil(runs / 2) };
 }
 
-const subtractTime = ({ time }: NearRunOptions, seconds: number) =>
-  time === undefined ? {} : { time: Math.max(0, time - seconds) };
+const subtractTime = ({ time }: NearRunOptions, { seconds }: SimulationResult) => time && Math.max(0, time - seconds);
 
 function simulateNear(
   model: Checkable,
   near: NearTrace,
-  { work, ...given }: NearRunOptions,
+  { work, seed = SEED, depth, ...given }: NearRunOptions,
   maxWork = Number.POSITIVE_INFINITY,
 ): Promise<SimulationResult> {
   // A run must have room for the whole trace, and for its detours.
-  const depth = Math.min(2 * near.steps.length, MAX_RUN_STEPS);
-  const options = { seed: SEED, ...(depth > (model.depth ?? DEFAULT_DEPTH) && { depth }), ...given };
+  const needed = Math.min(2 * near.steps.length, MAX_RUN_STEPS);
+  const options = { ...given, seed, depth: depth ?? (needed > (model.depth ?? DEFAULT_DEPTH) ? needed : undefined) };
   if (options.runs !== undefined) return simulateInTurns(model, options, { near });
   // With a number of runs, a simulation that reaches its time limit is inconclusive. Without one, that is its end.
-  const runs = Number.isFinite(work) && { runs: Math.ceil(work / MIN_RUN_WORK) };
-  return simulateInTurns(model, { ...options, ...runs }, { near, work: Math.min(work, maxWork) });
+  const runs = Number.isFinite(work) ? Math.ceil(work / MIN_RUN_WORK) : undefined;
+  return simulateInTurns(model, { ...options, runs }, { near, work: Math.min(work, maxWork) });
 }
 
 /** A model that lacks a node or a fault of the trace may pass although its bug is still there. */
@@ -185,7 +184,7 @@ function withdrawIfMissing(result: SimulationResult): SimulationResult {
 
 function createMissingPropertyError({ name }: Checkable, { model, property, with: added }: NearTrace): SynodError {
   const origin = model === undefined ? "" : `The trace was found in ${model}. `;
-  const remedy = `${origin}If the property was renamed, set "property" in the trace to its new name.`;
+  const remedy = `${origin}Check that property too or, if it was renamed, set "property" in the trace to its new name.`;
   return new SynodError("unknownProperty", `${name} has no property ${property}, which the trace violates`, {
     hint: added === undefined ? remedy : `The trace was saved with more properties. Add${formatWithOptions(added)}`,
   });

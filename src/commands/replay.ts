@@ -33,7 +33,7 @@ import type { ReplayedStep } from "../modelling/trace/replay.ts";
 import type { EventSequence } from "../modelling/trace/replay-to-violation.ts";
 import { readTrace, type Trace, toSavedSteps } from "../modelling/trace/trace-file.ts";
 import { needsSearch } from "../random/simulate/results/inventory.ts";
-import { matchTrace } from "../random/walk/trace-matcher.ts";
+import { measureMatch } from "../random/walk/trace-matcher.ts";
 import { explainException, explainFailure } from "../report/explanation.ts";
 import { formatReplayJson } from "../report/json.ts";
 import { describeMatch } from "../report/near.ts";
@@ -123,8 +123,8 @@ function replayForAnyViolation(saved: TraceWithModel, options: CommandOptions) {
     const failing: Trace = { ...trace, property, verdict: "violated", initial, steps: toSavedSteps(steps), loop };
     const loaded = { ...saved, trace: failing, subject: resolveTraceSubject(whole, failing) };
     const notes = compact(
-      "thrown" in exact &&
-        `${summariseError(exact.thrown)}, so the run was adapted: ${describeMatch(computeMatch(saved))}`,
+      "thrown" in exact && summariseError(exact.thrown),
+      "thrown" in exact && `so the run was adapted: ${describeMatch(measureMatch(whole.system, trace))}`,
       property !== trace.property && !trace.wasFine && `the trace was saved for ${trace.property}`,
     );
     return { loaded, outcome: tryReplay(loaded, options), notes };
@@ -135,11 +135,6 @@ function replayForAnyViolation(saved: TraceWithModel, options: CommandOptions) {
 
 const isImpossibleStep = (thrown: unknown): thrown is SynodError =>
   thrown instanceof SynodError && thrown.kind === "stepNotEnabled";
-
-const computeMatch = ({ whole, trace }: TraceWithModel) => ({
-  steps: trace.steps.length,
-  matched: matchTrace(whole.system, trace).steps.length,
-});
 
 /** Executes each step once more, to record its calls and its console output. Entry 0 is the initial state. */
 function executeSteps({ whole, trace }: TraceWithModel, outcome: ReplayCommandOutcome): StepExecution[] {
@@ -191,7 +186,10 @@ async function reportRun(
     const shown = { ...attachOutput(explained, executions), notes };
     const confirmation = buildConfirmation(loaded, terminal, options);
     terminal.stdout.write(`${renderReplay(shown, createLayout(terminal, options), confirmation)}\n`);
-  } else terminal.stdout.write(formatReplayJson("replay", exitCode, replayed, terminal.folder));
+  } else {
+    for (const remark of notes ?? []) printRemark({ remark }, terminal);
+    terminal.stdout.write(formatReplayJson("replay", exitCode, replayed, terminal.folder));
+  }
   return exitCode;
 }
 
@@ -226,7 +224,7 @@ function reportUnfinished(
   const confirmation = buildConfirmation(loaded, terminal, options);
   if (!isImpossibleStep(thrown) || confirmation === undefined) throw thrown;
   if (options.isText) {
-    const run = { trace, thrown, match: computeMatch(loaded), missing: findMissingInSystem(whole.system, trace) };
+    const run = { trace, thrown, match: measureMatch(whole.system, trace), missing: findMissingInSystem(whole.system, trace) };
     terminal.stdout.write(`${renderImpossibleRun(run, createLayout(terminal, options), confirmation)}\n`);
     return EXIT.error;
   }
@@ -373,8 +371,8 @@ export function readNamedTrace(command: string, folder: string, options: Command
   return { path, file, trace };
 }
 
-/** Prints a note if the model comes from another file than the one in which the trace was found. */
-export function printRemark({ remark }: TraceWithModel, { stderr }: Terminal): void {
+/** Prints a note on a trace, such as that its model comes from another file than the one in which it was found. */
+export function printRemark({ remark }: Pick<TraceWithModel, "remark">, { stderr }: Terminal): void {
   if (remark !== undefined) stderr.write(`note: ${toPrintable(remark, 1000)}\n`);
 }
 

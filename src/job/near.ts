@@ -86,7 +86,13 @@ async function lookForBug(
 
   const { found, result } = await findShrunkFailure({ model, drawing: buildDraws?.() }, trace, options);
   if (found !== undefined) return toStillFailing(found, path);
-  if (isStale || result.near === undefined || result.inconclusive?.kind === "limit") return replayed;
+  const { inconclusive } = result;
+  if (isStale || result.near === undefined || inconclusive?.kind === "limit") return replayed;
+  const { undecided } = result.properties.find(({ name }) => name === trace.property) ?? {};
+  if (undecided !== undefined) return { path, property: trace.property, outcome: "lost", reason: undecided, undecided };
+  // A few runs with the least parameters may well miss a witness. But if none of the trace's steps is left either, the
+  // model has stopped doing what the trace is about.
+  if (inconclusive?.kind === "vacuous" && result.near.matched === 0) return replayed;
   const { steps, matched, fixedRuns = 0 } = result.near;
   const near = { steps, matched, runs: fixedRuns + countRunsMade(result) };
   return { path, property: replayed.property, outcome: "fixed", near };
@@ -94,9 +100,8 @@ async function lookForBug(
 
 /** Makes the runs near a trace, and shrinks the violation or exception that they find. */
 async function findShrunkFailure(subject: NearSubject, trace: Trace, { time, maxMemory, signal }: CheckOptions) {
-  const limits = { ...(time !== undefined && { time }), ...(maxMemory !== undefined && { maxMemory }) };
   const settings = { allowance: new WorkAllowance(DEFAULT_SHRINK_WORK), ...(signal && { signal }) };
-  const options = { ...limits, ...(signal && { signal }), work: NEAR_WORK.quick };
+  const options = { time, maxMemory, signal, work: NEAR_WORK.quick };
   const result = await runNearTrace(subject, trace, options).catch(async (thrown: unknown) => {
     throw thrown instanceof ModelError
       ? await shrinkException(subject.drawing ?? subject.model, thrown, settings)

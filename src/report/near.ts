@@ -2,7 +2,8 @@
 
 import { formatCount, pluralise } from "../base/numbers.ts";
 import { type ConfigurationResult, isSimulation } from "../job/result/outcome.ts";
-import type { NearTraceSummary, TraceMatch } from "../random/simulate/results/result.ts";
+import type { NearTraceSummary } from "../random/simulate/results/result.ts";
+import type { TraceMatch } from "../random/walk/trace-matcher.ts";
 import { compact, toPrintable } from "./parts/layout.ts";
 
 export const formatTraceName = ({ trace }: NearTraceSummary): string =>

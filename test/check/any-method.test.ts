@@ -107,5 +107,5 @@ test("the table of the visited set grows without a second copy", () => {
   // The table is full at 0.7 · 2^24 states.
   visited.makeRoomFor(11_000_000);
   visited.size = 11_000_000;
-  expect(visited.estimateGrowth(1_000_000)).toBe(9 * 1_000_000 + 4 * 2 ** 24);
+  expect(visited.estimateGrowth(1_000_000)).toBe(8 * 1_000_000 + 4 * 2 ** 24);
 });

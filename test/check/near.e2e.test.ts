@@ -225,6 +225,18 @@ test("random runs do not confirm the fix of a `possible` property", async () => 
   );
 });
 
+test("a trace that still violates a `possible` property is reported", async () => {
+  const model = pings({ most: 2, isDead: true });
+  const properties = [...model.properties, possible<State>("may-arrive", (state) => received(state) > 0)];
+  const result = await check({ ...model, properties }, { near: { ...ping, property: "may-arrive" } });
+  expect(result.verdict).toBe("violated");
+});
+
+test("a trace is not confirmed without its property", async () => {
+  const other = always("other", () => undefined);
+  await expect(expect(votes()).toHold(other, { near })).rejects.toThrow("has no property one-leader");
+});
+
 test.each([
   [{ near: 7 }, "path of a trace or a counterexample"],
   [{ near: { property: "one-leader", initial: 0, steps: [{}] } }, "path of a trace or a counterexample"],

@@ -85,7 +85,13 @@ test.each([
   ["invariant", { retries: "attempts" }],
   ["invariant", { pay: "charge" }],
   ["invariant", { large: "big" }],
+  ["invariant", { repeat: "resend" }],
+  ["action", { repeat: "resend" }],
   ["liveness", { settled: "closed" }],
+  ["liveness", { server: "bank" }],
+  ["liveness", { repeat: "resend" }],
+  ["liveness", { pay: "charge" }],
+  ["liveness", { amount: "sum" }],
 ] as const)("a saved failure still fails: %s, %j", async (kind, edits) => {
   expect((await run(saved[kind](edits), CHECK)).code).toBe(1);
 });
@@ -93,23 +99,18 @@ test.each([
 test.each([
   ["throwing property", { once: "single" }],
   ["throwing step", { pay: "charge" }],
+  ["throwing step", { repeat: "resend" }],
 ] as const)("a saved exception is still thrown: %s, %j", async (kind, edits) => {
   const { code, stderr } = await run(saved[kind](edits), CHECK);
   expect([code, oneLine(stderr)]).toEqual([2, expect.stringContaining("Cannot read properties of null")]);
 });
 
 test.each([
-  ["invariant", { repeat: "resend" }, "repeat"],
-  ["liveness", { server: "bank" }, "the node server 0"],
+  ["invariant", { ...FIX, server: "bank" }, "the node server 0"],
   ["invariant", { shop: "store" }, "the model shop"],
   ["invariant", { once: "other", "paid > 1": "paid > 2" }, "the property once"],
-  ["action", { repeat: "resend" }, "repeat"],
   ["--set", { retries: "attempts" }, "the parameter retries"],
   ["--set", { "max: 2": "max: 1" }, "a model that accepts its parameters"],
-  ["liveness", { repeat: "resend" }, "repeat"],
-  ["liveness", { pay: "charge" }, "a handler for pay"],
-  ["liveness", { amount: "sum" }, "the field amount"],
-  ["throwing step", { repeat: "resend" }, "repeat"],
 ] as const)("a trace that no longer tests anything fails a strict check: %s, %j", async (kind, edits, missing) => {
   const { code, stdout, stderr } = await run(saved[kind](edits), [...CHECK, "--strict"]);
   expect(oneLine(stderr)).toMatch(new RegExp(`SYN007.* no longer tests anything: .*${missing}`));
@@ -119,6 +120,7 @@ test.each([
 
 test.each([
   ["invariant", {}],
+  ["invariant", { repeat: "resend" }],
   ["invariant", { pay: "charge" }],
   ["invariant", { retries: "attempts" }],
   ["invariant", { repeat: "resend", once: "single", ", simulateOnly: true": "" }],
@@ -164,7 +166,8 @@ describe.each([[CHECK], [["check", "model.mjs/large", "--max-depth", "1"]]])("--
 
 test("a model can accept the warning", async () => {
   const folder = saved.invariant({
-    repeat: "resend",
+    ...FIX,
+    server: "bank",
     "[safe()]": '[safe()], acceptWarnings: { "stale-trace": "known" }',
   });
   const { code, stdout } = await run(folder, [...CHECK, "--strict", "--verbose"]);
@@ -172,7 +175,7 @@ test("a model can accept the warning", async () => {
 });
 
 describe.each([[CHECK], [SIMULATE]])("the warning of %j", (command) => {
-  const folder = saved.invariant({ ...FIX, repeat: "resend" });
+  const folder = saved.invariant({ ...FIX, server: "bank" });
 
   test("is in every report, and changes no exit code", async () => {
     const { code, stdout } = await run(folder, [...command, "--reporter", "text,github,junit", "--quiet"]);

@@ -8,13 +8,13 @@ import { run } from "../support/run-cli.ts";
 const fixture = join(import.meta.dirname, "../fixtures/votes.ts");
 
 /** Returns a project whose saved failure has the parameters of a fix, as if the code had changed since. */
-async function projectWith(saves: string): Promise<string> {
+async function projectWith(saves: string, action = "campaign"): Promise<string> {
   const folder = temporaryFolder(`surroundings-${saves}`);
   writeFileSync(join(folder, "votes.ts"), `export * from ${JSON.stringify(fixture)};\n`);
   await run(folder, ["check", "votes.ts", "--save"]);
   const path = join(folder, "traces", readdirSync(join(folder, "traces"))[0] ?? "");
   const trace = JSON.parse(readFileSync(path, "utf8"));
-  writeFileSync(path, JSON.stringify({ ...trace, parameters: { ...trace.parameters, saves } }));
+  writeFileSync(path, JSON.stringify({ ...trace, parameters: { ...trace.parameters, saves, action } }));
   return folder;
 }
 
@@ -39,6 +39,11 @@ test("a pass near a saved failure is noted, and passes --strict", async () => {
     /near it, which is no proof for more runs: synod check votes.ts --near traces/,
   );
   expect(code).toBe(0);
+});
+
+test("a fix that stops the protocol leaves a trace that tests nothing", async () => {
+  const { stdout } = await run(await projectWith("nothing", "disabled"), ["check", "votes.ts", "--reporter", "json"]);
+  expect(JSON.parse(stdout).models[1].namedWarnings).toMatchObject([{ name: "stale-trace" }]);
 });
 
 test("--near gives one verdict on a trace that is also a saved failure", async () => {

@@ -58,16 +58,15 @@ function forgetDefiningFile(synod: ReturnType<typeof createProject>): void {
 const ending = (code: number, text: string) => ({ code, text: expect.stringContaining(text) });
 const original = await saveFailure({ "model.ts": modelText() });
 
-test.each(["invariant", "liveness"] as const)("an unfinished search does not settle a lost trace: %s", async (kind) => {
+test.each(["invariant", "liveness"] as const)("a run that a limit ends does not settle a lost trace: %s", async (kind) => {
   const earlier = await saveFailure({ "model.ts": modelText({ kind, name: `limited-${kind}` }) });
   const synod = createProject(
     { "model.ts": modelText({ ...FIXED, kind, name: `limited-${kind}`, hasNewField: true }) },
     earlier,
   );
-  // The job's own search fits within this limit, and that for four voters does not.
-  const limited = "check --max-states 100";
-  expect(await synod(limited)).toEqual(ending(0, "[stale-trace: traces/"));
-  expect(await synod(`${limited} --strict`)).toEqual(ending(2, "no search for its bug has finished"));
+  expect(await synod("check --strict")).toEqual(ending(0, "which is no proof"));
+  const limited = await synod("check --max-memory 1M --reporter json");
+  expect(limited.text).toContain("nothing has ruled out its bug");
 });
 
 test("a trace in a subfolder is replayed, and another tool's file there is no error", async () => {

@@ -32,8 +32,8 @@ export const savedFailureFaults: readonly CaughtByTest[] = [
   {
     what: "a saved failure got no warning after its fault budget was removed",
     file: "src/job/saved/renamed.ts",
-    right: "if (fault !== undefined) return",
-    wrong: "if (false) return",
+    right: "return fault &&",
+    wrong: "return undefined &&",
     test,
     name: "a lost fault budget",
   },
@@ -46,9 +46,9 @@ export const savedFailureFaults: readonly CaughtByTest[] = [
     name: "includes a trace that has the old name",
   },
   {
-    what: "a saved failure that no longer replayed passed without a finished search",
+    what: "a saved failure that no longer replayed passed although the runs near it were cut short",
     file: "src/job/saved/ledger-entries.ts",
-    right: "isCovered === true || isExhausted",
+    right: "isCovered === true",
     wrong: "replayed.missing === undefined",
     test: UNREPLAYED,
     name: "does not settle a lost trace",

@@ -93,8 +93,8 @@ export const shrinkingFaults: readonly CaughtByTest[] = [
   {
     what: "delta debugging never removed a pair of events",
     file: "src/random/shrink/removals.ts",
-    right: "(quickly ? [] : generatePairs(steps.length))",
-    wrong: "(quickly ? generatePairs(steps.length) : [])",
+    right: "...generatePairs(steps.length)",
+    wrong: "...[]",
     test: "test/random/shrink/passes.test.ts",
     name: "delta debugging removes",
   },

@@ -150,6 +150,6 @@ export function livenessIn(options: Options): readonly Property<LogState>[] {
   return overSeparateViews(properties, options);
 }
 
-/** A view is cached for only two states, and each `recovers` has states of its own, so they would evict each other's. */
+/** A view is cached for only two states, and each `recovers` has its own, so they would evict each other. */
 export const overSeparateViews = (properties: readonly Property<LogView>[], options: Options) =>
   properties.flatMap((property) => over<LogState, LogView>(viewOf(options), [property]));

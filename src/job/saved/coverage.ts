@@ -36,9 +36,10 @@ export function settleBySearch(
 /** Returns the saved failures whose bugs a search may have missed. It takes what `settleBySearch` has returned. */
 export function listUncovered(result: CheckResult, outcomes: readonly ReplayOutcome[]): readonly ReplayOutcome[] {
   if (isPartial(result)) return outcomes;
-  return outcomes.filter((each) =>
-    each.outcome === "lost" ? !each.isCovered : isUnfinished(result) && !hasHeld(result, each.property),
-  );
+  // A finished search shows any exception, but says nothing about a property that it has skipped.
+  const isCovered = (property: string) =>
+    hasHeld(result, property) || !(isUnfinished(result) || result.unchecked?.some(({ name }) => name === property));
+  return outcomes.filter((each) => !(each.outcome === "lost" ? each.isCovered : isCovered(each.property)));
 }
 
 const hasHeld = ({ properties }: CheckResult, property: string): boolean =>

@@ -5,7 +5,7 @@
 
 import type { Evidence } from "../../modelling/define/evidence.ts";
 import type { Replay } from "../../modelling/trace/replay.ts";
-import type { TraceMatch } from "../../random/simulate/results/result.ts";
+import type { TraceMatch } from "../../random/walk/trace-matcher.ts";
 
 interface ReplayOutcomeBase {
   readonly path: string;

@@ -38,7 +38,7 @@ export function addToRuns(result: SimulationResult, outcomes: readonly ReplayOut
     ...outcomes.filter((each) => "parameters" in each).map(({ property }) => property),
   ]);
   const added = [...names].flatMap((name): RunFailure[] => {
-    const violated = result.properties.some((each) => each.name === name && each.violated);
+    const violated = result.failures.some((each) => each.counterexample.property === name);
     const counterexample = violated ? undefined : findShortestFailure(name, outcomes);
     return counterexample === undefined ? [] : [{ counterexample, run: 0, strategy: "saved" }];
   });

@@ -1,10 +1,10 @@
 /**
- * Memoises a function on what it reads, for the reducers and properties of random runs. The cache is a decision tree.
- * Each path through it is a sequence of keys, such as fields, with the value that the function found at each.
+ * Memoises a function on what it reads, for the steps and properties of random runs. The cache is a decision tree. Each
+ * path through it is a sequence of keys, such as components or fields, with the value that the function found at each.
  *
- * For example, a reducer that read `term` (2) and then `role` ("leader") has the path `["term", 2, "role", "leader"]`.
- * Its result is reused in every state with those two values. Most paths are taken only once, so as in a radix tree, a
- * section without branches is one array.
+ * For example, a property that read a `term` of 2 and then the `role` "leader" has the path
+ * `[term, 2, role, "leader"]`. Its result is reused in every state with those two values. Most paths are taken only
+ * once, so as in a radix tree, a section without branches is one array.
  */
 
 /** Supplies the values in the current state. They are compared by identity. */

@@ -68,3 +68,14 @@ export function matchTrace(system: System<unknown>, trace: EventSequence): Event
   }
   return { ...toSchedule(walk), loop: trace.loop === trace.steps.length ? walk.depth : loop };
 }
+
+/** How many steps a trace has, and for how many of them the present model has the same step or a similar one. */
+export interface TraceMatch {
+  readonly steps: number;
+  readonly matched: number;
+}
+
+export const measureMatch = (system: System<unknown>, trace: EventSequence): TraceMatch => ({
+  steps: trace.steps.length,
+  matched: matchTrace(system, trace).steps.length,
+});

@@ -175,9 +175,11 @@ function describeDiscoveryBySimulation(
   );
 }
 
+const describeFoundNear = (saved = "") => `found near ${saved}, which itself no longer fails`;
+
 /** Describes a failure that comes from the trace at the path `saved`, and not from the random runs of a result. */
 function describeSavedOrigin({ near, seed }: SimulationResult, { saved, isFoundBySearch }: Counterexample): string {
-  if (isFoundBySearch) return `found near ${saved}, which itself no longer fails`;
+  if (isFoundBySearch) return describeFoundNear(saved);
   const isNearTrace = near !== undefined && (near.trace ?? saved) === saved;
   return isNearTrace ? `${saved} still fails` : `saved in ${saved}; no run with seed ${seed} found it`;
 }
@@ -185,7 +187,7 @@ function describeSavedOrigin({ near, seed }: SimulationResult, { saved, isFoundB
 function describeDiscoveryBySearch(result: CheckResult, counterexample: Counterexample): string[] {
   // `saved` is the path of the saved failure, if the counterexample is one.
   const { saved } = counterexample;
-  if (counterexample.isFoundBySearch) return [`found near ${saved}, which itself no longer fails`];
+  if (counterexample.isFoundBySearch) return [describeFoundNear(saved)];
   if (result.replayOf !== undefined) return [`saved in ${saved}, and replayed with its parameters`];
   const { isShortest } = result.properties.find(({ name }) => name === counterexample.property) ?? {};
   const hasRandomRuns = isShortest === false && result.guided !== undefined;

@@ -1,7 +1,7 @@
 /** Renders the result of `synod replay` for a saved failure whose steps the current model cannot take. */
 import type { SynodError } from "../../errors.ts";
 import type { Trace } from "../../modelling/trace/trace-file.ts";
-import type { TraceMatch } from "../../random/simulate/results/result.ts";
+import type { TraceMatch } from "../../random/walk/trace-matcher.ts";
 import { describeMatch } from "../near.ts";
 import { type FixConfirmation, getHeadingWords, renderFixConfirmation } from "./failure.ts";
 import { compact, type TextLayout, toPrintable, wrapIndented, wrapText } from "./layout.ts";
@@ -27,7 +27,7 @@ export function renderImpossibleRun(
     missing === undefined
       ? "A fix often has this effect, but the bug may survive in a similar run."
       : `The model lacks ${missing}, so the bug may well be there still.`;
-  const rest = `${describeMatch(match)}, and they violate no safety property.`;
+  const rest = match.matched > 0 && `${describeMatch(match)}, and they violate no safety property.`;
   const sentences = compact(thrown.message, verbose && thrown.hint, rest, meaning, NO_VERDICT).map((text) =>
     toPrintable(text, 800),
   );

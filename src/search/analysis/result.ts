@@ -319,8 +319,6 @@ export interface CheckResult extends CommonResult, SearchStatistics {
 /** The statistics of a search in progress. A long search periodically adds the part of the state that is growing. */
 export interface SearchProgress extends SearchStatistics {
   readonly growth?: Growth;
-  /** The options that may let the search finish. They are added as often as `growth`. */
-  readonly remedies?: readonly Remedy[];
   /** Set if the verdict is known, and the explicit search goes on only for its statistics. */
   readonly awaitsStatistics?: true;
   /** The guided runs so far. If they have found a violation, the search is looking for a shorter trace. */
