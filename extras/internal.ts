@@ -89,7 +89,7 @@ export { createLimitCheck, resolveLimits } from "../src/search/engine/limits.ts"
 /** @internal */
 export { COMMON_OPTIONS, createBundleError } from "../src/base/rewrite/bundler.ts";
 /** @internal */
-export { createInsertionReader, type Insertion } from "../src/base/rewrite/insertions.ts";
+export { applyInsertions, type Insertion } from "../src/base/rewrite/insertions.ts";
 /** @internal */
 export { loadBabelTypes, loadEsbuild } from "../src/base/rewrite/tools.ts";
 /** @internal */

@@ -11,8 +11,7 @@ import { ExplicitProgressCheck } from "../search/analysis/liveness/liveness.ts";
 import { forecastSize } from "../search/engine/forecast.ts";
 import type { LimitKind } from "../search/engine/limits.ts";
 import type { ReductionInput } from "../search/engine/reduce/reduction.ts";
-import { ExplicitSearch } from "../search/engine/search.ts";
-import type { SearchOptions } from "../search/engine/search-options.ts";
+import { ExplicitSearch, type SearchOptions } from "../search/engine/search.ts";
 import { type CheckContext, type CheckMethod, type SearchEstimate, SLICE_MS, TURN_WORK } from "./context.ts";
 import { SearchPace } from "./shares.ts";
 

@@ -154,8 +154,10 @@ export async function runNearTrace(
   return withdrawIfMissing({ ...drawn, seconds, near: { ...near, fixedRuns: countRunsMade(fixed) } });
 }
 
+/** The time is halved only if nothing else ends the runs. Otherwise either half may need most of it. */
 function halveLimits({ work, time, runs, ...options }: NearRunOptions): NearRunOptions {
-  return { ...options, work: work / 2, time: time && time / 2, runs: runs && Math.ceil(runs / 2) };
+  const shares = Number.isFinite(work) || runs !== undefined ? 1 : 2;
+  return { ...options, work: work / 2, time: time && time / shares, runs: runs && Math.ceil(runs / 2) };
 }
 
 const subtractTime = ({ time }: NearRunOptions, { seconds }: SimulationResult) => time && Math.max(0, time - seconds);

@@ -8,6 +8,7 @@
  * counts), on counts of states, and on the options.
  */
 
+import { WorkAllowance } from "../base/allowance.ts";
 import { isCheckableOnPrefix, isRecovery, type Property } from "../modelling/define/property.ts";
 import { dedupeWarnings } from "../modelling/define/tentative-warnings.ts";
 import { hasFailure, listViolated, type SearchFindings } from "../search/analysis/findings.ts";
@@ -15,7 +16,6 @@ import type { PropertyResult } from "../search/analysis/result.ts";
 import { reviseResult } from "../search/analysis/revise-result.ts";
 import { SECOND } from "../search/engine/costs.ts";
 import { isOutOfMemory } from "../search/engine/limits.ts";
-import { SearchAllowance } from "./allowance.ts";
 import type { CheckContext, SearchGoal, TurnReport } from "./context.ts";
 import { SideSearch } from "./side-search.ts";
 
@@ -91,7 +91,7 @@ async function searchSideBySide(searches: RecoverySearches, context: CheckContex
   };
   const side = new SideSearch(searches.searchOthers, { ...context, pause: () => context.pause(...progress) });
   // Withdrawing this allowance ends the main search. `afterTurn` keeps its work and its latest estimate up to date.
-  const allowance = SearchAllowance.unlimited();
+  const allowance = new WorkAllowance();
   let work = 0;
   let explicit: TurnReport["explicit"];
 

@@ -3,9 +3,10 @@
  * is granted. recoveries.ts uses it. It is a coroutine built from promises: `advance` resumes the search and waits, and
  * `wait`, which the search calls after each turn, hands control back once the granted work is used up.
  */
+
+import { WorkAllowance } from "../base/allowance.ts";
 import type { SearchFindings } from "../search/analysis/findings.ts";
 import { SECOND } from "../search/engine/costs.ts";
-import { SearchAllowance } from "./allowance.ts";
 import type { CheckContext, TurnReport } from "./context.ts";
 
 /** Setting a search up takes time that is not counted as work, so the search starts with this much debt. */
@@ -17,7 +18,7 @@ export class SideSearch {
   findings: SearchFindings | undefined;
   work = 0;
   private granted = -STARTUP_WORK;
-  private readonly allowance = SearchAllowance.unlimited();
+  private readonly allowance = new WorkAllowance();
   /** Starts or continues the search. It is undefined while the search is running, and after its end. */
   private resume: (() => void) | undefined;
   /** Ends the pending call of `advance`. */

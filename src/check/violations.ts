@@ -7,9 +7,9 @@
  * A violation is *accepted* once it counts towards the result.
  */
 
+import { WorkAllowance } from "../base/allowance.ts";
 import { type Checkable, requireProperty } from "../modelling/define/model.ts";
 import { attachTrace, ModelError, ThrownAfter } from "../modelling/trace/exception.ts";
-import { WorkAllowance } from "../random/shrink/allowance.ts";
 import { shrinkException } from "../random/shrink/exception.ts";
 import {
   DEFAULT_SHRINK_WORK,
@@ -185,5 +185,5 @@ function getShrinkLimits(context: CheckContext): InternalShrinkOptions {
   const { signal } = context;
   const allowance = new WorkAllowance(DEFAULT_SHRINK_WORK);
   if (context.checkDeadline() === "interrupted") return { time: GRACE_SECONDS, allowance };
-  return { time: Math.max(GRACE_SECONDS, context.getLimits().time), allowance, ...(signal && { signal }) };
+  return { time: Math.max(GRACE_SECONDS, context.getLimits().time), allowance, signal };
 }

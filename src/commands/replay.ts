@@ -224,7 +224,12 @@ function reportUnfinished(
   const confirmation = buildConfirmation(loaded, terminal, options);
   if (!isImpossibleStep(thrown) || confirmation === undefined) throw thrown;
   if (options.isText) {
-    const run = { trace, thrown, match: measureMatch(whole.system, trace), missing: findMissingInSystem(whole.system, trace) };
+    const run = {
+      trace,
+      thrown,
+      match: measureMatch(whole.system, trace),
+      missing: findMissingInSystem(whole.system, trace),
+    };
     terminal.stdout.write(`${renderImpossibleRun(run, createLayout(terminal, options), confirmation)}\n`);
     return EXIT.error;
   }

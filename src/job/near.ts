@@ -3,9 +3,9 @@
  * have moved them. Each one that no finished search covers gets about a second of random runs near its trace.
  */
 import { performance } from "node:perf_hooks";
+import { WorkAllowance } from "../base/allowance.ts";
 import { recordCurrentModel } from "../base/thread-status.ts";
 import { tryOrUndefined } from "../base/try-or-undefined.ts";
-import { SearchAllowance } from "../check/allowance.ts";
 import { checkWithin } from "../check/check.ts";
 import { NEAR_WORK, type NearSubject, runNearTrace } from "../check/near.ts";
 import type { CheckOptions } from "../check/options.ts";
@@ -13,7 +13,6 @@ import { pickParameterFields } from "../modelling/define/instances.ts";
 import type { Checkable } from "../modelling/define/model.ts";
 import { ModelError } from "../modelling/trace/exception.ts";
 import type { Trace } from "../modelling/trace/trace-file.ts";
-import { WorkAllowance } from "../random/shrink/allowance.ts";
 import { shrinkException } from "../random/shrink/exception.ts";
 import { shrinkWithParameters } from "../random/shrink/parameter-shrinker.ts";
 import { DEFAULT_SHRINK_WORK, toCounterexample } from "../random/shrink/shrink.ts";
@@ -100,7 +99,7 @@ async function lookForBug(
 
 /** Makes the runs near a trace, and shrinks the violation or exception that they find. */
 async function findShrunkFailure(subject: NearSubject, trace: Trace, { time, maxMemory, signal }: CheckOptions) {
-  const settings = { allowance: new WorkAllowance(DEFAULT_SHRINK_WORK), ...(signal && { signal }) };
+  const settings = { allowance: new WorkAllowance(DEFAULT_SHRINK_WORK), signal };
   const options = { time, maxMemory, signal, work: NEAR_WORK.quick };
   const result = await runNearTrace(subject, trace, options).catch(async (thrown: unknown) => {
     throw thrown instanceof ModelError
@@ -129,7 +128,7 @@ async function searchForBug(
 ): Promise<ReplayOutcome> {
   const { path, property } = replayed;
   const { stages: __, ...unstaged } = narrowModel(model, [property]);
-  const allowance = new SearchAllowance(SEARCH_WORK);
+  const allowance = new WorkAllowance(SEARCH_WORK);
   const result = await checkWithin(unstaged, { ...options, statistics: false }, { allowance });
   const [first] = listFailures(result);
   if (first !== undefined) return toStillFailing({ ...pickParameterFields(result), ...first.counterexample }, path);

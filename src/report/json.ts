@@ -58,7 +58,7 @@ export function formatJsonDocument(contents: object): string {
 }
 
 /** The fields that only a search or only a simulation has. */
-type EngineSpecificFields = Partial<Pick<CheckResult, "stages"> & Pick<ReportedSimulation, "failures" | "coverage">>;
+type EngineSpecificFields = Partial<Pick<CheckResult, "stages"> & Pick<ReportedSimulation, "failures">>;
 
 /** Result fields that the document omits or represents differently. */
 const OMITTED_FIELDS = [
@@ -85,8 +85,7 @@ function toResultJson(outcome: AnyOutcome): object {
   const gone = listGoneFailures(outcome);
   // Filter by key without reading the values, because source locations are computed by slow getters.
   const names = Object.keys(result).filter((name) => !OMITTED_FIELDS.includes(name)) as (keyof typeof result)[];
-  const { stages = [], failures, coverage }: EngineSpecificFields = result;
-  const curve = coverage?.curve.map(({ runs, states }) => [runs, states]);
+  const { stages = [], failures }: EngineSpecificFields = result;
   // A figure that an engine does not measure is NaN, which JSON cannot represent.
   const copied = names.flatMap((name) => (Number.isNaN(result[name]) ? [] : [[name, result[name]]]));
   return {
@@ -110,7 +109,6 @@ function toResultJson(outcome: AnyOutcome): object {
       const original = toRunJson(counterexample, traces.get(property));
       return { property, run, strategy, ...original, shrunk: shrunk && toShrunkJson(shrunk) };
     }),
-    ...(coverage && { coverage: { ...coverage, curve } }),
     stages: stages.length > 0 ? stages : undefined,
     warnings: warnings.length > 0 ? warnings : undefined,
     savedFailures: gone.length > 0 ? gone.map(toReplayOutcomeJson) : undefined,

@@ -20,6 +20,6 @@ export function describeNearRuns(result: ConfigurationResult): string[] {
   return compact(
     describeMatch(near),
     near.fixedRuns !== undefined && `${pluralise(near.fixedRuns, "further run")} had its parameters`,
-    asExpected && "this is no proof that the bug is gone; --time makes more runs",
+    asExpected && "this is no proof that the bug is gone, so also run the whole check",
   );
 }

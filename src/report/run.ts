@@ -120,7 +120,9 @@ export function getCheckMethod(result: ConfigurationResult): keyof typeof CHECK_
 
 /** Returns the saved failures that no longer fail or can no longer be replayed to the end. */
 export function listGoneFailures(completed: SearchOutcome | SimulationOutcome): readonly ReplayOutcome[] {
-  return "gone" in completed ? completed.gone : completed.retried.filter(({ outcome }) => outcome !== "fails");
+  if ("gone" in completed) return completed.gone;
+  // The runs near one trace say nothing about the others.
+  return completed.result.near ? [] : completed.retried.filter(({ outcome }) => outcome !== "fails");
 }
 
 export const PAST_TENSE = { check: "checked", simulate: "simulated" } as const;

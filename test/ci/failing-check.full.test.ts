@@ -36,7 +36,7 @@ function brokenProject(): { readonly folder: string; readonly fix: () => void } 
 
 // Two shards are enough for two configurations. The shard count must not be hard-coded anywhere else in the recipes.
 const FAILURE = '<failure type="violated"';
-const FIXED = /✓ traces\/lock\.(?:three\.)?mutual-exclusion\.\w+\.json no longer violates mutual-exclusion: fixed/;
+const FIXED = /✓ traces\/lock\.(?:three\.)?mutual-exclusion\.\w+\.json no longer violates mutual-exclusion/;
 
 /** Expects the artifacts of a failure: a report of it, the trace, and the trace's HTML page. */
 function expectFailureIn(reports: string): void {

@@ -58,16 +58,19 @@ function forgetDefiningFile(synod: ReturnType<typeof createProject>): void {
 const ending = (code: number, text: string) => ({ code, text: expect.stringContaining(text) });
 const original = await saveFailure({ "model.ts": modelText() });
 
-test.each(["invariant", "liveness"] as const)("a run that a limit ends does not settle a lost trace: %s", async (kind) => {
-  const earlier = await saveFailure({ "model.ts": modelText({ kind, name: `limited-${kind}` }) });
-  const synod = createProject(
-    { "model.ts": modelText({ ...FIXED, kind, name: `limited-${kind}`, hasNewField: true }) },
-    earlier,
-  );
-  expect(await synod("check --strict")).toEqual(ending(0, "which is no proof"));
-  const limited = await synod("check --max-memory 1M --reporter json");
-  expect(limited.text).toContain("nothing has ruled out its bug");
-});
+test.each(["invariant", "liveness"] as const)(
+  "a run that a limit ends does not settle a lost trace: %s",
+  async (kind) => {
+    const earlier = await saveFailure({ "model.ts": modelText({ kind, name: `limited-${kind}` }) });
+    const synod = createProject(
+      { "model.ts": modelText({ ...FIXED, kind, name: `limited-${kind}`, hasNewField: true }) },
+      earlier,
+    );
+    expect(await synod("check --strict")).toEqual(ending(0, "which is no proof"));
+    const limited = await synod("check --max-memory 1M --reporter json");
+    expect(limited.text).toContain("nothing has ruled out its bug");
+  },
+);
 
 test("a trace in a subfolder is replayed, and another tool's file there is no error", async () => {
   const synod = createProject({ "model.ts": modelText() }, original);

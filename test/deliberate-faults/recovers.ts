@@ -8,7 +8,7 @@ const METHODS = "test/random/recovery/methods.e2e.test.ts";
 export const recoveryFaults: readonly CaughtByTest[] = [
   {
     what: "a whole minority was down besides a recovering node",
-    file: "src/random/recovery/recovering.ts",
+    file: "src/random/recovery/down-nodes.ts",
     right: "[...down, ...recovering]",
     wrong: "down",
     test: "test/random/recovery/recovering.test.ts",
@@ -16,7 +16,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   },
   {
     what: "a cluster had to survive more recovering nodes than its limit",
-    file: "src/random/recovery/recovering.ts",
+    file: "src/random/recovery/down-nodes.ts",
     right: "maxDown === 0 && recovering.length === 1",
     wrong: "recovering.length > maxDown",
     test: "test/random/recovery/recovering.test.ts",
@@ -24,7 +24,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   },
   {
     what: "a node could stay recovering forever",
-    file: "src/random/recovery/recovering.ts",
+    file: "src/random/recovery/down-nodes.ts",
     right: " && listAwaited(state, down).length === 0",
     wrong: "",
     test: "test/random/recovery/recovering.test.ts",

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { always, type Checkable, type CheckResult, check, endsOnlyWhen, type Property, type System } from "synod";
-import { SearchAllowance } from "../../src/check/allowance.ts";
+import { WorkAllowance } from "../../src/base/allowance.ts";
 import { DiagramRun } from "../../src/check/diagrams.ts";
 import { buildCheckResult } from "../../src/search/analysis/conclusion.ts";
 import type { DiagramOptions } from "../../src/search/engine/diagrams/options.ts";
@@ -99,7 +99,7 @@ export async function withDiagrams<State>(
   const context = {
     getLimits: () => resolveLimits({ maxDepth }),
     checkDeadline: () => undefined,
-    allowance: SearchAllowance.unlimited(),
+    allowance: new WorkAllowance(),
     pause: async () => {},
   };
   const run = new DiagramRun(model, { until, collectAt, ...settings }, context);

@@ -90,7 +90,7 @@ export function about<Result>(
   return "network" in plan ? then(actorsOf(plan, properties)) : then(systemOf(plan, properties));
 }
 
-export function withProperties<View extends object>(properties: readonly PropertyPlan[], sights: Sights<View>) {
+function withProperties<View extends object>(properties: readonly PropertyPlan[], sights: Sights<View>) {
   return { sights, claims: claimsOf(properties, sights), properties: () => propertiesOf(properties, sights) };
 }
 

@@ -2,5 +2,5 @@
 export { buildCounterexample, countStepsTo } from "../../src/search/analysis/counterexample.ts";
 export { ExplicitProgressCheck } from "../../src/search/analysis/liveness/liveness.ts";
 export { type ResolvedLimits, resolveLimits } from "../../src/search/engine/limits.ts";
+export type { SearchOptions } from "../../src/search/engine/search.ts";
 export { ExplicitSearch } from "../../src/search/engine/search.ts";
-export type { SearchOptions } from "../../src/search/engine/search-options.ts";

@@ -59,8 +59,7 @@ const BY_SEED: readonly (readonly [RegExp, string])[] = [
   [/(?<="strategy":"S","steps":)\d+/g, "0"],
   [/(?<=goal reached after .*)\b\d+(?= )/g, "N"],
   // Coverage.
-  [/(?<=states by number of runs:.*: )[\d.]+k?/g, "N"],
-  [/(?<=states by number of runs:.*\n(?: .*\n)* .* )[\d.]+k?(?=[,\n])/g, "N"],
+  [/(?<=runs at the end\n(?: .*\n)* .* )[\d.]+k?(?=[,\n])/g, "N"],
   // Seeded bugs.
   [/found after [\d,]+ runs?/g, "found after N runs"],
   [/(?<=^\| `[^|]+\|(?:[^|\n]+\|){3} )[\d,]+(?= \|)/gm, "N"],

@@ -52,7 +52,9 @@ test("a fix passes if the trace or an exhaustive search guards it", async () => 
 test("a finished search does not cover a property that it skips", async () => {
   const isSmall = ({ count }: { count: number }) => (count < 4 ? undefined : violation("large"));
   const properties = [always("small", isSmall, { simulateOnly: true }), always("other", () => undefined)];
-  await expect(expect({ ...counter({ limit: 4 }), properties }).toHold()).rejects.toThrow("found near traces/small.json");
+  await expect(expect({ ...counter({ limit: 4 }), properties }).toHold()).rejects.toThrow(
+    "found near traces/small.json",
+  );
 });
 
 test("a saved run that is longer than `within` does not count", async () => {

@@ -6,6 +6,7 @@
 import type { Node, Statement } from "@babel/types";
 import { findAstPaths, isCall, isFunction, listChainNames } from "./ast-path.ts";
 import { loadSyntaxTree, resolveImport } from "./source-files.ts";
+import { readName } from "./tree.ts";
 
 /** The source of a package is not read, so only its name or the name of its export can show that it asserts. */
 const ASSERTING_PACKAGE = /^(node:)?assert($|\/)|invariant/;
@@ -105,11 +106,6 @@ function listStatements(file: string): readonly Statement[] {
  */
 const isFunctionName = (file: string, name: string): boolean =>
   listStatements(file).some((statement) => findDeclarations(statement, name).some(isFunction));
-
-function readName(node: Node): string {
-  if (node.type === "Identifier") return node.name;
-  return node.type === "StringLiteral" ? node.value : "";
-}
 
 /** Returns the functions or initialisers that a statement declares under a name. */
 function findDeclarations(statement: Statement, name: string): Node[] {

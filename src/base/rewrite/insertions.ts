@@ -7,23 +7,13 @@ type SourceOffset = number | null | undefined;
 export type Insertion = readonly [offset: SourceOffset, text: string, end?: number];
 
 /** Returns the code with its insertions. Those at the same offset keep their order. */
-export const applyInsertions = (code: string, insertions: readonly Insertion[]): string =>
-  createInsertionReader(code, insertions)(code.length);
-
-/** Like `applyInsertions`, but in parts: each call of the result continues up to the given offset. */
-export function createInsertionReader(code: string, insertions: readonly Insertion[]): (limit: number) => string {
+export function applyInsertions(code: string, insertions: readonly Insertion[]): string {
   const sorted = (insertions as [number, string, number?][]).toSorted(([one], [other]) => one - other);
+  let result = "";
   let position = 0;
-  let next = 0;
-  return (limit) => {
-    let result = "";
-    for (let insertion = sorted[next]; insertion && insertion[0] <= limit; insertion = sorted[++next]) {
-      const [offset, text, end = offset] = insertion;
-      result += code.slice(position, offset) + text;
-      position = end;
-    }
-    result += code.slice(position, limit);
-    position = limit;
-    return result;
-  };
+  for (const [offset, text, end = offset] of sorted) {
+    result += code.slice(position, offset) + text;
+    position = end;
+  }
+  return result + code.slice(position);
 }

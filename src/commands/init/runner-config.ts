@@ -5,6 +5,7 @@
 import { parse } from "@babel/parser";
 import type { Node } from "@babel/types";
 import { readTextFile } from "../../base/read-text.ts";
+import { readName } from "../../base/rewrite/tree.ts";
 
 /** Stands for a value that only running the file would reveal. */
 const COMPUTED = Symbol("computed");
@@ -21,7 +22,7 @@ export function readRunnerConfig(path: string): unknown {
     if (statement.type === "ExpressionStatement" && statement.expression.type === "AssignmentExpression") {
       const { left, right } = statement.expression;
       // Only `module.exports = …` is understood. Any other assignment may change the settings.
-      if (left.type !== "MemberExpression" || getNodeName(left.property) !== "exports") return COMPUTED;
+      if (left.type !== "MemberExpression" || readName(left.property) !== "exports") return COMPUTED;
       exported = right;
     }
   }
@@ -56,14 +57,14 @@ function evaluateLiteral(
       // Evaluate the definition without the variable itself, so that one that refers to itself cannot loop forever.
       return evaluateLiteral(variables.get(node.name), new Map([...variables].filter(([name]) => name !== node.name)));
     case "CallExpression":
-      return /^define(?:Config|Project)$/.test(getNodeName(node.callee)) ? evaluateChild(node.arguments[0]) : COMPUTED;
+      return /^define(?:Config|Project)$/.test(readName(node.callee)) ? evaluateChild(node.arguments[0]) : COMPUTED;
     case "ArrayExpression":
       return node.elements.filter((each) => !isDefaultExclude(each)).map(evaluateChild);
     case "ObjectExpression": {
       // The last value of a key counts, and a spread may hold any key.
       if (node.properties.some((each) => each.type === "SpreadElement" || each.computed)) return COMPUTED;
       const properties = node.properties.filter((each) => each.type === "ObjectProperty");
-      return Object.fromEntries(properties.map(({ key, value }) => [getNodeName(key), evaluateChild(value)]));
+      return Object.fromEntries(properties.map(({ key, value }) => [readName(key), evaluateChild(value)]));
     }
     default:
       return COMPUTED;
@@ -76,10 +77,5 @@ function evaluateLiteral(
  */
 function isDefaultExclude(node: Node | null): boolean {
   if (node?.type !== "SpreadElement" || node.argument.type !== "MemberExpression") return false;
-  return getNodeName(node.argument.object) === "configDefaults" && getNodeName(node.argument.property) === "exclude";
-}
-
-function getNodeName(node: Node): string {
-  if (node.type === "Identifier") return node.name;
-  return node.type === "StringLiteral" ? node.value : "";
+  return readName(node.argument.object) === "configDefaults" && readName(node.argument.property) === "exclude";
 }

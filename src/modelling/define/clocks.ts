@@ -57,9 +57,6 @@ export function getMaxRemainingTime({ clocks, bounds }: Zone, clock: ClockName):
   return at < 0 ? UNBOUNDED : (bounds[(at + 1) * (clocks.length + 1)] as number);
 }
 
-/** Returns whether a running clock must run out by some time. */
-export const hasDeadline = (zone: Zone, clock: ClockName): boolean => getMaxRemainingTime(zone, clock) < UNBOUNDED;
-
 export type ClockOperation =
   | readonly [kind: "start", clock: ClockName, least: number, most: number]
   /** Starts the clock of a message, which has no deadline while its sender or receiver is paused. */

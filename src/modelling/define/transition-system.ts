@@ -28,6 +28,7 @@ import {
 } from "../values/value.ts";
 import { requireArguments, warnAboutExtraArgument } from "./arguments.ts";
 import {
+  ComponentAudit,
   createLazyState,
   createSnapshotState,
   createStateBuilder,
@@ -35,7 +36,6 @@ import {
   toComponentNames,
   warnAboutMisspeltReads,
 } from "./component-access.ts";
-import { ComponentAudit } from "./component-audit.ts";
 import { type Event, stripOutcome } from "./event.ts";
 import { type Fields, validateFields } from "./fields.ts";
 import { type Fair, type Fairness, toFairness } from "./liveness.ts";

@@ -15,7 +15,7 @@
 
 import { getOrCompute } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
-import type { Event } from "../define/event.ts";
+import type { Address, Event } from "../define/event.ts";
 import { COMPLETE_VIEW, type EngineHost, HOST, type NodeRun, type SystemScope } from "../define/host.ts";
 import { runWithoutAssertParsing } from "../values/purity/node-assert.ts";
 import { sameValue } from "../values/value.ts";
@@ -34,9 +34,27 @@ import { diagnoseMismatch, requireView } from "./mismatch.ts";
 import { ObjectMismatchError } from "./mismatch-errors.ts";
 import { isRejection } from "./object-errors.ts";
 import { acquireObject, addToPool, discardObject, rebuildObject } from "./pool.ts";
-import { findReplayedHistory, recordReplayedHistory } from "./replayed-histories.ts";
 import { computeResultDigest, computeStateKey, type ObjectStepResult, toStepResult } from "./result.ts";
 import type { EngineContext, LiveObject, ObjectStepper } from "./stepper.ts";
+
+const MAX_HISTORIES = 20_000;
+
+/**
+ * The history behind each view of the latest replays, by node address and state key, oldest first. A report, a later
+ * stage or a scenario may give the states of a replay to a model that has been built again, whose tables have never
+ * seen them.
+ */
+const histories = new Map<string, ObjectHistory>();
+
+function recordReplayedHistory(address: Address, key: string, history: ObjectHistory): void {
+  const name = `${address} ${key}`;
+  histories.delete(name);
+  histories.set(name, history);
+  if (histories.size > MAX_HISTORIES) histories.delete(histories.keys().next().value as string);
+}
+
+const findReplayedHistory = (address: Address, key: string): ObjectHistory | undefined =>
+  histories.get(`${address} ${key}`);
 
 interface ViewEntry {
   readonly key: string;

@@ -7,7 +7,7 @@
  * out: the optimisation that drops ignored messages (backlog.ts), and unlucky random numbers.
  */
 import { MAX_BURST_STEPS } from "./bursts.ts";
-import type { FaultFreeRunner } from "./fault-free-runner.ts";
+import type { FaultFreeRunner, RecoveryOutcome } from "./fault-free-runner.ts";
 import type { RecoveryGoal } from "./goal.ts";
 import { listStatesBetween, type RunState } from "./run-state.ts";
 import { tryProveStuck } from "./stuck-proof.ts";
@@ -23,15 +23,6 @@ const REPEAT_STEP_BUDGET = 40_000;
 /** With capped backoff, no timeout is more than this many times as long as the longest first one. */
 const BACKOFF_CAP_FACTOR = 4;
 
-export interface RecoveryOutcome {
-  /** `through a down node` means that the goal was true only thanks to the initial state of a node that is down. */
-  readonly result: "reached" | "through a down node" | "missed" | "undecided";
-  /** The bound or limit that has cut the run short, as a message for the user. */
-  readonly cutOff?: string | undefined;
-  /** The number of steps in the first run. */
-  readonly steps: number;
-}
-
 /** The options of `recovers` that are in periods (clocks.ts). Those that were not given are 0, apart from `within`. */
 export interface RecoveryDeadlines {
   /** The time by which the goal must be reached. */
@@ -43,7 +34,7 @@ export interface RecoveryDeadlines {
 }
 
 export class RecoveryAttempt<State> {
-  private readonly runner: FaultFreeRunner<State, RecoveryOutcome>;
+  private readonly runner: FaultFreeRunner<State>;
   private readonly goal: RecoveryGoal;
   private readonly deadlines: RecoveryDeadlines;
   /**
@@ -52,7 +43,7 @@ export class RecoveryAttempt<State> {
    */
   private readonly settlingRun: SynchronousRun<State>;
 
-  constructor(runner: FaultFreeRunner<State, RecoveryOutcome>, goal: RecoveryGoal, deadlines: RecoveryDeadlines) {
+  constructor(runner: FaultFreeRunner<State>, goal: RecoveryGoal, deadlines: RecoveryDeadlines) {
     this.runner = runner;
     this.goal = goal;
     this.deadlines = deadlines;

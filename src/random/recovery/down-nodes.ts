@@ -1,17 +1,22 @@
 /**
  * Validates and expands the option `down` of `recovers`, which selects the nodes that stay down while the others must
- * recover. A rule such as `{ minorityOf: "server" }` expands to all the sets of nodes that it allows.
+ * recover. A rule such as `{ minorityOf: "server" }` expands to all the sets of nodes that it allows. In each state,
+ * `isQuorum` and `recovering` then rule some of those sets out.
  */
 import { formatCount } from "../../base/numbers.ts";
 import { SynodError } from "../../errors.ts";
 import { type Address, parseNodeIndex, roleOf } from "../../modelling/define/event.ts";
 import { requireKnown } from "../../modelling/define/names.ts";
+import { type RecoveryDefinition, violation } from "../../modelling/define/property.ts";
 import type { System } from "../../modelling/define/system.ts";
-import { requireKind } from "../../modelling/values/value.ts";
+import { describeKind, requireKind } from "../../modelling/values/value.ts";
 import { listAddresses } from "../walk/interned-event.ts";
+import { validateGoalResult } from "./goal.ts";
+
+type AddressList = readonly Address[];
 
 /** Allows any nodes of a role to stay down as long as each remaining node regards the remaining ones as a quorum. */
-export type BeyondQuorum = {
+type BeyondQuorum = {
   readonly of: string;
   // biome-ignore lint/suspicious/noExplicitAny: a string names the role, so the type of its state is unknown
   readonly isQuorum: (local: any, rule: readonly Address[]) => boolean;
@@ -33,7 +38,7 @@ export type DownNodeRule = (
   readonly recovering?: ((local: any) => boolean) | undefined;
 };
 
-export const getDownRole = (rule: DownNodeRule): string => ("minorityOf" in rule ? rule.minorityOf : rule.of);
+const getDownRole = (rule: DownNodeRule): string => ("minorityOf" in rule ? rule.minorityOf : rule.of);
 
 /**
  * The limit on the sets of down nodes, since each costs a run from every state. It allows all minorities of nine nodes.
@@ -90,4 +95,97 @@ export function listDownSets(property: string, rule: DownNodeRule, system: Syste
       );
   }
   return sets;
+}
+
+/**
+ * Returns whether each node that is not `absent` regards those nodes as a quorum. A node for which even all nodes
+ * together are no quorum, such as one that has yet to join, is not consulted. If no node can be consulted, none may be
+ * absent.
+ */
+export function leavesQuorum(
+  name: string,
+  { of, isQuorum }: BeyondQuorum,
+  state: unknown,
+  absent: AddressList,
+): boolean {
+  const locals = (state as { readonly nodes: Readonly<Record<string, readonly unknown[]>> }).nodes[of]!;
+  const all = Array.from({ length: locals.length }, (_, index): Address => `${of} ${index}`);
+  const present = all.filter((node) => !absent.includes(node));
+  function isQuorumFor(index: number, nodes: AddressList): boolean {
+    const result: unknown = isQuorum(locals[index], nodes);
+    if (typeof result === "boolean") return result;
+    throw new SynodError("badReturn", `\`isQuorum\` of ${name} returns ${describeKind(result)}, not true or false`);
+  }
+  const voters = [...all.keys()].filter((index) => !absent.includes(all[index]!) && isQuorumFor(index, all));
+  return voters.length === 0 ? absent.length === 0 : voters.every((index) => isQuorumFor(index, present));
+}
+
+/** Extends the goal so that it also holds once a quorum needs a node that is down, for example as a new member. */
+export function exemptQuorumLoss<State>(
+  name: string,
+  nodes: BeyondQuorum,
+  recovery: RecoveryDefinition<State>,
+): RecoveryDefinition<State> {
+  const isExempt = (state: State, down: AddressList) => down.length > 0 && !leavesQuorum(name, nodes, state, down);
+  return { ...recovery, goal: (state, down) => recovery.goal(state, down) || isExempt(state, down) };
+}
+
+/** Returns the recovering nodes that are not `down`. The state must be that of an actor system with the rule's role. */
+export function listRecoveringNodes(
+  property: string,
+  downRule: DownNodeRule,
+  state: unknown,
+  down: AddressList = [],
+): AddressList {
+  const { recovering } = downRule;
+  if (recovering === undefined) return [];
+  const role = getDownRole(downRule);
+  const { nodes } = state as { readonly nodes: Readonly<Record<string, readonly unknown[]>> };
+  const members = nodes[role]!;
+  return [...members.keys()].flatMap((index): AddressList => {
+    const result: unknown = !down.includes(`${role} ${index}`) && recovering(members[index]);
+    if (typeof result === "boolean") return result ? [`${role} ${index}`] : [];
+    throw new SynodError(
+      "badReturn",
+      `\`recovering\` of ${property} returns ${describeKind(result)}, not true or false`,
+    );
+  });
+}
+
+/**
+ * Returns the sets of down nodes that stay within the limit even together with the recovering nodes. The limit is the
+ * size of the last set. If no set is left, the state is exempt. A single node must recover even if the limit is 0, or
+ * else its recovery would never be checked.
+ */
+export function filterDownSets(recovering: AddressList, sets: readonly AddressList[]): readonly AddressList[] {
+  if (recovering.length === 0) return sets;
+  const maxDown = sets.at(-1)!.length;
+  if (maxDown === 0 && recovering.length === 1) return sets;
+  return sets.filter((down) => new Set([...down, ...recovering]).size <= maxDown);
+}
+
+/** Adds to the goal that the nodes finish recovering. Otherwise a node that never does would exempt every outage. */
+export function addRecoveryToGoal<State>(
+  name: string,
+  downRule: DownNodeRule,
+  recovery: RecoveryDefinition<State>,
+): RecoveryDefinition<State> {
+  // If nodes are down, a recovering node may be unable to finish, so the goal treats it as down too.
+  const listExempt = (state: State, down: AddressList) =>
+    down.length === 0 ? down : [...down, ...listRecoveringNodes(name, downRule, state, down)];
+  const isMet = (state: State, down: AddressList) =>
+    validateGoalResult(name, recovery.goal(state, listExempt(state, down)));
+  // If no node is down, the recovering nodes must finish.
+  const listAwaited = (state: State, down: AddressList) =>
+    down.length === 0 ? listRecoveringNodes(name, downRule, state) : [];
+  return {
+    ...recovery,
+    goal: (state, down) => isMet(state, down) && listAwaited(state, down).length === 0,
+    missing(state, down) {
+      const [node] = isMet(state, down) ? listAwaited(state, down) : [];
+      return node === undefined
+        ? recovery.missing(state, listExempt(state, down))
+        : violation(`${node} is still recovering`);
+    },
+  };
 }

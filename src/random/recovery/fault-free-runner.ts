@@ -36,6 +36,18 @@ export interface RunnerSetup<State> {
   readonly zone?: number | undefined;
 }
 
+export interface RecoveryOutcome {
+  /** `through a down node` means that the goal was true only thanks to the initial state of a node that is down. */
+  readonly result: "reached" | "through a down node" | "missed" | "undecided";
+  /** The bound or limit that has cut the run short, as a message for the user. */
+  readonly cutOff?: string | undefined;
+  /** The number of steps in the first run. */
+  readonly steps: number;
+  /** Only runs under load set these two. */
+  readonly hasCarriedLoad?: boolean;
+  readonly ignoresNewClient?: boolean;
+}
+
 /** The rough size in bytes of a memoised state, for each of its components. */
 const BYTES_PER_CELL = 60;
 
@@ -43,7 +55,7 @@ const BYTES_PER_CELL = 60;
  * One runner serves many runs, one after another, so that they share its memoised results. `beginRun` sets the fields
  * that belong to the current run: `survivors`, `start` and `readSource`.
  */
-export class FaultFreeRunner<State, Outcome extends object = object> {
+export class FaultFreeRunner<State> {
   readonly cluster: Cluster<State>;
   /** The nodes that are up in the current run. Runs under load replace this, to switch their clients on and off. */
   survivors!: Survivors;
@@ -66,7 +78,7 @@ export class FaultFreeRunner<State, Outcome extends object = object> {
   /**
    * The memoised outcomes: by the nodes that are up, then by state, then by the values of the observers that were read.
    */
-  private readonly outcomes = new Map<Survivors, StateMap<ReadTree<number, Outcome>>>();
+  private readonly outcomes = new Map<Survivors, StateMap<ReadTree<number, RecoveryOutcome>>>();
   /** For each component, caches the cell of a value, since a search passes the same frozen values again and again. */
   private readonly cellCaches: readonly WeakMap<object, WalkCell>[];
 
@@ -176,7 +188,7 @@ export class FaultFreeRunner<State, Outcome extends object = object> {
   }
 
   /** Returns the outcome of the rest of the run, which is memoised on a run state and the observers that it reads. */
-  getOrComputeOutcome(runState: RunState, run: () => Outcome): Outcome {
+  getOrComputeOutcome(runState: RunState, run: () => RecoveryOutcome): RecoveryOutcome {
     const { tables } = this.cluster;
     const tree = getOrCompute(this.outcomes, this.survivors, () => new StateMap()).getOrCreate(runState.cells, () => {
       tables.bytes += BYTES_PER_CELL * runState.cells.length;
@@ -200,18 +212,12 @@ export class FaultFreeRunner<State, Outcome extends object = object> {
  * checked system has its own runner and memoised results, so the work of a search does not depend on how far the random
  * runs beside it have come.
  */
-export function createRunLauncher<State, Outcome extends object>(
-  createSetup: (source: System<unknown>) => RunnerSetup<State>,
-) {
-  const runners = new WeakMap<System<unknown>, FaultFreeRunner<State, Outcome>>();
-  return <Result>(
-    from: State,
-    stopped: readonly Address[],
-    run: (runner: FaultFreeRunner<State, Outcome>) => Result,
-  ) => {
+export function createRunLauncher<State>(createSetup: (source: System<unknown>) => RunnerSetup<State>) {
+  const runners = new WeakMap<System<unknown>, FaultFreeRunner<State>>();
+  return <Result>(from: State, stopped: readonly Address[], run: (runner: FaultFreeRunner<State>) => Result) => {
     const { system, read } = getStateOrigin(from);
     if (runners.get(system)?.cluster.isFull) runners.delete(system);
-    const runner = getOrCompute(runners, system, () => new FaultFreeRunner<State, Outcome>(createSetup(system)));
+    const runner = getOrCompute(runners, system, () => new FaultFreeRunner<State>(createSetup(system)));
     const workBefore = runner.cluster.work;
     // If nodes are hosted objects, a state holds only their views. This lets the run's system find the objects.
     takeStatesFrom(runner.cluster.system, system);

@@ -33,14 +33,22 @@ import type { Always, RecoveryAssumptions, RecoveryDefinition } from "../../mode
 import { type Component, findZoneComponent, type System } from "../../modelling/define/system.ts";
 import { isKind, requireKind } from "../../modelling/values/value.ts";
 import { toValues } from "../walk/step.ts";
-import { RecoveryAttempt, type RecoveryDeadlines, type RecoveryOutcome } from "./attempt.ts";
+import { RecoveryAttempt, type RecoveryDeadlines } from "./attempt.ts";
 import { Cluster, MAX_BYTES } from "./cluster.ts";
-import { type DownNodeRule, describeDownRule, listDownSets, validateDownRule } from "./down-nodes.ts";
+import {
+  addRecoveryToGoal,
+  type DownNodeRule,
+  describeDownRule,
+  exemptQuorumLoss,
+  filterDownSets,
+  leavesQuorum,
+  listDownSets,
+  listRecoveringNodes,
+  validateDownRule,
+} from "./down-nodes.ts";
 import { type ComponentStart, createRunLauncher, type FaultFreeRunner, type RunnerSetup } from "./fault-free-runner.ts";
 import { createRecoveryGoal, validateGoalResult } from "./goal.ts";
 import { type ClientLoad, createLoadAdditions } from "./load.ts";
-import { exemptQuorumLoss, leavesQuorum } from "./quorum.ts";
-import { addRecoveryToGoal, filterDownSets, listRecoveringNodes } from "./recovering.ts";
 import { listEventsUpTo, listStepsUpTo } from "./run-state.ts";
 import { explainMiss, type MissedRun } from "./stuck.ts";
 import { DEFAULT_WITHIN } from "./synchronous-run.ts";
@@ -243,7 +251,7 @@ function createRecoveryCheck<State>(
 ): (state: State) => Finding {
   const { name, load, within, downRule } = settings;
   const { setsIn } = createOutlook(settings, recovery);
-  const launchRun = createRunLauncher<State, RecoveryOutcome>((source) => createRunnerSetup(settings, source));
+  const launchRun = createRunLauncher<State>((source) => createRunnerSetup(settings, source));
 
   function findMiss(down: readonly Address[], state: State): RecoveryMiss | undefined {
     if (load !== undefined) {
@@ -301,7 +309,7 @@ function createRecoveryCheck<State>(
 
 /** Makes the fault-free run with one set of nodes down, and returns the miss with its evidence, if there is one. */
 function attemptRecovery<State>(
-  runner: FaultFreeRunner<State, RecoveryOutcome>,
+  runner: FaultFreeRunner<State>,
   settings: RecoverySettings,
   recovery: RecoveryDefinition<State>,
   down: readonly Address[],

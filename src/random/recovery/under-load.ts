@@ -10,20 +10,14 @@ import type { Evidence, EvidenceSection } from "../../modelling/define/evidence.
 import { getCurrentTally } from "../../modelling/define/fault-free-tally.ts";
 import { describeFinalNodes, outlineFinalNodes } from "../../modelling/trace/final-nodes.ts";
 import { toValues } from "../walk/step.ts";
-import type { RecoveryOutcome } from "./attempt.ts";
 import { MAX_BURST_STEPS } from "./bursts.ts";
 import type { Cluster } from "./cluster.ts";
-import type { FaultFreeRunner } from "./fault-free-runner.ts";
+import type { FaultFreeRunner, RecoveryOutcome } from "./fault-free-runner.ts";
 import { LoadClients } from "./load.ts";
 import { LoadedAttempt, type LoadedMiss, type LoadedTask } from "./loaded-attempt.ts";
 import { type EnabledMove, listEventsUpTo, listStatesBetween, listStepsUpTo, type RunState } from "./run-state.ts";
 import { collectLiveStates, describeSteps } from "./stuck.ts";
 import { SynchronousRun } from "./synchronous-run.ts";
-
-export interface LoadedOutcome extends RecoveryOutcome {
-  readonly hasCarriedLoad?: boolean;
-  readonly ignoresNewClient?: boolean;
-}
 
 /**
  * The report shows the steps of this many last message delays for starvation, and otherwise of this many last periods.
@@ -37,7 +31,7 @@ const clientsByCluster = new WeakMap<Cluster, LoadClients>();
  * violation.
  */
 export function findMissUnderLoad<State>(
-  runner: FaultFreeRunner<State, LoadedOutcome>,
+  runner: FaultFreeRunner<State>,
   baseTask: Omit<LoadedTask<State>, "clients">,
 ): { readonly evidence: Evidence; readonly cutOff: string | undefined } | undefined {
   const { cluster } = runner;
@@ -51,7 +45,7 @@ export function findMissUnderLoad<State>(
   const settling = new SynchronousRun(runner, runner.start);
   settling.settle(10 * MAX_BURST_STEPS);
   const { runState: settled } = settling;
-  const outcome: LoadedOutcome =
+  const outcome: RecoveryOutcome =
     settling.cutOff === undefined
       ? runner.getOrComputeOutcome(settled, () => computeLoadedOutcome(runner, task, settled))
       : { result: "undecided", cutOff: settling.cutOff, steps: 0 };

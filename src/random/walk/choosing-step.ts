@@ -56,7 +56,7 @@ export function computeStep(
     audit?.(filter, effects);
     return source.selectStep(effects);
   }
-  auditSample(source, filter, effects);
+  auditChoice(source, filter, effects);
   tables.choosingMoves.add(move);
   tables.bytes += CHOOSING_STEP_BYTES;
   // A system that wraps the model may have filtered out the one outcome that was computed. Then try all of them.
@@ -133,19 +133,20 @@ function computeOutcomes(source: WalkStepSource, selection?: OutcomeSelection): 
   const { tables, group, move, values } = source;
   const filter = attachSelection(createMoveFilter(move, tables.moves), selection);
   const effects = tables.expand(group, values, filter);
-  auditSample(source, filter, effects);
+  auditChoice(source, filter, effects);
   const step = source.selectStep(effects);
   return step === null ? NOTHING : listOutcomes(step);
 }
 
-/** Computes the effects again if they fall within the audit's sample, and throws if they differ. */
-function auditSample(
-  { tables, group, move, cells, values }: WalkStepSource,
+/** Computes the effects again if they fall within the audit's sample of a `kind`, and throws if they differ. */
+export function auditSample(
+  { tables, group, cells, values }: Omit<WalkStepSource, "move" | "selectStep">,
+  kind: string,
   filter: EventFilter,
   effects: readonly Effect[],
 ) {
   const { audit, system } = tables;
-  if (!audit?.shouldSample(`choice in ${move.eventType} ${effects[0]?.updates.length}`)) return;
+  if (!audit?.shouldSample(kind)) return;
   const audited = audit.expand(group, values, filter);
   if (!areSameEffects(audited, effects))
     throw createAuditMismatchError(findImpureFunction(system, group, values, [effects, audited]));
@@ -153,3 +154,6 @@ function auditSample(
   for (const { updates } of audited)
     for (const [component, { apply }] of updates) runWithFullAudits(() => apply(cells[component]!.value));
 }
+
+const auditChoice = (source: WalkStepSource, filter: EventFilter, effects: readonly Effect[]) =>
+  auditSample(source, `choice in ${source.move.eventType} ${effects[0]?.updates.length}`, filter, effects);

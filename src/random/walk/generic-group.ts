@@ -6,14 +6,10 @@
  * A *move* is an interned event, and `cells` is a state, with one value for each component.
  */
 
-import { findImpureFunction } from "../../modelling/actors/impure-function.ts";
 import { type Event, findCall, stripOutcome } from "../../modelling/define/event.ts";
-import { areSameEffects } from "../../modelling/define/same-effects.ts";
 import type { Effect, EventFilter } from "../../modelling/define/system.ts";
-import { createAuditMismatchError } from "../../modelling/values/purity/diagnosis.ts";
-import { runWithFullAudits } from "../../modelling/values/purity/sampling.ts";
 import type { Value } from "../../modelling/values/value.ts";
-import { computeStep } from "./choosing-step.ts";
+import { auditSample, computeStep } from "./choosing-step.ts";
 import { countBefore, type InternedEvent } from "./interned-event.ts";
 import { ReadTree, type ReadTreeSource } from "./read-tree.ts";
 import { NOTHING, type WalkCells, type WalkStep } from "./step.ts";
@@ -116,16 +112,9 @@ export class GenericGroupSteps implements GroupSteps, ReadTreeSource<number> {
     return this.reads.map((component) => this.cells[component]!.value);
   }
 
-  /** Computes the effects again if they fall within the audit's sample, and throws if they differ. */
   private audit(filter: EventFilter, effects: readonly Effect[]): void {
-    const { group } = this;
-    const { audit, system } = this.tables;
-    if (!audit?.shouldSample(`${group} ${effects[0]?.action} ${effects.length}`)) return;
-    const audited = audit.expand(group, this.readValues(), filter);
-    if (!areSameEffects(audited, effects))
-      throw createAuditMismatchError(findImpureFunction(system, group, this.readValues(), [effects, audited]));
-    // An update, such as an observer's, runs only when its step is applied. Apply each one here, to audit it too.
-    for (const { updates } of audited)
-      for (const [component, { apply }] of updates) runWithFullAudits(() => apply(this.cells[component]!.value));
+    const { tables, group, cells } = this;
+    const kind = `${group} ${effects[0]?.action} ${effects.length}`;
+    auditSample({ tables, group, cells, values: this.readValues() }, kind, filter, effects);
   }
 }

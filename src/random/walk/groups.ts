@@ -38,21 +38,16 @@ export function createGroupSteps(tables: WalkTables): readonly GroupSteps[] {
   return all;
 }
 
-/** The deliveries from one node's mailbox. */
-class DeliverySteps implements GroupSteps {
-  private readonly inbox: number;
-  private readonly layers: LayerReads;
+/** The steps in which a node runs a reducer. The group reads the node's state first. */
+abstract class ReducerSteps {
+  protected readonly tables: WalkTables;
+  protected readonly layers: LayerReads;
   private readonly reactions: ReactionCache;
 
   constructor(tables: WalkTables, group: number) {
+    this.tables = tables;
     this.layers = new LayerReads(tables, group);
-    // The group reads the node's state, and then its inbox.
-    this.inbox = this.layers.baseComponents[1]!;
     this.reactions = new ReactionCache(tables, group, this.layers);
-  }
-
-  listMoves(cells: WalkCells): readonly InternedEvent[] {
-    return this.layers.isPaused(cells) ? NOTHING : (cells[this.inbox] as WalkMailbox).deliverable;
   }
 
   getStep(cells: WalkCells, moves: readonly InternedEvent[], index: number): WalkStep | null {
@@ -64,13 +59,21 @@ class DeliverySteps implements GroupSteps {
   }
 }
 
+/** The deliveries from one node's mailbox. */
+class DeliverySteps extends ReducerSteps {
+  private readonly inbox = this.layers.baseComponents[1]!;
+
+  listMoves(cells: WalkCells): readonly InternedEvent[] {
+    return this.layers.isPaused(cells) ? NOTHING : (cells[this.inbox] as WalkMailbox).deliverable;
+  }
+}
+
 /**
  * A node's timers, actions or crashes. They are pending for as long as their budget lasts. In a system with time, a
  * timer is pending only if the zone (the possible remaining times of all clocks) lets it run out next.
  */
-class SpontaneousSteps implements GroupSteps {
-  private readonly tables: WalkTables;
-  private readonly budget: number | undefined;
+class SpontaneousSteps extends ReducerSteps {
+  private readonly budget = this.layers.baseComponents[1];
   private readonly moves: readonly InternedEvent[];
   /** For each of the `moves`, its clock if it is a timer with a duration. */
   private readonly clocks: readonly (ClockName | undefined)[];
@@ -79,18 +82,12 @@ class SpontaneousSteps implements GroupSteps {
    * fairness sees a new timer after each restart (`Zone.turned`).
    */
   private readonly turned: InternedEvent[] = [];
-  private readonly layers: LayerReads;
-  private readonly reactions: ReactionCache;
 
   constructor(tables: WalkTables, group: number) {
+    super(tables, group);
     const events = tables.wiring!.ofNodes[group]!.events!;
-    this.tables = tables;
-    this.layers = new LayerReads(tables, group);
-    // The group reads the node's state, and then its budget if it has one.
-    this.budget = this.layers.baseComponents[1];
     this.moves = events.map(({ event }) => tables.moves.intern(event));
     this.clocks = events.map(({ clock }) => clock);
-    this.reactions = new ReactionCache(tables, group, this.layers);
   }
 
   listMoves(cells: WalkCells): readonly InternedEvent[] {
@@ -114,14 +111,6 @@ class SpontaneousSteps implements GroupSteps {
   private getTurnedMove(at: number): InternedEvent {
     this.turned[at] ??= this.tables.moves.intern(Object.freeze({ ...this.moves[at]!.event, turn: 1 }));
     return this.turned[at];
-  }
-
-  getStep(cells: WalkCells, moves: readonly InternedEvent[], index: number): WalkStep | null {
-    return this.reactions.getStep(moves[index]!, cells);
-  }
-
-  findCachedStep(cells: WalkCells, move: InternedEvent): WalkStep | null | undefined {
-    return this.reactions.findCachedStep(move, cells);
   }
 }
 

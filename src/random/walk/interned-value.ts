@@ -86,11 +86,6 @@ export class InternedValue {
     return this.cachedValue;
   }
 
-  /** Returns whether `value` is the very object or primitive that this stands for. It never builds the value. */
-  is(value: Value): boolean {
-    return value !== undefined && value === this.cachedValue;
-  }
-
   /** Returns a field of an object, or undefined if it has no such field. */
   field(name: string): InternedValue | undefined {
     const place = this.shape?.placeByName.get(name);
@@ -102,11 +97,7 @@ export class InternedValue {
 function assembleValue({ kind, keys, parts, shape }: InternedValue): object {
   if (kind === ARRAY) return parts.map(({ value }) => value);
   if (kind === SET) return new Set(keys.map(({ value }) => value));
-  if (kind === MAP) {
-    const entries = new Map();
-    for (let at = 0; at < keys.length; at++) entries.set(keys[at]!.value, parts[at]!.value);
-    return entries;
-  }
+  if (kind === MAP) return new Map(keys.map(({ value }, at) => [value, parts[at]!.value]));
   const { names, places, placeByName } = shape!;
   // Assigning to `__proto__` would change the prototype instead of adding a field.
   if (placeByName.has("__proto__"))

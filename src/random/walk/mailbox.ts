@@ -78,18 +78,11 @@ export class WalkMailbox {
   }
 
   insertAt(place: number, arrival: InternedEvent): WalkMailbox {
-    const { arrivals } = this;
-    const longer = new Array<InternedEvent>(arrivals.length + 1);
-    for (let at = 0; at < arrivals.length; at++) longer[at < place ? at : at + 1] = arrivals[at]!;
-    longer[place] = arrival;
-    return new WalkMailbox(this.network, longer);
+    return new WalkMailbox(this.network, this.arrivals.toSpliced(place, 0, arrival));
   }
 
   removeAt(place: number): WalkMailbox {
-    const { arrivals } = this;
-    const shorter = new Array<InternedEvent>(arrivals.length - 1);
-    for (let at = 0; at < shorter.length; at++) shorter[at] = arrivals[at < place ? at : at + 1]!;
-    return new WalkMailbox(this.network, shorter);
+    return new WalkMailbox(this.network, this.arrivals.toSpliced(place, 1));
   }
 
   /** Returns the mailbox without the messages of some senders, or only without the oldest `count` of them. */

@@ -120,31 +120,25 @@ export class SpendChange implements CellChange {
   }
 }
 
-/** Adds a message to a mailbox. */
-export class SendChange implements CellChange {
+abstract class MessageChange {
   readonly component: number;
-  private readonly arrival: InternedEvent;
+  protected readonly arrival: InternedEvent;
 
   constructor(component: number, arrival: InternedEvent) {
     this.component = component;
     this.arrival = arrival;
   }
+}
 
+/** Adds a message to a mailbox. */
+export class SendChange extends MessageChange {
   applyTo(mailbox: WalkCell): WalkCell {
     return (mailbox as WalkMailbox).add(this.arrival);
   }
 }
 
 /** Removes a delivered message from a mailbox. */
-export class ReceiveChange implements CellChange {
-  readonly component: number;
-  private readonly arrival: InternedEvent;
-
-  constructor(component: number, arrival: InternedEvent) {
-    this.component = component;
-    this.arrival = arrival;
-  }
-
+export class ReceiveChange extends MessageChange {
   applyTo(mailbox: WalkCell): WalkCell {
     return (mailbox as WalkMailbox).consume(this.arrival);
   }

@@ -206,12 +206,6 @@ export class ValueInterner {
       // A copy of the old Map has its entries in the same order, so try the old entry at this index first.
       const at = keys.length;
       const oldKey = at < oldKeys.length ? oldKeys[at] : undefined;
-      // An untouched entry needs no look-up. It also sorts last, provided that it follows the same key as before.
-      if (oldKey?.is(name) && old!.parts[at]!.is(item) && (at === 0 || keys[at - 1] === oldKeys[at - 1])) {
-        keys.push(oldKey);
-        parts.push(old!.parts[at]!);
-        return;
-      }
       const key = this.intern(name, oldKey, depth);
       const part = this.intern(item, key === oldKey ? old!.parts[at] : undefined, depth);
       const place = this.insertKey(keys, key);

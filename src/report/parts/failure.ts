@@ -311,7 +311,7 @@ export function renderGoneFailures(
     const isLost = each.outcome === "lost";
     const sentence = isLost
       ? `? ${file} can no longer be replayed to the end: ${toPrintable(each.reason)}`
-      : `✓ ${file} no longer violates ${toPrintable(each.property)}${near ? "" : ": fixed"}`;
+      : `✓ ${file} no longer violates ${toPrintable(each.property)}`;
     const heading = wrapText(sentence, width).map(isLost ? style.yellow : style.green);
     if (near === undefined) return heading;
     const runs = `${describeMatch(near)}; no failure in ${pluralise(near.runs, "random run")} near it, which is no proof`;

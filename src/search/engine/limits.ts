@@ -60,7 +60,9 @@ export interface SearchStatistics {
  * Fills in defaults for any missing limits. There is always a memory limit, which defaults to three quarters of the
  * available memory.
  */
-export function resolveLimits(given: { readonly [Name in keyof ResolvedLimits]?: number | undefined } = {}): ResolvedLimits {
+export function resolveLimits(
+  given: { readonly [Name in keyof ResolvedLimits]?: number | undefined } = {},
+): ResolvedLimits {
   return {
     maxStates: given.maxStates ?? MAX_STATES,
     maxDepth: given.maxDepth ?? Number.POSITIVE_INFINITY,

@@ -25,15 +25,31 @@ import { hasIdleSteps, isBookkeeping } from "../../modelling/trace/terminal-stat
 import { CostModel } from "./costs.ts";
 import { PropertyEvaluator } from "./evaluation/evaluator.ts";
 import { UNKNOWN_PARTS } from "./evaluation/read-sets.ts";
-import { LimitGuard, type LimitKind, LimitReached, type SearchStatistics } from "./limits.ts";
-import { chooseNextLayout } from "./next-layout.ts";
+import { MAX_WIDTH, type RowLayout } from "./layout.ts";
+import { LimitGuard, type LimitKind, LimitReached, type ResolvedLimits, type SearchStatistics } from "./limits.ts";
 import type { Reduction } from "./reduce/reduction.ts";
-import type { SearchOptions } from "./search-options.ts";
 import { StateSpace, TOO_NARROW } from "./state-space.ts";
 import { TerminalStateCheck } from "./terminal-states.ts";
 import { UntimedStates } from "./untimed.ts";
 import { NO_PARENT, SuccessorBatch, VisitedSet } from "./visited.ts";
 import type { ZoneDomain } from "./zones.ts";
+
+/** `batch` exists for tests, and affects only the running time, never the result. */
+export interface SearchOptions<State = unknown> {
+  readonly limits: ResolvedLimits;
+  /** The state-space reduction to use. */
+  readonly reduction?: Reduction<State> | undefined;
+  /** Keep searching until all of these properties are violated. By default, the first violation stops the search. */
+  readonly until?: readonly string[] | undefined;
+  /** Whether this is one stage of a staged search (check/stages.ts), which covers only part of the state space. */
+  readonly isPart?: boolean;
+  /** Whether another search follows, whose final audit is the one that counts. */
+  readonly isPreliminary?: boolean;
+  /** Whether the caller needs the whole state graph of a timed system, so that no state is skipped (untimed.ts). */
+  readonly keepsAllZones?: boolean;
+  /** The number of successors that are inserted into the visited set at a time. */
+  readonly batch?: number;
+}
 
 /** The number of successors per batch. */
 const BATCH_SIZE = 512;
@@ -475,4 +491,25 @@ export class ExplicitSearch<State> {
     this.builtSuccessors += size;
     this.terminal += terminal;
   }
+}
+
+/** Beyond this many states, repacking is expensive, so a new layout leaves room for one extra id per component. */
+const MANY_ROWS = 1 << 16;
+/** A component with this many ids is expected to gain more. A roomy layout lets their number grow by `HEADROOM`. */
+const MANY_IDS = 64;
+const HEADROOM = 4;
+
+/**
+ * Returns a layout with room for all ids. Every change of layout converts all stored rows, and `repackedRows` counts
+ * those so far. Spare bits make changes rarer, but may make every row longer.
+ */
+function chooseNextLayout<State>(space: StateSpace<State>, visited: VisitedSet, repackedRows: number): RowLayout {
+  if (visited.size < MANY_ROWS) return space.createFittingLayout();
+  const tight = space.createFittingLayout((size) => size + 1);
+  // Longer rows are worth their memory only once repacking has cost as much as converting the whole set.
+  if (repackedRows < visited.size) return tight;
+  const roomy = space.createFittingLayout((size) =>
+    size < MANY_IDS ? size + 1 : Math.min(HEADROOM * size, 2 ** MAX_WIDTH),
+  );
+  return visited.size <= visited.computeCapacity(roomy.words) ? roomy : tight;
 }

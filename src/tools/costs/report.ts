@@ -13,8 +13,8 @@ import {
   wrapText,
 } from "../../report/parts/layout.ts";
 import { escapeMarkdown, formatMarkdownTable } from "../../report/parts/markup.ts";
-import { type PlotPanel, type PlotPoint, renderPlotSvg } from "./plot.ts";
 import type { Cost, CostRow, CostSheet, WitnessCost } from "./costs.ts";
+import { type PlotPanel, type PlotPoint, renderPlotSvg } from "./plot.ts";
 
 /** Returns the Markdown page and its plots, keyed by file name relative to the page. */
 export function renderCostPage(sheets: readonly CostSheet[]) {

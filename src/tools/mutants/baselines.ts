@@ -11,8 +11,8 @@
  * time, decides this, and never the time itself.
  */
 
+import { WorkAllowance } from "../../base/allowance.ts";
 import { pluralise, sum } from "../../base/numbers.ts";
-import { SearchAllowance } from "../../check/allowance.ts";
 import { checkWithin } from "../../check/check.ts";
 import { SynodError } from "../../errors.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
@@ -81,9 +81,7 @@ export async function runBaselines(
   for (const [done, each] of declared.entries()) await each.prepare(() => onProgress(done));
   // The check is abridged if this allowance gets spent. That is possible only if there are runs to rely on.
   const totalAllowance =
-    optional !== undefined && declared.length > 0
-      ? new SearchAllowance(ABRIDGE_WORK.ofCheck)
-      : SearchAllowance.unlimited();
+    optional !== undefined && declared.length > 0 ? new WorkAllowance(ABRIDGE_WORK.ofCheck) : new WorkAllowance();
   // If something is skipped already, here or by another thread, the whole allowance is spent at once.
   const isAlreadyAbridged = skipped !== undefined || slow.length > 0;
   totalAllowance.spend(isAlreadyAbridged ? ABRIDGE_WORK.ofCheck : sum(declared.map(({ work }) => work)));
@@ -101,7 +99,7 @@ export async function runBaselines(
     // enough work to show whether it is a small one, which an abridged check keeps.
     const mayBeSkipped = Number.isFinite(totalAllowance.remaining) && includesTarget(optional, target);
     const granted = Math.max(totalAllowance.remaining, ABRIDGE_WORK.ofSearch);
-    const allowance = mayBeSkipped ? new SearchAllowance(granted) : undefined;
+    const allowance = mayBeSkipped ? new WorkAllowance(granted) : undefined;
     const reportProgress = () => onProgress(routine.declared.length + done);
     const baseline = await runBaseline(original, target, allowance ?? size, limits, reportProgress);
     const work = allowance === undefined ? 0 : granted - allowance.remaining;
@@ -160,12 +158,12 @@ function listTooSlowTargets(all: readonly DeclaredRuns[], optional: RoutineCheck
 async function runBaseline(
   original: OriginalProgram,
   target: MutationTarget,
-  size: BaselineSizeLimit | SearchAllowance,
+  size: BaselineSizeLimit | WorkAllowance,
   limits: CommandLimits,
   onProgress: () => void,
 ): Promise<BaselineSearch | OversizedConfiguration> {
   const name = formatTargetName(target);
-  const allowance = size instanceof SearchAllowance ? size : undefined;
+  const allowance = size instanceof WorkAllowance ? size : undefined;
   const run = (model: Checkable, recording: CallRecording) => {
     const { maxMemory } = limits;
     const stop = new AbortController();
@@ -188,11 +186,11 @@ async function runBaseline(
 }
 
 function exceeds(
-  size: BaselineSizeLimit | SearchAllowance,
+  size: BaselineSizeLimit | WorkAllowance,
   { distinct, generated }: Pick<SearchProgress, "distinct" | "generated">,
   { expansions }: CallRecording,
 ): boolean {
-  if (size instanceof SearchAllowance) return size.isSpent;
+  if (size instanceof WorkAllowance) return size.isSpent;
   // The limit on states does not apply to decision diagrams, whose cost does not depend on that number. They are
   // recognised by `generated`, which they leave as NaN.
   return expansions > size.expansions || (distinct > size.states && !Number.isNaN(generated));

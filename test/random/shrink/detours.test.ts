@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { type Run, schedules, transitionSystem } from "synod";
 import { expect, test } from "vitest";
-import { WorkAllowance } from "../../../src/random/shrink/allowance.ts";
+import { WorkAllowance } from "../../../src/base/allowance.ts";
 import { shrinkRun } from "../../../src/random/shrink/shrink.ts";
 import { seeds } from "../../support/seeds.ts";
 import { blinking, runOf } from "./blinking.ts";

@@ -1,7 +1,7 @@
 // A run that ends in an exception shrinks to a short run with the same exception.
 import { always, type Checkable, check, type ModelError, simulate, transitionSystem } from "synod";
 import { describe, expect, test } from "vitest";
-import { SearchAllowance } from "../../../src/check/allowance.ts";
+import { WorkAllowance } from "../../../src/base/allowance.ts";
 import { attachShortTrace } from "../../../src/check/violations.ts";
 import { attachTrace, ThrownAfter } from "../../../src/modelling/trace/exception.ts";
 import { shrinkException, shrinkExceptionSync } from "../../../src/random/shrink/exception.ts";
@@ -95,7 +95,7 @@ test("a check shrinks the exception of a random run", async () => {
   const thrown = new ThrownAfter(new Error("out of range"), { ...runOf("put ping put ping put put"), random });
   const context = {
     checkDeadline: () => undefined,
-    allowance: SearchAllowance.unlimited(),
+    allowance: new WorkAllowance(),
     getLimits: () => resolveLimits({}),
     pause: async () => {},
     signal: undefined,

@@ -10,7 +10,7 @@ import {
   violation,
 } from "synod";
 import { expect, test } from "vitest";
-import { WorkAllowance } from "../../../src/random/shrink/allowance.ts";
+import { WorkAllowance } from "../../../src/base/allowance.ts";
 import { CandidateRunner } from "../../../src/random/shrink/candidate-runner.ts";
 import { generateCandidates } from "../../../src/random/shrink/candidates.ts";
 import { sortCausally } from "../../../src/random/shrink/causal-order.ts";

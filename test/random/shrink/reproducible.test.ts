@@ -1,7 +1,7 @@
 // The result of shrinking depends neither on the speed of the machine nor on the faults that a run happens to have.
 import { actorSystem, always, defineNode, fifo, shrink, violation } from "synod";
 import { expect, test } from "vitest";
-import { WorkAllowance } from "../../../src/random/shrink/allowance.ts";
+import { WorkAllowance } from "../../../src/base/allowance.ts";
 import { shrinkRun } from "../../../src/random/shrink/shrink.ts";
 import { tickingClock } from "../../support/clock.ts";
 import { modelOf } from "../../support/model-of.ts";

@@ -1,5 +1,5 @@
 /**
- * Aggregates the coverage of random runs: distinct states, the discovery rate, local states, and step types per phase.
+ * Aggregates the coverage of random runs: distinct states, the discovery rate, and step types per phase.
  * Each thread records its own rounds (coverage-recorder.ts). Coverage never affects the verdict.
  */
 import { FingerprintSet } from "./fingerprint-set.ts";
@@ -15,19 +15,7 @@ export interface PhaseStepCount {
 export interface RoundCoverage {
   /** The fingerprints of the states of each run. */
   readonly runs: readonly Float64Array[];
-  /** Fingerprints of local states. Those that this thread has reported in earlier rounds may be left out. */
-  readonly localStates: readonly number[];
   readonly exercised: readonly PhaseStepCount[];
-}
-
-/** The number of runs between points on the discovery curve. It is doubled until the curve has few enough points. */
-const STRIDE = 64;
-const MAX_POINTS = 256;
-
-/** A point on the discovery curve: the number of distinct states seen after a number of runs. */
-export interface CurvePoint {
-  readonly runs: number;
-  readonly states: number;
 }
 
 /** How much of the state space the random runs covered. */
@@ -36,31 +24,27 @@ export interface CoverageResult {
   readonly states: number;
   /** Whether counting stopped at its limit, so that `states` is a lower bound. */
   readonly statesAreMore: boolean;
-  /** The number of distinct local states of all nodes or, in a plain system, of component values, up to 2^20. */
-  readonly localStates: number;
+  /** The rate at which new states appeared in the last quarter of the runs. */
   readonly newPerThousandRuns: number;
-  /** The discovery curve. */
-  readonly curve: readonly CurvePoint[];
   readonly exercised: readonly PhaseStepCount[];
   /** Pairs of step type and phase that never occurred, although the role takes that step in another phase. */
   readonly missing: readonly Omit<PhaseStepCount, "times">[];
 }
 
-/** Counting stops at these numbers of distinct states and local states. */
+/** Counting stops at this number of distinct states. */
 const MAX_STATES = 1 << 22;
-const MAX_LOCAL_STATES = 1 << 20;
+/** The number of distinct states is noted each time that this many runs have ended. */
+const STRIDE = 64;
 
 /** Aggregates the coverage of rounds, which must be added in order. */
 export class CoverageTally {
   private readonly seen = new FingerprintSet(MAX_STATES);
-  private readonly localStates = new FingerprintSet(MAX_LOCAL_STATES);
-  private readonly points: CurvePoint[] = [{ runs: 0, states: 0 }];
+  private readonly statesByStride = [0];
   private runs = 0;
   /** Keyed by step type and phase. */
   private readonly exercised = new Map<string, PhaseStepCount>();
 
-  add({ runs, localStates, exercised }: RoundCoverage): void {
-    for (const state of localStates) this.localStates.add(state);
+  add({ runs, exercised }: RoundCoverage): void {
     for (const { sort, phase, times } of exercised) {
       const key = `${sort}\n${phase}`;
       this.exercised.set(key, { sort, phase, times: (this.exercised.get(key)?.times ?? 0) + times });
@@ -68,7 +52,7 @@ export class CoverageTally {
     for (const states of runs) {
       for (const state of states) this.seen.add(state);
       this.runs++;
-      if (this.runs % STRIDE === 0) this.points.push({ runs: this.runs, states: this.states });
+      if (this.runs % STRIDE === 0) this.statesByStride.push(this.states);
     }
   }
 
@@ -78,28 +62,17 @@ export class CoverageTally {
 
   get result(): CoverageResult {
     const { states, runs } = this;
-    let stride = STRIDE;
-    while (runs / stride >= MAX_POINTS) stride *= 2;
-    const points = this.points.filter((point) => point.runs % stride === 0);
-    const curve = points.at(-1)?.runs === runs ? points : [...points, { runs, states }];
+    const start = Math.floor((0.75 * runs) / STRIDE);
+    const rate = (states - this.statesByStride[start]!) / Math.max(1, runs - start * STRIDE);
     const exercised = [...this.exercised].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, each]) => each);
     return {
       states,
       statesAreMore: states >= MAX_STATES,
-      localStates: this.localStates.size,
-      newPerThousandRuns: computeDiscoveryRate(curve),
-      curve,
+      newPerThousandRuns: Math.round(1000 * rate),
       exercised,
       missing: listMissingSteps(exercised),
     };
   }
-}
-
-/** Returns the new states per 1,000 runs, over the last quarter of the runs. */
-function computeDiscoveryRate(curve: readonly CurvePoint[]): number {
-  const end = curve.at(-1)!;
-  const start = curve.findLast(({ runs }) => runs <= 0.75 * end.runs)!;
-  return end.runs === 0 ? 0 : Math.round((1000 * (end.states - start.states)) / (end.runs - start.runs));
 }
 
 function listMissingSteps(exercised: readonly PhaseStepCount[]): Omit<PhaseStepCount, "times">[] {

@@ -1,6 +1,6 @@
 /**
- * Sorts the edges of decision diagram nodes, and their labels, in ranges of typed arrays. Most ranges are short, and
- * for those a native sort is slower than insertion sort.
+ * Sorts the edges of decision diagram nodes in ranges of typed arrays. Most ranges are short, and for those a native
+ * sort is slower than insertion sort.
  */
 import { endianness } from "node:os";
 
@@ -8,20 +8,6 @@ import { endianness } from "node:os";
 const MAX_INSERTION_SORT = 24;
 /** The index of the more significant half of a 64-bit integer. */
 const HIGH_HALF = endianness() === "LE" ? 1 : 0;
-
-/** Sorts the first `count` labels. */
-export function sortLabels(labels: Int32Array, count: number): void {
-  if (count > MAX_INSERTION_SORT) {
-    labels.subarray(0, count).sort();
-    return;
-  }
-  for (let at = 1; at < count; at++) {
-    const label = labels[at]!;
-    let hole = at;
-    for (; hole > 0 && labels[hole - 1]! > label; hole--) labels[hole] = labels[hole - 1]!;
-    labels[hole] = label;
-  }
-}
 
 /** Sorts edges by their labels. An edge is a label followed by a child. */
 export class EdgeSorter {

@@ -9,7 +9,6 @@
  * Memory is reused, because V8 answers the allocation of large typed arrays with full garbage collections, which take
  * as long as the swaps.
  */
-import { sortLabels } from "./sorting.ts";
 
 /** The nodes of one level. Node `n` has the edges from `starts[n]` to `starts[n + 1]`. */
 export interface SiftingLayer {
@@ -124,7 +123,7 @@ export class LevelSwapper {
         lastPathByLabel[label] = size + 1;
       }
     }
-    sortLabels(lowerLabels, count);
+    lowerLabels.subarray(0, count).sort();
     return count;
   }
 

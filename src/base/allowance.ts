@@ -1,18 +1,27 @@
 /**
- * The budget of work that shrinking has left. Work is an estimate of time from counted operations
- * (search/engine/costs.ts), so unlike time, it is the same on every machine.
+ * The *work* that some searches, or the shrinker, have left. Work is an estimate of time from counted operations
+ * (search/engine/costs.ts). Unlike a time limit, an allowance therefore ends them at the same point on every machine.
  */
 export class WorkAllowance {
   private work: number;
   private readonly parent: WorkAllowance | undefined;
 
-  constructor(work: number, parent?: WorkAllowance) {
+  constructor(work = Number.POSITIVE_INFINITY, parent?: WorkAllowance) {
     this.work = work;
     this.parent = parent;
   }
 
   get remaining(): number {
     return Math.max(0, this.work);
+  }
+
+  get isSpent(): boolean {
+    return this.work <= 0;
+  }
+
+  /** Takes away the remaining work, which ends whatever uses this allowance. */
+  withdraw(): void {
+    this.work = 0;
   }
 
   spend(work: number): void {
