@@ -114,7 +114,7 @@ test.each([
 ] as const)("a trace that no longer tests anything fails a strict check: %s, %j", async (kind, edits, missing) => {
   const { code, stdout, stderr } = await run(saved[kind](edits), [...CHECK, "--strict"]);
   expect(oneLine(stderr)).toMatch(new RegExp(`SYN007.* no longer tests anything: .*${missing}`));
-  expect(stdout).not.toContain("fixed");
+  expect(stdout).not.toContain("no longer violates");
   expect(code).toBe(2);
 });
 
@@ -148,7 +148,7 @@ test("an exhaustive search without the fault does not call its trace fixed", asy
   const outputAfter = async (edits: Edits) =>
     (await run(saved.duplication(edits), ["check", "model.mjs/large"])).stdout;
   expect(await outputAfter({ "duplication: retries": "duplication: 0" })).toContain("can no longer be replayed");
-  expect(await outputAfter(FIX)).toContain("fixed");
+  expect(await outputAfter(FIX)).toContain("no longer violates");
 });
 
 describe.each([[CHECK], [["check", "model.mjs/large", "--max-depth", "1"]]])("--property in %j", (command) => {

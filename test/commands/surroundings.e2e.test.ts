@@ -63,7 +63,7 @@ test("--save keeps the trace of --near if it still fails", async () => {
 
 test("a complete search leaves nothing to guard", async () => {
   const { code, stdout } = await run(complete, ["check", "votes.ts", "--set", "saves=every-vote"]);
-  expect(stdout).toContain("fixed");
+  expect(stdout).toContain("no longer violates");
   expect(stdout).not.toContain("near");
   expect(code).toBe(0);
 });

@@ -132,7 +132,7 @@ describe.each([true, false])("with the defining file in the trace: %s", (isRecen
     test("is not called fixed by a check of the project", async () => {
       const { code, text } = await synod("check --strict");
       expect([code, text]).toEqual([2, expect.stringContaining("it needs the model poll in copy.ts")]);
-      expect(text).not.toContain("fixed");
+      expect(text).not.toContain("no longer violates");
     });
 
     test("still fails the project's model if that has the bug", async () => {
@@ -152,7 +152,7 @@ test("a fixed copy passes, but does not call the project's trace fixed", async (
   const synod = createProject({ "model.ts": modelText(), "copy.ts": modelText(FIXED) }, original);
   const { code, text } = await synod("check copy.ts --strict");
   expect([code, text]).toEqual([0, expect.stringContaining("it belongs to the model of that name in model.ts")]);
-  expect(text).not.toContain("fixed");
+  expect(text).not.toContain("no longer violates");
 });
 
 test.each(["poll copy.ts", "copy.ts poll"])("of two selected models, the trace's own replays it: %s", async (both) => {
