@@ -11,7 +11,7 @@ import {
   formatWarningLabel,
   type NamedWarning,
   parseWarning,
-  UNACCEPTABLE_WARNINGS,
+  WARNING_NAMES,
 } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
 import { describeKind } from "../values/value.ts";
@@ -35,7 +35,7 @@ export interface ResultWarnings {
   readonly acceptedWarnings?: readonly AcceptedWarning[] | undefined;
 }
 
-const isAcceptable = (name: string): boolean => ACCEPTABLE_WARNINGS.some((each) => each === name);
+const isAcceptable = (name: string): boolean => ACCEPTABLE_WARNINGS.includes(name);
 
 /** Throws SYN006 unless every entry names a warning that can be accepted, and gives a reason. */
 export function requireAcceptances(model: string, given: unknown): void {
@@ -49,7 +49,7 @@ export function requireAcceptances(model: string, given: unknown): void {
     );
   for (const [label, reason] of Object.entries(given)) {
     const [name = ""] = label.split(": ");
-    if (UNACCEPTABLE_WARNINGS.some((each) => each === name))
+    if (WARNING_NAMES.includes(name) && !isAcceptable(name))
       throw createError(`names ${name}, which cannot be accepted`, "Correct what the warning describes.");
     if (!isAcceptable(name)) {
       const suggestion = findNearestName(name, ACCEPTABLE_WARNINGS);
