@@ -53,3 +53,6 @@ export function* iterateWithPolling<Item>(items: Iterable<Item>): Generator<Item
     yield item;
   }
 }
+
+/** What can stop a search or random runs early. */
+export type LimitKind = "states" | "depth" | "time" | "memory" | "interrupted";

@@ -8,6 +8,7 @@
  * reported, and a property that fails deeper stays undecided.
  */
 
+import type { LimitKind } from "../base/long-work.ts";
 import { SynodError } from "../errors.ts";
 import { restoreBuild } from "../modelling/define/builds.ts";
 import { ThrownAfter } from "../modelling/trace/exception.ts";
@@ -18,7 +19,7 @@ import type { SearchFindings } from "../search/analysis/findings.ts";
 import { ModelErrorWithRun } from "../search/engine/diagrams/decisions.ts";
 import type { DiagramOptions } from "../search/engine/diagrams/options.ts";
 import { DiagramSearch } from "../search/engine/diagrams/search.ts";
-import { type LimitKind, MAX_STATES } from "../search/engine/limits.ts";
+import { MAX_STATES } from "../search/engine/limits.ts";
 import type { ReductionInput } from "../search/engine/reduce/reduction.ts";
 import { type CheckContext, type CheckMethod, SLICE_MS, TURN_WORK } from "./context.ts";
 

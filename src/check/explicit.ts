@@ -4,12 +4,12 @@
  * time. `restoreBuild` resets the variables of the model's module, in case another model was built in between.
  */
 
+import type { LimitKind } from "../base/long-work.ts";
 import { restoreBuild } from "../modelling/define/builds.ts";
 import { attachTraceToError } from "../search/analysis/counterexample.ts";
 import { collectExplicitFindings, type SearchFindings } from "../search/analysis/findings.ts";
 import { ExplicitProgressCheck } from "../search/analysis/liveness/liveness.ts";
 import { forecastSize } from "../search/engine/forecast.ts";
-import type { LimitKind } from "../search/engine/limits.ts";
 import type { ReductionInput } from "../search/engine/reduce/reduction.ts";
 import { ExplicitSearch, type SearchOptions } from "../search/engine/search.ts";
 import { type CheckContext, type CheckMethod, type SearchEstimate, SLICE_MS, TURN_WORK } from "./context.ts";

@@ -12,7 +12,6 @@ import { findMissingInSystem } from "../job/saved/renamed.ts";
 import { findRemainingViolation, replayFailure } from "../job/saved/replay.ts";
 import { addToRuns } from "../job/saved/results.ts";
 import { resolveProperty } from "../job/saved/same-named.ts";
-import { requireNoWarnings } from "../modelling/define/accepted-warnings.ts";
 import { stripConfiguration } from "../modelling/define/configuration.ts";
 import { validateFields } from "../modelling/define/fields.ts";
 import { instantiateDraw, pickParameterFields } from "../modelling/define/instances.ts";
@@ -28,6 +27,7 @@ import { countRunsMade, type SimulationResult } from "../random/simulate/results
 import { type SimulateOptions, simulateInTurns } from "../random/simulate/simulate.ts";
 import { measureMatch } from "../random/walk/trace-matcher.ts";
 import { SECOND } from "../search/engine/costs.ts";
+import { withholdPass } from "../verdict/doubts.ts";
 import { CHECK_OPTION_FIELDS, type CheckOptions, type NearOption } from "./options.ts";
 import { SEED } from "./random-runs.ts";
 
@@ -62,9 +62,7 @@ export async function checkNear(
   const trace = readNearTrace(near, ".");
   const checked = addWarnings(model, validateFields("the options argument of check", options, CHECK_OPTION_FIELDS));
   const limits = { time, maxMemory, signal, work: chooseNearWork(time) };
-  const result = await confirmFix(toNearSubject(checked, trace), trace, limits);
-  if (strict && result.asExpected) requireNoWarnings(result);
-  return result;
+  return withholdPass(await confirmFix(toNearSubject(checked, trace), trace, limits), strict);
 }
 
 /** With a time limit, the runs go on until that. */

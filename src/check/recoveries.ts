@@ -12,10 +12,10 @@ import { WorkAllowance } from "../base/allowance.ts";
 import { isCheckableOnPrefix, isRecovery, type Property } from "../modelling/define/property.ts";
 import { dedupeWarnings } from "../modelling/define/tentative-warnings.ts";
 import { hasFailure, listViolated, type SearchFindings } from "../search/analysis/findings.ts";
-import type { PropertyResult } from "../search/analysis/result.ts";
 import { reviseResult } from "../search/analysis/revise-result.ts";
 import { SECOND } from "../search/engine/costs.ts";
 import { isOutOfMemory } from "../search/engine/limits.ts";
+import type { PropertyResult } from "../verdict/result.ts";
 import type { CheckContext, SearchGoal, TurnReport } from "./context.ts";
 import { SideSearch } from "./side-search.ts";
 

@@ -21,9 +21,9 @@ import type { EventSequence } from "../modelling/trace/replay-to-violation.ts";
 import { sameValue, type Value } from "../modelling/values/value.ts";
 import { negateWitness, reproduceViolation } from "../search/analysis/counterexample.ts";
 import type { SearchFindings } from "../search/analysis/findings.ts";
-import type { Counterexample, PropertyResult } from "../search/analysis/result.ts";
 import { reviseResult } from "../search/analysis/revise-result.ts";
 import type { ReductionInput } from "../search/engine/reduce/reduction.ts";
+import type { Counterexample, PropertyResult } from "../verdict/result.ts";
 
 /** Each search stops once the properties in `until` are violated, and returns its findings. */
 export interface StageSearches<State> {

@@ -6,8 +6,8 @@
 import type { Checkable } from "../modelling/define/model.ts";
 import { treatUndecidedAsViolated } from "../modelling/define/undecided.ts";
 import type { SearchFindings } from "../search/analysis/findings.ts";
-import type { PropertyResult } from "../search/analysis/result.ts";
 import { reviseResult } from "../search/analysis/revise-result.ts";
+import type { PropertyResult } from "../verdict/result.ts";
 
 /**
  * Adds the traces to the findings. It searches again with the undecided states counted as violations, which works alike

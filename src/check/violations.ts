@@ -23,8 +23,8 @@ import type { NamedRunFailure } from "../random/simulate/executor.ts";
 import { resolveSchedule } from "../random/walk/resolve-schedule.ts";
 import { reproduceViolation } from "../search/analysis/counterexample.ts";
 import type { SearchFindings } from "../search/analysis/findings.ts";
-import type { Counterexample, PropertyResult } from "../search/analysis/result.ts";
 import { reviseResult } from "../search/analysis/revise-result.ts";
+import type { Counterexample, PropertyResult } from "../verdict/result.ts";
 import type { CheckContext } from "./context.ts";
 import type { CheckOptions } from "./options.ts";
 

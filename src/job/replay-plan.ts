@@ -31,7 +31,7 @@ import { failsUnderNewName, isSelected, renameForSelection } from "./saved/selec
 export interface ReplayRequest extends Omit<ModelSelection, "models"> {
   readonly options: JobOptions;
   /** Whether every configuration gets random runs, and none a search. */
-  readonly isSimulation?: boolean;
+  readonly hasOnlyRuns?: boolean;
   /** The files that export the models which are selected by name alone. */
   readonly listedFiles?: readonly string[];
 }
@@ -103,7 +103,7 @@ function planOwnReplay(
   { model, file }: ModelEntry,
   failure: ResolvedFailure,
   configurations: readonly JobItem[],
-  { options, isSimulation = false }: ReplayRequest,
+  { options, hasOnlyRuns = false }: ReplayRequest,
 ): JobItem | undefined {
   const { set, properties } = options;
   // The trace gets values for the parameters that are newer than it. They are in doubt if one seems to be renamed.
@@ -111,9 +111,9 @@ function planOwnReplay(
   // A replay has the parameters of its trace, so it says nothing about the different values that `--set` asks for.
   if (!agreesWith(set, model, trace)) return undefined;
   // In a check, a failure of random runs gets its own result, so that it is shown before the runs begin.
-  const replaying = configurations.filter((each) => isSimulation || !hasRuns(each));
+  const replaying = configurations.filter((each) => hasOnlyRuns || !hasRuns(each));
   const isDrawnBy = ({ findDrawnTraceBuilder }: JobItem) =>
-    isSimulation && findDrawnTraceBuilder?.(failure.trace) !== undefined;
+    hasOnlyRuns && findDrawnTraceBuilder?.(failure.trace) !== undefined;
   const isReplayedBy = (item: JobItem) => (!isInDoubt && hasParametersOf(item, trace)) || isDrawnBy(item);
   if (replaying.some(isReplayedBy)) return undefined;
 

@@ -4,8 +4,8 @@
  */
 
 import { addSeparators, formatCount, formatSeconds, pluralise, sum } from "../base/numbers.ts";
-import { isSimulation } from "../job/result/outcome.ts";
 import { countRunsMade } from "../random/simulate/results/result.ts";
+import { isLeftToMerge } from "../verdict/ledger.ts";
 import {
   compact,
   fitsIn,
@@ -22,12 +22,12 @@ import {
   type AnyOutcome,
   type CommandRun,
   getOverallVerdict,
-  getReplayedPath,
   getResultStatus,
   isCompleted,
   isInterrupted,
-  isLeftToMerge,
   listResults,
+  listSearches,
+  listSimulations,
   PAST_TENSE,
 } from "./run.ts";
 
@@ -67,7 +67,7 @@ const PROBLEM_GROUPS = [
 function classifyOutcome(outcome: AnyOutcome) {
   if (!isCompleted(outcome)) return "ended by an error";
   const status = getResultStatus(outcome.result);
-  if (status === "held" && getReplayedPath(outcome.result) !== undefined)
+  if (status === "held" && outcome.result.replayOf !== undefined)
     return outcome.result.verdict === "held" ? "replayed" : "lost";
   if (status !== "open") return status;
   if (isLeftToMerge(outcome.result)) return "left to synod merge";
@@ -179,7 +179,7 @@ function formatCounts(summary: Pick<FinalSummary, "command" | "outcomes" | "left
   const { held, partial, sampled, caught, replayed, lost } = tallyOutcomes(outcomes);
   // `expected` names the property that a planted bug must violate.
   const passes = listResults(outcomes).filter(({ asExpected, expected }) => asExpected && expected === undefined);
-  const runs = sum(passes.filter(isSimulation).map(countRunsMade));
+  const runs = sum(listSimulations(passes).map(countRunsMade));
   const formatSearches = (many: number, kind: string) =>
     many > 0 && `${formatCount(many)} ${kind} search${many === 1 ? "" : "es"}`;
   const work = compact(
@@ -209,9 +209,9 @@ function renderSkipped({ names, reason, hint = "", command }: SkippedConfigurati
 /** Formats the total number of states, and the seed if all random runs share one. */
 function formatTotals({ outcomes }: FinalSummary): string {
   const results = listResults(outcomes);
-  const counts = results.flatMap((each) => (isSimulation(each) ? [] : BigInt(each.exactDistinct ?? each.distinct)));
+  const counts = listSearches(results).map((each) => BigInt(each.exactDistinct ?? each.distinct));
   const states = counts.reduce((all, each) => all + each, 0n);
-  const seeds = new Set(results.filter(isSimulation).map(({ seed }) => seed));
+  const seeds = new Set(listSimulations(results).map(({ seed }) => seed));
   return compact(
     counts.length > 0 && `${addSeparators(String(states))} ${states === 1n ? "state" : "states"}`,
     seeds.size === 1 && `seed ${[...seeds]}`,

@@ -4,7 +4,6 @@
  * attention come first.
  */
 
-import { isSimulation } from "../job/result/outcome.ts";
 import { formatAcceptedWarnings, listLabelledWarnings } from "../modelling/define/accepted-warnings.ts";
 import type { CheckResult } from "../search/analysis/result.ts";
 import {
@@ -17,7 +16,7 @@ import { renderCheckPage } from "./page/page.ts";
 import { selectEffectiveParameters } from "./parts/effective-parameters.ts";
 import { getShownFailure } from "./parts/failure.ts";
 import { listProblems, listRunProblems } from "./problems.ts";
-import { formatScopeSuffix, summariseResult } from "./result-summary.ts";
+import { formatScopeSuffix, PROPERTY_MARKS, summariseResult } from "./result-summary.ts";
 import {
   type AnyOutcome,
   type CommandRun,
@@ -25,6 +24,7 @@ import {
   getResultStatus,
   isCompleted,
   listResults,
+  listSearches,
   type Report,
 } from "./run.ts";
 import { describeAllOmissions } from "./unchecked.ts";
@@ -61,14 +61,14 @@ function toCheckPageConfiguration(outcome: AnyOutcome): CheckPageConfiguration {
   }
   const { result } = outcome;
   // `points` has the verdict of each property and witness. Below, a `picture` is the path of a trace's page.
-  const { mark, words, failures, points } = summariseResult(result);
+  const { words, failures, points } = summariseResult(result);
   return {
     ...subject,
     // A saved failure that cannot be replayed does not fail the check, but has not held either.
-    status: mark === "?" ? "open" : getResultStatus(result),
+    status: result.verdict === "inconclusive" ? "open" : getResultStatus(result),
     words,
     extent: formatScopeSuffix(result),
-    ...(!isSimulation(result) && getSearchFigures(result)),
+    ...(result.method === "search" && getSearchFigures(result)),
     seconds: result.seconds,
     changed: Object.entries(selectEffectiveParameters(result).changed ?? {}).map(
       ([parameter, value]) => `${parameter}=${value}`,
@@ -81,7 +81,7 @@ function toCheckPageConfiguration(outcome: AnyOutcome): CheckPageConfiguration {
       const { property, evidence, steps } = counterexample;
       return { property, message: evidence.message, steps: steps.length, page: toPageUrl(picture) };
     }),
-    points: points.map(({ mark, name, remark }) => ({ mark, name, remark })),
+    points: points.map(({ status, name, remark }) => ({ mark: PROPERTY_MARKS[status], name, remark })),
   };
 }
 
@@ -103,7 +103,7 @@ function toCheckPageModel(name: string, all: readonly AnyOutcome[]): CheckPageMo
     name,
     about,
     meanings,
-    covered: combineCoverage(results.flatMap((each) => (isSimulation(each) ? [] : [each]))),
+    covered: combineCoverage(listSearches(results)),
   };
 }
 

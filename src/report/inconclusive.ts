@@ -1,6 +1,7 @@
 /**
  * Explains why a search or simulation is inconclusive, and what the user can do about it. All reporters share this
  * wording. The main reasons are:
+ * - It has a warning that could hide a violation.
  * - A limit on states, depth, time or memory has stopped it.
  * - It is vacuous: it found no violation, but never enabled an action or never reached a witness (a `sometimes`
  *   condition). A model declares an action `idle` if no run needs to enable it.
@@ -10,14 +11,15 @@
 
 import { getOrCompute } from "../base/memo.ts";
 import { formatCount, pluralise } from "../base/numbers.ts";
-import { type ConfigurationResult, isSimulation } from "../job/result/outcome.ts";
-import { hasDeferredWorkWarning } from "../modelling/define/accepted-warnings.ts";
+import type { ConfigurationResult } from "../job/result/outcome.ts";
+import { hasDeferredWorkWarning, listLabelledWarnings } from "../modelling/define/accepted-warnings.ts";
 import { NEVER_WAITED } from "../modelling/define/fault-free-tally.ts";
 import { ROUND_LENGTH } from "../random/simulate/runner.ts";
-import { type CheckResult, type CutOffRun, listSampled, type PropertyResult } from "../search/analysis/result.ts";
+import { type CheckResult, listSampled } from "../search/analysis/result.ts";
 import { ALWAYS_EMPTY } from "../search/analysis/unexercised.ts";
+import { isLeftToMerge } from "../verdict/ledger.ts";
+import type { CutOffRun, PropertyResult } from "../verdict/result.ts";
 import { compact, toPrintable } from "./parts/layout.ts";
-import { isLeftToMerge } from "./run.ts";
 import { describeCutShortSampling, WHY_SAMPLED } from "./sampled.ts";
 
 /** Says where a bound of the model has cut off the run that leaves a property undecided. */
@@ -65,16 +67,15 @@ function formatCutOffAdvice({ persistence, cutOff }: PropertyResult): string {
 /** Explains why the property `name` is undecided. The most specific reason wins. */
 function explainUndecided(result: ConfigurationResult, kind: keyof typeof UNDECIDED_REASONS, name: string): string {
   // A property may come with its own explanation.
-  const { undecided } = result.properties.find((each) => each.name === name) ?? {};
-  if (undecided !== undefined) return toPrintable(undecided);
-  const stops = isSimulation(result) ? [] : [...new Set(result.properties.flatMap((each) => each.timeStoppedAt ?? []))];
+  const property = result.properties.find((each) => each.name === name);
+  if (property?.undecided !== undefined) return toPrintable(property.undecided);
+  const stops = [...new Set(result.properties.flatMap((each) => each.timeStoppedAt ?? []))];
   if (stops.length > 0)
     return toPrintable(
       `the bound ${stops.join(" and ")} cuts off a step that has a deadline, which can stop time for all nodes; let the node give up instead, as with \`enabled\` on its timer, or accept this with time: { upTo: ${JSON.stringify(stops)} }`,
       600,
     );
-  if (!isSimulation(result) && listSampled(result).includes(name)) return WHY_SAMPLED;
-  const property = isSimulation(result) ? undefined : result.properties.find((each) => each.name === name);
+  if (listSampled(result).includes(name)) return WHY_SAMPLED;
   return property?.cutOff === undefined ? UNDECIDED_REASONS[kind] : formatCutOffAdvice(property);
 }
 
@@ -133,7 +134,7 @@ function explainDisabledActions(vacuous: VacuousInconclusive, result: Configurat
 function listVacuityReasons(vacuous: VacuousInconclusive, result: ConfigurationResult): InconclusiveReason[] {
   const { witnesses, actions } = vacuous;
   if (isLeftToMerge(result)) return [{ message: `this shard did not cover ${[...witnesses, ...actions].join(", ")}` }];
-  const missing = isSimulation(result) && result.near?.missing;
+  const missing = result.method === "runs" && result.near?.missing;
   if (missing) return [{ message: `the trace needs ${missing}, which the model lacks, so no fix is confirmed` }];
   // `witnesses` also names the properties that could not have failed.
   const explainVacuous = (name: string) => {
@@ -143,10 +144,10 @@ function listVacuityReasons(vacuous: VacuousInconclusive, result: ConfigurationR
     if (reason === NEVER_WAITED && down)
       return `${name} is vacuous: ${reason}, or too many nodes are recovering or needed`;
     if (reason !== undefined) return `${name} is vacuous: ${reason}`;
-    return isSimulation(result) ? `no run reached ${name}` : `no state satisfies ${name}`;
+    return result.method === "runs" ? `no run reached ${name}` : `no state satisfies ${name}`;
   };
   // A long timer is never enabled in runs that end before it is due.
-  const isCutShort = isSimulation(result) && result.cut > 0 && actions.length > 0;
+  const isCutShort = result.method === "runs" && result.cut > 0 && actions.length > 0;
   return [
     ...witnesses.map((name) => ({ property: name, message: explainVacuous(name) })),
     ...(isCutShort ? [{ message: "some runs were cut off, so try a higher --depth first" }] : []),
@@ -162,7 +163,7 @@ export function listInconclusiveReasons(result: ConfigurationResult): Inconclusi
       return [];
     case "limit": {
       const { limit } = inconclusive;
-      if (isSimulation(result)) return [{ message: `${LIMIT_MESSAGES[limit]}: not all runs were completed` }];
+      if (result.method === "runs") return [{ message: `${LIMIT_MESSAGES[limit]}: not all runs were completed` }];
       const sampled = listSampled(result).map((name) => ({
         property: name,
         message: describeCutShortSampling(name),
@@ -172,11 +173,13 @@ export function listInconclusiveReasons(result: ConfigurationResult): Inconclusi
       const unit = limit === "states" && result.zones !== undefined ? ", which counts zones" : "";
       return [{ message: `${LIMIT_MESSAGES[limit]}${unit}: the remaining states were not checked${beyond}` }];
     }
+    case "warning":
+      return listLabelledWarnings(result).map((warning) => ({ message: `no verdict: ${warning}` }));
     case "missed":
       // Random runs have not found the violation that a planted bug should cause.
       return [{ message: "more runs (--runs), another strategy, or another seed may find it" }];
     case "empty": {
-      const shards = isSimulation(result) ? result.shard.of : 1;
+      const shards = result.shard?.of ?? 1;
       const needed = `${formatCount(shards)} shards need --runs ${(shards - 1) * ROUND_LENGTH + 1} or more`;
       return [{ message: `this shard has no runs: they come in rounds of ${ROUND_LENGTH}, so ${needed}` }];
     }
@@ -185,7 +188,7 @@ export function listInconclusiveReasons(result: ConfigurationResult): Inconclusi
     case "unjudged":
     case "cut off":
       return inconclusive.properties.map((name) => {
-        const property = isSimulation(result) ? undefined : result.properties.find((each) => each.name === name);
+        const property = result.properties.find((each) => each.name === name);
         const reason =
           property?.cutOff === undefined
             ? explainUndecided(result, inconclusive.kind, name)
@@ -198,6 +201,8 @@ export function listInconclusiveReasons(result: ConfigurationResult): Inconclusi
 /** Joins the reasons into one sentence for the terminal. Returns an empty string for a conclusive result. */
 export function describeInconclusive(result: ConfigurationResult): string {
   const { inconclusive } = result;
+  // The terminal shows the warnings themselves apart.
+  if (inconclusive?.kind === "warning") return "no violation was found, but the cause of a warning could hide one";
   if (inconclusive !== undefined && "properties" in inconclusive) {
     const byReason = new Map<string, string[]>();
     for (const name of inconclusive.properties)

@@ -1,18 +1,17 @@
 /** The JSON reporter. It writes all results as one document; traces are stored in separate files. */
 
-import { omitDefinedAt } from "../base/site.ts";
 import { parseWarning } from "../base/warning.ts";
 import { summariseError } from "../errors.ts";
 import type { ReportedSimulation, ShrunkFailure } from "../job/result/outcome.ts";
-import { isSimulation } from "../job/result/outcome.ts";
 import type { ReplayOutcome, Unreplayed } from "../job/saved/outcome.ts";
 import type { Evidence } from "../modelling/define/evidence.ts";
 import type { PropertySkip } from "../modelling/define/unchecked.ts";
 import { decodeJson, replaceForJson, replaceWithTags } from "../modelling/trace/encoding.ts";
 import type { Shrunk } from "../random/shrink/shrink.ts";
-import { type SimulatedProperty, summariseGoalTimes } from "../random/simulate/results/result.ts";
-import type { CheckResult, Counterexample, PropertyResult } from "../search/analysis/result.ts";
-import type { LedgerEntry, RunCounts } from "../verdict/ledger.ts";
+import { summariseGoalTimes } from "../random/simulate/results/result.ts";
+import type { CheckResult } from "../search/analysis/result.ts";
+import type { LedgerEntry } from "../verdict/ledger.ts";
+import type { Counterexample, PropertyResult, RunCounts } from "../verdict/result.ts";
 import { getTentativeWarnings } from "../verdict/vacuity.ts";
 import type { ReplayedTraceView } from "./parts/failure.ts";
 import type { AnyOutcome, CommandRun, Report, Setting } from "./run.ts";
@@ -57,62 +56,68 @@ export function formatJsonDocument(contents: object): string {
   return `${JSON.stringify({ reportVersion: REPORT_VERSION, tool: TOOL, ...contents }, replaceWithTags, 2)}\n`;
 }
 
-/** The fields that only a search or only a simulation has. */
-type EngineSpecificFields = Partial<Pick<CheckResult, "stages"> & Pick<ReportedSimulation, "failures">>;
-
-/** Result fields that the document omits or represents differently. */
-const OMITTED_FIELDS = [
-  "definedAt",
-  "basis",
-  "changed",
-  "needs",
-  "covered",
-  "enabled",
-  "neverEnabled",
-  "notReducedFor",
-  "delays",
-  "rounds",
-  "seconds",
-  "rate",
-];
+/** Copies the fields that the schema documents. JSON cannot represent NaN, the value of a figure that was not measured. */
+function pickFields<From extends object>(from: From, names: readonly (keyof From)[]): object {
+  return Object.fromEntries(names.flatMap((name) => (Number.isNaN(from[name]) ? [] : [[name, from[name]]])));
+}
 
 /** Converts the outcome of one configuration to its entry in the document. */
 function toResultJson(outcome: AnyOutcome): object {
   if (!isCompleted(outcome)) return { name: outcome.name, verdict: "error", asExpected: false, error: outcome.error };
   const { result, traces } = outcome;
-  const { properties, witnesses, seconds, rate, warnings } = result;
   // The saved failures that no longer fail, or can no longer be replayed to the end.
   const gone = listGoneFailures(outcome);
-  // Filter by key without reading the values, because source locations are computed by slow getters.
-  const names = Object.keys(result).filter((name) => !OMITTED_FIELDS.includes(name)) as (keyof typeof result)[];
-  const { stages = [], failures }: EngineSpecificFields = result;
-  // A figure that an engine does not measure is NaN, which JSON cannot represent.
-  const copied = names.flatMap((name) => (Number.isNaN(result[name]) ? [] : [[name, result[name]]]));
   return {
-    ...Object.fromEntries(copied),
-    properties: (properties as readonly (PropertyResult & SimulatedProperty)[]).map((each) => {
-      const { counterexample, undecidedRun, goalTimes, role: _, examined: __, ...property } = omitDefinedAt(each);
-      return {
-        ...property,
-        ...(counterexample && {
-          saved: counterexample.saved,
-          ...toRunJson(counterexample, traces.get(counterexample.property)),
-        }),
-        ...(undecidedRun && { undecidedRun: toRunJson(undecidedRun, traces.get(undecidedRun.property)) }),
-        ...(goalTimes && { goalTimes: { ...summariseGoalTimes(goalTimes), open: goalTimes.open } }),
-      };
-    }),
-    witnesses: (witnesses as CheckResult["witnesses"]).map(omitDefinedAt),
+    ...pickFields(result, ["name", "parameters", "verdict", "inconclusive", "expected", "asExpected", "startsFrom"]),
+    ...(result.method === "search" ? toSearchJson(result, traces) : toSimulationJson(result, traces)),
+    ...pickFields(result, ["leavesOut", "unchecked", "assumedViews", "faked", "notIdle"]),
+    warnings: result.warnings.length > 0 ? result.warnings : undefined,
+    ...pickFields(result, ["namedWarnings", "acceptedWarnings", "engine", "memory"]),
     records: buildLedger(outcome).records.map(toLedgerEntryJson),
-    failures: failures?.map(({ counterexample, run, strategy, shrunk }) => {
+    savedFailures: gone.length > 0 ? gone.map(toReplayOutcomeJson) : undefined,
+  };
+}
+
+type TracePaths = ReadonlyMap<string, string>;
+
+function toSearchJson(result: CheckResult, traces: TracePaths): object {
+  const { properties, witnesses, stages, seconds, rate } = result;
+  return {
+    ...pickFields(result, ["replayOf", "growth", "remedies", "guided", "distinct", "exactDistinct", "zones"]),
+    ...pickFields(result, ["generated", "depth", "frontier", "terminal", "reduction", "notReduced", "external"]),
+    properties: properties.map((each) => ({ ...toPropertyJson(each, traces), status: each.status })),
+    witnesses: witnesses.map((each) => pickFields(each, ["name", "about", "reached", "steps"])),
+    stages: stages.length > 0 ? stages : undefined,
+    ...pickFields(result, ["bounds", "assumptions"]),
+    timings: { seconds, statesPerSecond: Math.round(rate) },
+  };
+}
+
+function toSimulationJson(result: ReportedSimulation, traces: TracePaths): object {
+  const { properties, witnesses, failures, seconds, rate } = result;
+  return {
+    ...pickFields(result, ["seed", "strategy", "shard", "runs", "steps", "inPlace", "withoutSimulator"]),
+    ...pickFields(result, ["hasStoppedTrials", "near", "depth", "cut", "furthest", "draws", "coverage"]),
+    failures: failures.map(({ counterexample, run, strategy, shrunk }) => {
       const { property } = counterexample;
       const original = toRunJson(counterexample, traces.get(property));
       return { property, run, strategy, ...original, shrunk: shrunk && toShrunkJson(shrunk) };
     }),
-    stages: stages.length > 0 ? stages : undefined,
-    warnings: warnings.length > 0 ? warnings : undefined,
-    savedFailures: gone.length > 0 ? gone.map(toReplayOutcomeJson) : undefined,
-    timings: { seconds, [isSimulation(result) ? "stepsPerSecond" : "statesPerSecond"]: Math.round(rate) },
+    properties: properties.map((each) => ({ ...toPropertyJson(each, traces), violated: each.status === "violated" })),
+    witnesses: witnesses.map((each) => pickFields(each, ["name", "about", "run", "runs"])),
+    timings: { seconds, stepsPerSecond: Math.round(rate) },
+  };
+}
+
+function toPropertyJson(property: PropertyResult, traces: TracePaths): object {
+  const { name, counterexample, undecidedRun, goalTimes } = property;
+  return {
+    ...pickFields(property, ["name", "kind", "about", "source", "evaluations", "isShortest", "restsOn", "isEmpty"]),
+    ...pickFields(property, ["isOutOfReach", "hasNoEnds", "mayEndAt", "isRefinement", "isRecovery", "isSampled"]),
+    ...pickFields(property, ["down", "exemptsRecovering", "undecided", "timeStoppedAt", "saysNothing", "cutOff"]),
+    ...(counterexample && { saved: counterexample.saved, ...toRunJson(counterexample, traces.get(name)) }),
+    undecidedRun: undecidedRun && toRunJson(undecidedRun, traces.get(undecidedRun.property)),
+    goalTimes: goalTimes && { ...summariseGoalTimes(goalTimes), open: goalTimes.open },
   };
 }
 

@@ -13,7 +13,7 @@ import {
   formatAcceptedWarnings,
   listLabelledWarnings,
 } from "../modelling/define/accepted-warnings.ts";
-import type { Counterexample } from "../search/analysis/result.ts";
+import type { Counterexample } from "../verdict/result.ts";
 import { type FailureFollowUp, getShownFailure, renderException, renderFailure } from "./parts/failure.ts";
 import { fitsIn, type TextLayout, toPrintable, wrapUnindented } from "./parts/layout.ts";
 import { summariseResult } from "./result-summary.ts";

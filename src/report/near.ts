@@ -1,7 +1,7 @@
 /** Describes the random runs near a trace, which `--near` makes, and a check makes for its saved failures. */
 
 import { formatCount, pluralise } from "../base/numbers.ts";
-import { type ConfigurationResult, isSimulation } from "../job/result/outcome.ts";
+import type { ConfigurationResult } from "../job/result/outcome.ts";
 import type { NearTraceSummary } from "../random/simulate/results/result.ts";
 import type { TraceMatch } from "../random/walk/trace-matcher.ts";
 import { compact, toPrintable } from "./parts/layout.ts";
@@ -15,7 +15,7 @@ export const describeMatch = ({ matched, steps }: TraceMatch): string =>
 
 /** Returns the remarks on the runs of `--near` that have found no failure, or none for any other result. */
 export function describeNearRuns(result: ConfigurationResult): string[] {
-  if (!isSimulation(result) || result.near === undefined || result.verdict === "violated") return [];
+  if (result.method === "search" || result.near === undefined || result.verdict === "violated") return [];
   const { near, asExpected } = result;
   return compact(
     describeMatch(near),

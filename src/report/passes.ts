@@ -6,10 +6,9 @@
 
 import { groupBy } from "../base/group-by.ts";
 import { getOrCompute } from "../base/memo.ts";
-import { type ConfigurationResult, isSimulation } from "../job/result/outcome.ts";
-import { formatAcceptedWarnings } from "../modelling/define/accepted-warnings.ts";
+import type { ConfigurationResult } from "../job/result/outcome.ts";
 import type { CheckResult } from "../search/analysis/result.ts";
-import { isExamined } from "../verdict/ledger.ts";
+import { createLedger, isExamined } from "../verdict/ledger.ts";
 import { isExercisedBy } from "../verdict/vacuity.ts";
 import { describeDraws, describeNeverDrawn, describeUntriedValues, listUnsearchedValues } from "./draws.ts";
 import { describeFurthestRuns } from "./furthest.ts";
@@ -18,7 +17,7 @@ import { compact, narrowLayout, type TextLayout, toPrintable, wrapUnindented } f
 import { renderPropertyTable } from "./property-table.ts";
 import { type ResultRow, renderResultRows } from "./result-rows.ts";
 import { describeReduction, formatAssumptions } from "./result-summary.ts";
-import { buildLedger, getReplayedPath } from "./run.ts";
+import { listSearches, listSimulations } from "./run.ts";
 import { describeStepSampling } from "./shortcuts.ts";
 import { describeAcceptedWarnings } from "./text.ts";
 import { describeObjectAssumptions, describeUnchecked, describeUnexercised, listUnexercised } from "./unchecked.ts";
@@ -48,7 +47,7 @@ export function renderPassSummary(
   const layout = narrowLayout(fullLayout);
   const { verbose = false, isOfTest } = layout;
   // Leave out the planted bugs, which are `expected` to fail, and the replays of saved failures.
-  const ordinary = results.filter((each) => each.expected === undefined && getReplayedPath(each) === undefined);
+  const ordinary = results.filter((each) => each.expected === undefined && each.replayOf === undefined);
   const passes = ordinary.filter(({ asExpected }) => asExpected);
   if (passes.length === 0) return "";
   const isComplete = missing === 0 && passes.length === ordinary.length;
@@ -57,8 +56,8 @@ export function renderPassSummary(
     ...describeCoverageLimits(passes, isComplete, verbose),
     describeStepSampling(passes),
     ...describeConditions(passes, verbose),
-    ...(verbose ? [] : describeAcceptedWarnings([...new Set(results.flatMap(formatAcceptedWarnings))], layout)),
-    verbose ? describeFurthestRuns(passes.filter(isSimulation)) : !isOfTest && "--verbose has the details.",
+    ...(verbose ? [] : describeAcceptedWarnings(results)),
+    verbose ? describeFurthestRuns(listSimulations(passes)) : !isOfTest && "--verbose has the details.",
   );
   const sentences = notes.map((text) => toPrintable(text, 2000));
   const blocks = [renderPropertyTable(ordinary, added, layout), wrapUnindented(sentences, layout.width)];
@@ -74,9 +73,9 @@ function describeCoverageLimits(
   isComplete: boolean,
   verbose: boolean,
 ): string[] {
-  const searches = passes.flatMap((each) => (isSimulation(each) ? [] : [each]));
+  const searches = listSearches(passes);
   const uncovered = listCommonOmissions(passes);
-  const values = searches.length > 0 ? listUnsearchedValues(passes.filter(isSimulation), searches) : [];
+  const values = searches.length > 0 ? listUnsearchedValues(listSimulations(passes), searches) : [];
   const sizes = verbose || values.length <= MAX_NAMED_PARAMETERS ? values : [`other sizes such as ${values[0]}`];
   // What every search leaves out, but not every pass, is covered by random runs alone.
   const sampled = [...listCommonOmissions(searches).filter((each) => !uncovered.includes(each)), ...sizes];
@@ -104,18 +103,19 @@ const isReductionLimited = ({ notReduced, reduction }: CheckResult): boolean =>
  * applies to all.
  */
 function describeConditions(passes: readonly ConfigurationResult[], verbose: boolean): string[] {
-  const hasSearch = !passes.every(isSimulation);
+  const hasSearch = listSearches(passes).length > 0;
   const checked = passes.flatMap(({ properties, witnesses }) => [...properties, ...witnesses].map(({ name }) => name));
-  const ledgers = passes.map((result) => buildLedger({ result }));
+  const ledgers = passes.map(createLedger);
   const byText = new Map<string, string[]>();
   for (const result of passes) {
     const { draws } = selectEffectiveParameters(result);
-    const methodTexts = isSimulation(result)
-      ? compact(
-          !hasSearch && describeDraws(draws),
-          ...(verbose ? describeUntriedValues(draws) : [describeNeverDrawn(draws)]),
-        )
-      : compact(isReductionLimited(result) && describeReduction(result), formatAssumptions(result));
+    const methodTexts =
+      result.method === "runs"
+        ? compact(
+            !hasSearch && describeDraws(draws),
+            ...(verbose ? describeUntriedValues(draws) : [describeNeverDrawn(draws)]),
+          )
+        : compact(isReductionLimited(result) && describeReduction(result), formatAssumptions(result));
     // If only some configurations leave a property out, the table of properties says what covers it.
     const unchecked = (result.unchecked ?? []).filter(
       ({ name, reason }) => verbose || reason === "needs-search" || !checked.includes(name),
@@ -141,14 +141,14 @@ function describeNodesDown(passes: readonly ConfigurationResult[]): string[] {
   const all = passes.flatMap((result) => {
     // `down` describes the nodes that stayed down in the fault-free runs of a `recovers` property.
     const downInGuarantees = result.properties.filter(({ role }) => role === "guarantee").map(({ down }) => down);
-    const examined = buildLedger({ result }).records.filter((each) => each.of === "property" && isExamined(each));
+    const examined = createLedger(result).records.filter((each) => each.of === "property" && isExamined(each));
     return result.properties
       .filter(({ name }) => examined.some((each) => each.name === name))
       .filter(({ down, role }) => down && !(role === "auxiliary" && downInGuarantees.includes(down)))
       .map(({ name, down }) => ({
         name,
         down,
-        by: isSimulation(result) ? "Random runs" : `The search ${result.name}`,
+        by: result.method === "runs" ? "Random runs" : `The search ${result.name}`,
       }));
   });
   return groupBy(all, ({ by, down }) => `${by} ${down}`).map((alike) => {

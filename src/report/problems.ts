@@ -7,23 +7,19 @@ import { formatCount, pluralise } from "../base/numbers.ts";
 import type { Site } from "../base/site.ts";
 import type { FailureExplanation } from "../job/result/explanation.ts";
 import type { FoundFailure } from "../job/result/failures.ts";
-import {
-  type CompletedOutcome,
-  type ConfigurationResult,
-  type ErrorOutcome,
-  isSimulation,
-} from "../job/result/outcome.ts";
+import type { CompletedOutcome, ConfigurationResult, ErrorOutcome } from "../job/result/outcome.ts";
 import { listLabelledWarnings } from "../modelling/define/accepted-warnings.ts";
 import type { EventSequence } from "../modelling/trace/replay-to-violation.ts";
 import { countRunsMade } from "../random/simulate/results/result.ts";
-import type { Counterexample } from "../search/analysis/result.ts";
+import { isLeftToMerge } from "../verdict/ledger.ts";
+import type { Counterexample } from "../verdict/result.ts";
 import { formatViolations } from "./explanation.ts";
 import { listInconclusiveReasons } from "./inconclusive.ts";
 import { getShownFailure, renderException, renderFailure } from "./parts/failure.ts";
 import { FILE_LAYOUT } from "./parts/layout.ts";
 import { formatRunLength, formatStart } from "./parts/trace-text.ts";
 import { formatStates, summariseResult } from "./result-summary.ts";
-import { type CommandRun, isCompleted, isInterrupted, isLeftToMerge } from "./run.ts";
+import { type CommandRun, isCompleted, isInterrupted } from "./run.ts";
 import type { MermaidRun } from "./trace/mermaid.ts";
 
 export interface ReportedProblem {
@@ -64,9 +60,10 @@ export function listProblems(outcome: CompletedOutcome | ErrorOutcome): Reported
   const { result } = outcome;
   if (result.asExpected || isLeftToMerge(result)) return [];
   const { failures, missing } = summariseResult(result);
-  const extent = isSimulation(result)
-    ? `seed ${result.seed}, ${pluralise(countRunsMade(result), "run")}, ${pluralise(result.steps, "step")}`
-    : `${formatStates(result)}${Number.isNaN(result.depth) ? "" : `, depth ${formatCount(result.depth)}`}`;
+  const extent =
+    result.method === "runs"
+      ? `seed ${result.seed}, ${pluralise(countRunsMade(result), "run")}, ${pluralise(result.steps, "step")}`
+      : `${formatStates(result)}${Number.isNaN(result.depth) ? "" : `, depth ${formatCount(result.depth)}`}`;
   const { inconclusive, verdict, properties, expected } = result;
   const expectedProperty = properties.find(({ name }) => name === expected)?.name;
   // `missing` is the message about a planted bug that was not caught. The reason `missed` would only repeat it.
@@ -74,7 +71,8 @@ export function listProblems(outcome: CompletedOutcome | ErrorOutcome): Reported
     missing === undefined ? [] : [createProblem(result, "not violated", [`${missing} (${extent})`], expectedProperty)];
   const violations = verdict === "violated" ? failures.map((failure) => toViolationProblem(outcome, failure)) : [];
   const reasons = inconclusive?.kind === "missed" ? [] : listInconclusiveReasons(result);
-  const inconclusiveKind = inconclusive?.kind === "vacuous" ? "vacuous" : "limit";
+  const inconclusiveKind =
+    inconclusive?.kind === "vacuous" || inconclusive?.kind === "warning" ? inconclusive.kind : "limit";
   const inconclusiveProblems = reasons.map(({ property, message, code }) => {
     const text = code === undefined ? message : `${message} ${code.join(", ")}`;
     return createProblem(result, inconclusiveKind, [`${text} (${extent})`], property);
@@ -105,13 +103,14 @@ const toLineStart = ({ file, line }: Omit<Site, "column">): Site => ({ file, lin
 
 /** Says which random run or saved trace a simulation's failure comes from. Returns an empty string for a search. */
 function formatFailureOrigin(result: ConfigurationResult, { counterexample, random }: FoundFailure): string {
-  if (!isSimulation(result)) return "";
+  if (result.method === "search") return "";
   if (random) return ` in run ${random.run} with seed ${random.seed}`;
   return ` ${counterexample.isFoundBySearch ? "found from" : "saved in"} ${counterexample.saved}`;
 }
 
 export function listWarningProblems(outcome: CompletedOutcome | ErrorOutcome): ReportedProblem[] {
-  if (!isCompleted(outcome)) return [];
+  // Warnings that have withheld a pass are among the problems already.
+  if (!isCompleted(outcome) || outcome.result.inconclusive?.kind === "warning") return [];
   return listLabelledWarnings(outcome.result).map((message) => createProblem(outcome.result, "warning", [message]));
 }
 

@@ -9,11 +9,11 @@
 
 import { groupBy } from "../base/group-by.ts";
 import { formatCount } from "../base/numbers.ts";
-import { type ConfigurationResult, isSimulation } from "../job/result/outcome.ts";
-import { isExamined } from "../verdict/ledger.ts";
+import type { ConfigurationResult } from "../job/result/outcome.ts";
+import { createLedger, isExamined, type LedgerEntry } from "../verdict/ledger.ts";
 import { isExercisedBy } from "../verdict/vacuity.ts";
 import { measureWidest, padToWidth, type TextLayout, toPrintable, wrapText } from "./parts/layout.ts";
-import { buildLedger, getCheckMethod } from "./run.ts";
+import { getCheckMethod, listSearches, listSimulations } from "./run.ts";
 
 /** More lemmas than this are only counted. */
 export const MAX_LISTED_LEMMAS = 3;
@@ -24,7 +24,9 @@ interface PropertyTableRow {
   readonly name: string;
   /** For each property in the row, the number of searches that have decided it and could have found it violated. */
   readonly searches: readonly number[];
-  readonly isInRuns: boolean;
+  /** What became of the row in the searches if none has decided it, and in the random runs. */
+  readonly inSearches: string;
+  readonly inRuns: string;
 }
 
 /** Returns the lines of the table. `added` names the properties that `--with` has added, which come first. */
@@ -35,18 +37,18 @@ export function renderPropertyTable(
 ): string[] {
   const entries = buildRows(results, added, layout);
   if (entries.length === 0) return [];
-  const searches = results.filter((each) => !isSimulation(each));
+  const searches = listSearches(results);
   const isExhaustive = searches.every((each) => getCheckMethod(each) === "exhaustive");
   const columns = [
     {
       isShown: searches.length > 0,
       heading: isExhaustive ? "Checked exhaustively" : "Checked by a search",
-      formatCell: (entry: PropertyTableRow) => formatSearchShare(entry.searches, searches.length),
+      formatCell: (entry: PropertyTableRow) => formatSearchShare(entry, searches.length),
     },
     {
-      isShown: results.some(isSimulation),
+      isShown: searches.length < results.length,
       heading: "In random runs",
-      formatCell: ({ isInRuns }: PropertyTableRow) => (isInRuns ? "yes" : "not checked"),
+      formatCell: ({ inRuns }: PropertyTableRow) => inRuns,
     },
   ].filter(({ isShown }) => isShown);
   const renderRow = (name: string, getCell: (column: (typeof columns)[number]) => string) => {
@@ -66,9 +68,9 @@ export function renderPropertyTable(
 const NAME_HEADING = "Property";
 
 /** Says in how many of the searches a row was decided. A row of several lemmas has a count for each. */
-function formatSearchShare(shares: readonly number[], searches: number): string {
+function formatSearchShare({ searches: shares, inSearches }: PropertyTableRow, searches: number): string {
   const [least, most] = [Math.min(...shares), Math.max(...shares)];
-  if (most === 0) return "not checked";
+  if (most === 0) return inSearches;
   if (searches === 1) return "yes";
   if (least < most) return `in ${formatCount(least)} to ${formatCount(most)} searches`;
   return `in ${formatCount(most)} of ${formatCount(searches)} searches`;
@@ -79,11 +81,11 @@ function buildRows(
   added: readonly string[],
   { verbose }: TextLayout,
 ): PropertyTableRow[] {
-  const all = collectPropertyCoverage(results.filter(({ asExpected }) => asExpected));
+  const all = collectPropertyCoverage(results);
   const modelProperties = all.filter(({ name }) => !added.includes(name));
   const lemmas = modelProperties.filter(({ role }) => role === "auxiliary");
   // Lemmas may share a row only if they agree on whether any search, and any random run, has checked them.
-  const lemmaGroups = groupBy(lemmas, ({ searches, isInRuns }) => (verbose ? "" : `${searches[0] === 0} ${isInRuns}`));
+  const lemmaGroups = groupBy(lemmas, ({ inSearches, inRuns }) => (verbose ? "" : `${inSearches} ${inRuns}`));
   const addedProperties = all.filter(({ name }) => added.includes(name));
   return [
     ...addedProperties.map((each) => ({ ...each, name: `${each.name} (added)` })),
@@ -98,32 +100,38 @@ function buildRows(
 function mergeLemmaRows(lemmas: readonly PropertyTableRow[], isFirst: boolean): PropertyTableRow {
   const searches = lemmas.flatMap((each) => each.searches);
   const name = isFirst ? formatLemmaCount(lemmas.length) : `${formatCount(lemmas.length)} more lemmas`;
-  return { name, searches, isInRuns: lemmas.every(({ isInRuns }) => isInRuns) };
+  return { ...(lemmas[0] as PropertyTableRow), name, searches };
 }
 
 /** Returns for each property how many searches have decided it, and whether random runs have checked it. */
-function collectPropertyCoverage(passes: readonly ConfigurationResult[]) {
-  const records = passes.flatMap((result) =>
-    buildLedger({ result })
-      .records.filter(({ of, status }) => of === "property" && status !== "skipped")
-      .map((record) => ({ ...record, result })),
-  );
-  const buildLedgers = (some: readonly ConfigurationResult[]) => some.map((result) => buildLedger({ result }));
-  const searchLedgers = buildLedgers(passes.filter((each) => !isSimulation(each)));
-  const runLedgers = buildLedgers(passes.filter(isSimulation));
-  return groupBy(records, ({ name }) => name).map((entries) => {
-    const { name = "", result } = entries[0] ?? {};
-    const searched = entries.filter((each) => !isSimulation(each.result));
-    const decided = searched.filter(({ status }) => status === "decided").length;
-    // Each configuration may exercise a different field of the property, so that they decide it only together.
-    const decidedTogether = searched.filter((record) => isExercisedBy(searchLedgers, record)).length;
-    return {
-      name,
-      role: result?.properties.find((each) => each.name === name)?.role,
-      searches: [decided || decidedTogether],
-      isInRuns: entries.some(
-        (each) => isSimulation(each.result) && (isExamined(each) || isExercisedBy(runLedgers, each)),
-      ),
-    };
+function collectPropertyCoverage(results: readonly ConfigurationResult[]) {
+  const examineSearches = createCoverageLookup(listSearches(results));
+  const examineRuns = createCoverageLookup(listSimulations(results));
+  const all = results.flatMap(({ properties }) => properties);
+  return groupBy(all, ({ name }) => name).map(([first]) => {
+    const { name = "", role } = first ?? {};
+    const { count, text } = examineSearches(name);
+    return { name, role, searches: [count], inSearches: text, inRuns: examineRuns(name).text };
   });
+}
+
+/** Returns a function that says in how many of the results a property could have failed and has not. */
+function createCoverageLookup(results: readonly ConfigurationResult[]) {
+  const ledgers = results.map(createLedger);
+  // A search that has only sampled a property has not decided it.
+  const records = ledgers.flatMap(({ method, records }) =>
+    records.map((each) => ({ ...each, counts: method === "runs" ? isExamined(each) : each.status === "decided" })),
+  );
+  return (name: string) => {
+    const entries = records.filter((each) => each.of === "property" && each.name === name && each.status !== "skipped");
+    // Each configuration may exercise a different field of the property, so that they decide it only together.
+    const count =
+      entries.filter(({ counts }) => counts).length || entries.filter((each) => isExercisedBy(ledgers, each)).length;
+    return { count, text: count > 0 ? "yes" : explainGap(entries) };
+  };
+}
+
+function explainGap(entries: readonly LedgerEntry[]): string {
+  if (entries.length === 0) return "not checked";
+  return entries.every(({ status }) => status === "unexercised") ? "not exercised" : "no verdict";
 }

@@ -20,9 +20,9 @@ import {
   wrapIndented,
   wrapText,
 } from "./parts/layout.ts";
-import { paintByMark } from "./parts/trace-text.ts";
+import { paintByMark, type VerdictMark } from "./parts/trace-text.ts";
 import { formatLemmaCount, MAX_LISTED_LEMMAS } from "./property-table.ts";
-import { type PropertyVerdict, summariseResult } from "./result-summary.ts";
+import { PROPERTY_MARKS, type PropertyVerdict, summariseResult } from "./result-summary.ts";
 
 /** The properties that the user has added to a model, and the files of `--with`. */
 export interface AddedProperties {
@@ -31,8 +31,8 @@ export interface AddedProperties {
 }
 
 /** One entry of the list. It has no mark if it has neither passed nor is undecided, and its remark then says why. */
-interface VerdictEntry extends Omit<PropertyVerdict, "mark"> {
-  readonly mark: PropertyVerdict["mark"] | undefined;
+interface VerdictEntry extends Omit<PropertyVerdict, "status"> {
+  readonly mark: VerdictMark | undefined;
 }
 
 const INDENT = "    ";
@@ -46,15 +46,15 @@ export function renderPropertyVerdicts(
 ): string[] {
   const { points: verdicts } = summariseResult(result);
   const isAdded = ({ name }: { readonly name: string }) => added?.names.includes(name) ?? false;
-  const simplify = (some: readonly PropertyVerdict[]) =>
-    layout.verbose ? some : some.map((each) => simplifyMark(each, result));
+  const addMarks = (some: readonly PropertyVerdict[]) =>
+    some.map((each) => (layout.verbose ? { ...each, mark: PROPERTY_MARKS[each.status] } : simplifyMark(each, result)));
   const skipped = (result.unchecked ?? []).filter(isAdded).map((each): VerdictEntry => {
     return { mark: "?", name: each.name, about: "", remark: `not checked: ${describeSkipReason(each)}` };
   });
-  const addedEntries = [...simplify(verdicts.filter(isAdded)), ...skipped];
+  const addedEntries = [...addMarks(verdicts.filter(isAdded)), ...skipped];
   const ofModel = verdicts.filter((each) => !isAdded(each));
-  const withoutReachedWitnesses = ofModel.filter(({ mark }) => mark !== "◆");
-  const modelEntries = layout.verbose ? ofModel : summariseEntries(simplify(withoutReachedWitnesses), result);
+  const withoutReachedWitnesses = ofModel.filter(({ status }) => status !== "reached");
+  const modelEntries = layout.verbose ? addMarks(ofModel) : summariseEntries(addMarks(withoutReachedWitnesses), result);
   if (addedEntries.length === 0) return renderEntries(modelEntries, layout);
   const renderSection = (heading: string, entries: readonly VerdictEntry[]) =>
     entries.length === 0 ? [] : [...wrapIndented([heading], layout.width), ...renderEntries(entries, layout)];
@@ -67,18 +67,18 @@ export function renderPropertyVerdicts(
 
 /** Replaces a mark that would need a legend with `✓`, `?` or no mark. */
 function simplifyMark(verdict: PropertyVerdict, { asExpected }: ConfigurationResult): VerdictEntry {
-  switch (verdict.mark) {
-    case "·": // Not violated in random runs.
+  switch (verdict.status) {
+    case "no-failure":
       return asExpected
         ? { ...verdict, mark: "✓" }
         : { ...verdict, mark: "?", remark: verdict.remark || "not violated so far" };
-    case "◇": // A witness that was not reached.
+    case "unreached":
       return { ...verdict, mark: "?" };
-    case "◆": // A witness that was reached.
-    case "○": // Not exercised.
+    case "reached":
+    case "unexercised":
       return { ...verdict, mark: undefined };
     default:
-      return verdict;
+      return { ...verdict, mark: PROPERTY_MARKS[verdict.status] };
   }
 }
 

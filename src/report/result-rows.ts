@@ -4,7 +4,7 @@
  */
 
 import { addSeparators, formatCount } from "../base/numbers.ts";
-import { type CompletedOutcome, type ConfigurationResult, isSimulation } from "../job/result/outcome.ts";
+import type { CompletedOutcome, ConfigurationResult } from "../job/result/outcome.ts";
 import { countRunsMade } from "../random/simulate/results/result.ts";
 import { isFromDiagrams } from "../search/analysis/result.ts";
 import { describeNearRuns } from "./near.ts";
@@ -21,7 +21,7 @@ import {
 } from "./parts/layout.ts";
 import { formatBriefParameters, paintByMark } from "./parts/trace-text.ts";
 import { formatScopeSuffix, summariseResult } from "./result-summary.ts";
-import { CHECK_METHODS, getCheckMethod, getReplayedPath } from "./run.ts";
+import { CHECK_METHODS, getCheckMethod, listSimulations } from "./run.ts";
 import { describeLostShortcuts } from "./shortcuts.ts";
 import { describeCutOffRuns, renderOpenWarnings } from "./text.ts";
 
@@ -52,7 +52,7 @@ function renderGroup(
 ): string[] {
   const { style, width } = layout;
   const { heading, unit } = CHECK_METHODS[method];
-  const seeds = new Set(rows.flatMap(({ result }) => (isSimulation(result) ? result.seed : [])));
+  const seeds = new Set(listSimulations(rows.map(({ result }) => result)).map(({ seed }) => seed));
   const title = method === "runs" ? `${heading} (seed ${[...seeds].join(", ")})` : heading;
   const figureWidth = measureWidest([unit, ...rows.map(({ result }) => formatFigure(result))]);
   // The last column is for the asterisk that refers to the footnote.
@@ -83,7 +83,7 @@ function renderGroup(
 const formatLabel = ({ name, result }: ResultRow): string => `${summariseResult(result).mark} ${toPrintable(name)}`;
 
 const isSymbolicSearch = (result: ConfigurationResult): boolean =>
-  !isSimulation(result) && result.expected === undefined && isFromDiagrams(result.engine);
+  result.method === "search" && result.expected === undefined && isFromDiagrams(result.engine);
 
 /**
  * Returns the text of a row. For a pass, this is the first sentence of the configuration's description. If `--set` may
@@ -91,15 +91,14 @@ const isSymbolicSearch = (result: ConfigurationResult): boolean =>
  */
 function describeRow({ result, about: [, description] = ["", ""] }: ResultRow): string {
   if (!result.asExpected) return "no verdict: see above";
-  if (result.expected !== undefined || getReplayedPath(result) !== undefined) return summariseResult(result).words;
+  if (result.expected !== undefined || result.replayOf !== undefined) return summariseResult(result).words;
   const sentence = result.basis?.part?.hasSettings ? "" : description.split(/\.(?: (?=\p{Lu})|$)/u)[0];
-  const scope = isSimulation(result)
-    ? result.startsFrom && `from ${result.startsFrom}`
-    : formatScopeSuffix(result).trim();
+  const scope =
+    result.method === "runs" ? result.startsFrom && `from ${result.startsFrom}` : formatScopeSuffix(result).trim();
   const parts = compact(
     sentence || formatBriefParameters(result),
     scope,
-    !isSimulation(result) && result.reduction && "reduced",
+    result.method === "search" && result.reduction && "reduced",
   );
   return toPrintable(parts.join("; "), 600);
 }
@@ -108,7 +107,7 @@ function describeRow({ result, about: [, description] = ["", ""] }: ResultRow): 
 function formatFigure(result: ConfigurationResult): string {
   const [failure] = summariseResult(result).failures;
   if (failure !== undefined) return formatCount((failure.shrunk ?? failure).counterexample.steps.length);
-  return isSimulation(result)
+  return result.method === "runs"
     ? formatCount(countRunsMade(result))
     : addSeparators(result.exactDistinct ?? String(result.distinct));
 }
@@ -116,7 +115,7 @@ function formatFigure(result: ConfigurationResult): string {
 /** Renders the caveats and warnings below a row. A result without a verdict has a report of its own, and gets none. */
 function renderRemarks(result: ConfigurationResult, layout: TextLayout): string[] {
   if (!result.asExpected) return [];
-  const cutOffRuns = isSimulation(result) && result.verdict !== "violated" && describeCutOffRuns(result, layout);
+  const cutOffRuns = result.method === "runs" && result.verdict !== "violated" && describeCutOffRuns(result, layout);
   return [
     ...wrapIndented(describeNearRuns(result), layout.width),
     ...wrapIndented(compact(cutOffRuns, ...describeLostShortcuts(result)), layout.width, layout.style.yellow),

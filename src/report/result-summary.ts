@@ -12,64 +12,53 @@
 
 import { addSeparators, formatCount, pluralise } from "../base/numbers.ts";
 import { type FoundFailure, listFailures } from "../job/result/failures.ts";
-import { type ConfigurationResult, isSimulation } from "../job/result/outcome.ts";
-import {
-  countRunsMade,
-  type SimulatedProperty,
-  type SimulationResult,
-  summariseGoalTimes,
-} from "../random/simulate/results/result.ts";
-import {
-  type CheckResult,
-  type Counterexample,
-  type Growth,
-  isFromDiagrams,
-  type PropertyResult,
-} from "../search/analysis/result.ts";
+import type { ConfigurationResult } from "../job/result/outcome.ts";
+import { countRunsMade, type SimulationResult, summariseGoalTimes } from "../random/simulate/results/result.ts";
+import { type CheckResult, type Growth, isFromDiagrams } from "../search/analysis/result.ts";
 import { ALWAYS_EMPTY } from "../search/analysis/unexercised.ts";
-import { UNEXERCISED } from "../verdict/ledger.ts";
+import { isLeftToMerge, UNEXERCISED } from "../verdict/ledger.ts";
+import type { Counterexample, PropertyResult, WitnessResult } from "../verdict/result.ts";
 import { describeCutOff } from "./inconclusive.ts";
 import { formatTraceName } from "./near.ts";
 import { compact, toPrintable } from "./parts/layout.ts";
 import { formatRunLength, type VerdictMark } from "./parts/trace-text.ts";
-import { findSearchOrigin, getResultStatus, isLeftToMerge } from "./run.ts";
+import { findSearchOrigin, getResultStatus } from "./run.ts";
 import { formatSampledRemark } from "./sampled.ts";
 import { listUnexercised } from "./unchecked.ts";
 
 /** A property or a witness with its result. */
 export interface PropertyVerdict {
-  readonly mark: VerdictMark;
+  readonly status: PropertyResult["status"] | "unexercised" | "reached" | "unreached";
   readonly name: string;
   readonly about: string;
   readonly remark: string;
 }
 
-const MARKS = {
+export const PROPERTY_MARKS = {
   held: "✓",
-  partial: "✓",
-  sampled: "✓",
-  caught: "✓",
-  failed: "✗",
+  "no-failure": "·",
   violated: "✗",
-  open: "?",
   unknown: "?",
+  unexercised: "○",
+  reached: "◆",
+  unreached: "◇",
 } as const;
+
+const RESULT_MARKS = { held: "✓", partial: "✓", sampled: "✓", caught: "✓", failed: "✗", open: "?" } as const;
 
 /**
  * Returns a result's mark, its verdict in `words`, the verdict of each property and witness in `points`, and its
  * failures. `missing` is a message that is set if an expected violation was not found.
  */
 export function summariseResult(result: ConfigurationResult) {
-  const properties = isSimulation(result)
-    ? result.properties.map(createSimulationVerdict)
-    : result.properties.map((each) => createSearchVerdict(each, result));
   const failures = listFailures(result);
   const missing = describeMissingViolation(result, failures);
   const unexercised = listUnexercised(result).flatMap(({ of, name }) => (of === "observer" ? [] : name));
-  const points = [...properties, ...result.witnesses.map((each) => createWitnessVerdict(each, result))].map(
-    (verdict) => (unexercised.includes(verdict.name) ? createUnexercisedVerdict(verdict) : verdict),
-  );
-  const mark = MARKS[result.verdict === "inconclusive" ? "open" : getResultStatus(result)];
+  const points = [
+    ...result.properties.map((each) => createPropertyVerdict(each, result)),
+    ...result.witnesses.map((each) => createWitnessVerdict(each, result)),
+  ].map((verdict) => (unexercised.includes(verdict.name) ? createUnexercisedVerdict(verdict) : verdict));
+  const mark: VerdictMark = RESULT_MARKS[result.verdict === "inconclusive" ? "open" : getResultStatus(result)];
   return { mark, words: formatVerdict(result, missing), points, failures, missing };
 }
 
@@ -90,7 +79,7 @@ export const formatZones = ({ zones }: Pick<CheckResult, "zones">): string =>
 
 /** States the timing assumptions under which a model held. Returns an empty string for any other result. */
 export function formatAssumptions(result: ConfigurationResult): string {
-  if (isSimulation(result) || result.verdict !== "held" || result.assumptions === undefined) return "";
+  if (result.method === "runs" || result.verdict !== "held" || result.assumptions === undefined) return "";
   const { drift, delay, pause } = result.assumptions;
   const stoppingBounds = result.bounds.filter(({ stopsTime }) => stopsTime).map(({ name }) => name);
   const formatLimit = (what: string, limit: number | undefined) =>
@@ -118,7 +107,7 @@ export function formatAssumptions(result: ConfigurationResult): string {
 export function formatScopeSuffix(result: ConfigurationResult): string {
   const origin = findSearchOrigin(result);
   const from = origin === undefined ? "" : ` from ${toPrintable(origin, 100)}`;
-  if (isSimulation(result) || result.external === undefined) return from;
+  if (result.method === "runs" || result.external === undefined) return from;
   const { trace, searched, level } = result.external;
   const near = trace === undefined ? "" : ` besides those of ${toPrintable(trace, 200)}`;
   return `${from} with at most ${formatCount(level ?? searched)} timeouts, actions and faults${near}`;
@@ -128,9 +117,10 @@ function formatVerdict(result: ConfigurationResult, missing: string | undefined)
   const { asExpected, expected, inconclusive, verdict } = result;
   const expectedName = toPrintable(expected ?? "", 40);
   if (asExpected && expected !== undefined) return `${expectedName} violated, as expected`;
-  if (isSimulation(result)) return formatSimulationVerdict(result, expectedName, missing);
   // Nothing was searched in a replay, so a warning can only be about its trace.
   if (result.replayOf !== undefined && result.warnings.length > 0) return "no longer tests anything";
+  if (inconclusive?.kind === "warning") return "no verdict";
+  if (result.method === "runs") return formatSimulationVerdict(result, expectedName, missing);
   if (asExpected && result.replayOf !== undefined) return verdict === "held" ? "no longer fails" : "cannot be replayed";
   if (asExpected) return `held${formatScopeSuffix(result)}`;
   if (verdict === "inconclusive") return inconclusive?.kind === "vacuous" ? "vacuous" : "inconclusive";
@@ -155,7 +145,7 @@ function describeMissingViolation(result: ConfigurationResult, failures: readonl
   const isFound = failures.some(({ counterexample }) => counterexample.property === expected);
   if (expected === undefined || isFound || inconclusive?.kind === "limit") return undefined;
   const sentence = `${toPrintable(expected, 40)} was expected to be violated`;
-  if (isSimulation(result)) return `${sentence}, but was not`;
+  if (result.method === "runs") return `${sentence}, but was not`;
   return verdict === "held" ? `held${formatScopeSuffix(result)}, but ${sentence}` : sentence;
 }
 
@@ -172,42 +162,44 @@ function formatUpToCaveat({ persistence, mayEndAt }: PropertyResult, bounds: Che
 }
 
 function createUnexercisedVerdict({ name, about }: Pick<PropertyResult, "name" | "about">): PropertyVerdict {
-  return { mark: "○", name, about, remark: UNEXERCISED };
+  return { status: "unexercised", name, about, remark: UNEXERCISED };
 }
 
-function createSearchVerdict(property: PropertyResult, result: CheckResult): PropertyVerdict {
-  const { name, about, status, saysNothing } = property;
+function createPropertyVerdict(property: PropertyResult, result: ConfigurationResult): PropertyVerdict {
+  const { name, about, saysNothing } = property;
   // `saysNothing` is set if the property would hold whatever the protocol does, and `isOutOfReach` if the bounds are
   // too small for it to fail.
-  const mark = MARKS[saysNothing === undefined ? status : "unknown"];
-  if (mark === "✓" && property.isOutOfReach) return createUnexercisedVerdict(property);
-  const remark = formatSearchRemark(property, result);
+  const status = saysNothing === undefined ? property.status : "unknown";
+  if (property.isOutOfReach && (status === "held" || status === "no-failure"))
+    return createUnexercisedVerdict(property);
+  const remark = formatRemark(property, result);
   // The remark on a liveness property may already begin with its description.
-  return { mark, name, about: remark.startsWith(about) ? "" : about, remark };
+  return { status, name, about: remark.startsWith(about) ? "" : about, remark };
 }
 
 /** Says how a property was violated, why it is undecided, or what limits its pass. */
-function formatSearchRemark(property: PropertyResult, result: CheckResult): string {
-  const { replayOf, inconclusive, bounds } = result;
+function formatRemark(property: PropertyResult, result: ConfigurationResult): string {
+  const { replayOf, inconclusive } = result;
   const { kind, status, counterexample, cutOff, saysNothing } = property;
   if (cutOff !== undefined) return describeCutOff(cutOff);
-  if (counterexample !== undefined) return `violated ${formatRunLength(counterexample)}`;
+  if (status === "violated") return counterexample ? `violated ${formatRunLength(counterexample)}` : "violated";
   if (saysNothing !== undefined) return "vacuous";
   if (property.undecided !== undefined)
     return inconclusive?.kind === "cut off" ? "undecided" : `undecided: ${toPrintable(property.undecided)}`;
+  if (inconclusive?.kind === "warning") return "no verdict";
   if (replayOf !== undefined) return status === "held" ? "in the saved run" : "unknown";
   if (property.timeStoppedAt !== undefined) return "not violated before time stops";
+  if (status !== "unknown" && property.isEmpty) return `vacuous: ${ALWAYS_EMPTY}`;
+  if (result.method === "runs") return status === "unknown" ? "not violated so far" : formatRunsRemark(property);
   if (property.isSampled) return formatSampledRemark(result);
-  if (status !== "held")
-    return ["possible", "eventually"].includes(kind) ? "unknown: requires the full state space" : "not violated so far";
-  return formatPassCaveat(property, bounds);
+  if (status === "held") return formatPassCaveat(property, result.bounds);
+  return ["possible", "eventually"].includes(kind) ? "unknown: requires the full state space" : "not violated so far";
 }
 
 /** Says what a property that has held assumes or leaves unchecked. Returns an empty string if there is nothing. */
 function formatPassCaveat(property: PropertyResult, bounds: CheckResult["bounds"]): string {
   // `restsOn` names the timers and actions whose fairness a liveness property relies on.
-  const { about, kind, isEmpty, restsOn = [] } = property;
-  if (isEmpty) return `vacuous: ${ALWAYS_EMPTY}`;
+  const { about, kind, restsOn = [] } = property;
   if (property.hasNoEnds) return "no state is terminal, so it examined none";
   if (property.mayEndAt !== undefined) return formatUpToCaveat(property, bounds);
   if (property.isRecovery) {
@@ -224,49 +216,33 @@ function formatPassCaveat(property: PropertyResult, bounds: CheckResult["bounds"
 }
 
 /**
- * Returns the verdict of a property after random runs. For a liveness property, the remark gives the number of steps
- * until the goal was reached. Waits still pending at the end of a run are counted separately.
+ * Says what random runs have seen of a property. For a liveness property, that is the number of steps until the goal
+ * was reached. Waits still pending at the end of a run are counted separately.
  */
-function createSimulationVerdict(property: SimulatedProperty): PropertyVerdict {
-  const { name, about, violated, isEmpty, saysNothing, goalTimes, undecided, isRecovery } = property;
-  if (violated) return { mark: "✗", name, about, remark: "violated" };
-  if (saysNothing !== undefined) return { mark: "?", name, about, remark: "vacuous" };
-  if (isEmpty) return { mark: "·", name, about, remark: `vacuous: ${ALWAYS_EMPTY}` };
-  if (undecided !== undefined) return { mark: "?", name, about, remark: "undecided" };
-  if (property.isOutOfReach) return createUnexercisedVerdict(property);
-  if (isRecovery && property.evaluations > 0)
-    return {
-      mark: "·",
-      name,
-      about,
-      remark: `tried one fault-free run from a sample of ${pluralise(property.evaluations, "state")}${formatDownSuffix(property)}`,
-    };
+function formatRunsRemark(property: PropertyResult): string {
+  const { goalTimes, isRecovery, evaluations } = property;
+  if (isRecovery && evaluations > 0)
+    return `tried one fault-free run from a sample of ${pluralise(evaluations, "state")}${formatDownSuffix(property)}`;
   const times = goalTimes && summariseGoalTimes(goalTimes);
   const parts = compact(
     times &&
       `goal reached after ${pluralise(times.median, "step")} (median), ${formatCount(times.nineOfTen)} (90%), ${formatCount(times.longest)} at most`,
     goalTimes && goalTimes.open > 0 && `${formatCount(goalTimes.open)} still pending when the run ended`,
   );
-  return { mark: "·", name, about, remark: parts.join("; ") };
+  return parts.join("; ");
 }
 
-function createWitnessVerdict(
-  witness: ConfigurationResult["witnesses"][number],
-  result: ConfigurationResult,
-): PropertyVerdict {
-  const { name, about } = witness;
-  const markReached = (remark: string): PropertyVerdict => ({ mark: "◆", name, remark, about });
-  const markUnreached = (remark: string): PropertyVerdict => ({ mark: "◇", name, remark, about });
-  const isOfSearch = "reached" in witness;
-  if (isOfSearch) {
-    if (!witness.reached)
-      return markUnreached(result.inconclusive?.kind === "limit" ? "has not happened so far" : "never happened");
-    return markReached(witness.steps === undefined ? "reached" : `reached in ${pluralise(witness.steps, "step")}`);
-  }
-  if (witness.run === undefined) return markUnreached("never happened");
-  if (witness.runs === undefined) return markReached(`reached in run ${formatCount(witness.run)}`);
+function createWitnessVerdict(witness: WitnessResult, result: ConfigurationResult): PropertyVerdict {
+  const { name, about, reached } = witness;
+  return { status: reached ? "reached" : "unreached", name, about, remark: formatWitnessRemark(witness, result) };
+}
+
+function formatWitnessRemark({ reached, steps, run, runs }: WitnessResult, result: ConfigurationResult): string {
+  if (!reached) return result.inconclusive?.kind === "limit" ? "has not happened so far" : "never happened";
   // `inPlace` is set if the fast simulator made runs. A whole batch of those counts as one, so this is a lower bound.
-  return markReached(`reached in ${"inPlace" in result ? "at least " : ""}${pluralise(witness.runs, "run")}`);
+  if (runs !== undefined) return `reached in ${"inPlace" in result ? "at least " : ""}${pluralise(runs, "run")}`;
+  if (run !== undefined) return `reached in run ${formatCount(run)}`;
+  return steps === undefined ? "reached" : `reached in ${pluralise(steps, "step")}`;
 }
 
 /** Names the part of the state that has the most distinct values, followed by suggestions for limiting it. */
@@ -287,7 +263,7 @@ export function describeMinimality(
   result: ConfigurationResult,
   { property, steps, loop, saved }: Counterexample,
 ): string {
-  if (isSimulation(result) || steps.length === 0 || saved !== undefined) return "";
+  if (result.method === "runs" || steps.length === 0 || saved !== undefined) return "";
   if (result.properties.some(({ name, isShortest }) => name === property && isShortest === false))
     return "a shorter trace may exist";
   if (loop !== undefined) return "";

@@ -9,22 +9,19 @@ import { relative } from "node:path";
 import manifest from "../../package.json" with { type: "json" };
 import type { Site } from "../base/site.ts";
 import { SynodError } from "../errors.ts";
-import {
-  type CompletedOutcome,
-  type ConfigurationResult,
-  type ErrorData,
-  type ErrorOutcome,
-  isSimulation,
-  type SearchOutcome,
-  type SimulationOutcome,
+import type {
+  CompletedOutcome,
+  ConfigurationResult,
+  ErrorData,
+  ErrorOutcome,
+  SearchOutcome,
+  SimulationOutcome,
 } from "../job/result/outcome.ts";
 import { addSavedEntries } from "../job/saved/ledger-entries.ts";
 import type { ReplayOutcome } from "../job/saved/outcome.ts";
 import { type ExceptionRun, ModelError } from "../modelling/trace/exception.ts";
-import { buildSimulationLedger } from "../random/simulate/results/ledger.ts";
 import { isPartial } from "../search/analysis/conclusion.ts";
-import { createSearchLedger } from "../search/analysis/search-ledger.ts";
-import type { Ledger } from "../verdict/ledger.ts";
+import { createLedger, type Ledger } from "../verdict/ledger.ts";
 import type { ResultStatus } from "./page/check-page-data.ts";
 
 /** The name and version of the tool. */
@@ -76,16 +73,14 @@ export function listResults<Of extends CompletedOutcome>(outcomes: readonly (Of 
 
 /** Names the state from which a search was exhaustive, unless that is the true initial state of the protocol. */
 export function findSearchOrigin(result: ConfigurationResult): string | undefined {
-  return isSimulation(result) ? undefined : (result.stages.at(-1)?.reach ?? result.startsFrom);
+  return result.method === "runs" ? undefined : (result.stages.at(-1)?.reach ?? result.startsFrom);
 }
 
-/** Returns the path of a saved failure, if a result is that of its replay. */
-export const getReplayedPath = (result: ConfigurationResult): string | undefined =>
-  isSimulation(result) ? undefined : result.replayOf;
+export const listSearches = (results: readonly ConfigurationResult[]) =>
+  results.filter((each) => each.method === "search");
 
-/** Returns whether a shard's result lacks only coverage that other shards may have, so that `synod merge` decides. */
-export const isLeftToMerge = (result: ConfigurationResult): boolean =>
-  buildLedger({ result }).outcome === "left to merge";
+export const listSimulations = (results: readonly ConfigurationResult[]) =>
+  results.filter((each) => each.method === "runs");
 
 /** Returns the ledger of a result, which records how thoroughly each property and witness was checked. */
 export function buildLedger(
@@ -93,14 +88,14 @@ export function buildLedger(
 ): Ledger {
   // The replays of saved failures are in `retried` for a simulation, and in `gone` for a search.
   const { result, gone = [], retried = gone } = outcome;
-  return addSavedEntries(isSimulation(result) ? buildSimulationLedger(result) : createSearchLedger(result), retried);
+  return addSavedEntries(createLedger(result), retried);
 }
 
 /** Classifies a result. It is `asExpected` if it passed, or caught the planted bug whose property is `expected`. */
 export function getResultStatus(result: ConfigurationResult): ResultStatus {
   if (!result.asExpected) return result.verdict === "inconclusive" ? "open" : "failed";
   if (result.expected !== undefined) return "caught";
-  if (isSimulation(result)) return "sampled";
+  if (result.method === "runs") return "sampled";
   return isPartial(result) ? "partial" : "held";
 }
 
@@ -114,7 +109,7 @@ export const CHECK_METHODS = {
 
 export function getCheckMethod(result: ConfigurationResult): keyof typeof CHECK_METHODS {
   if (result.asExpected && result.expected !== undefined) return "planted";
-  if (isSimulation(result)) return "runs";
+  if (result.method === "runs") return "runs";
   return isPartial(result) ? "restricted" : "exhaustive";
 }
 
@@ -133,8 +128,8 @@ const VERDICTS: Readonly<Record<number, string>> = { 0: "held", 1: "violated", 2
 
 /** Returns the overall verdict. A simulation is never reported as `held`, because random runs prove nothing. */
 export function getOverallVerdict(exitCode: number, { command, outcomes = [] }: Partial<CommandRun> = {}): string {
-  const results = listResults(outcomes).filter((each) => getReplayedPath(each) === undefined);
-  const hasOnlyRuns = command === "simulate" || (results.length > 0 && results.every(isSimulation));
+  const results = listResults(outcomes).filter((each) => each.replayOf === undefined);
+  const hasOnlyRuns = command === "simulate" || (results.length > 0 && listSearches(results).length === 0);
   return exitCode === 0 && hasOnlyRuns ? "no-failure" : (VERDICTS[exitCode] ?? "inconclusive");
 }
 

@@ -3,14 +3,13 @@
  * it has not exercised (so that they could not have failed), what the model leaves out, and what it assumes.
  */
 
-import { type ConfigurationResult, isSimulation } from "../job/result/outcome.ts";
+import type { ConfigurationResult } from "../job/result/outcome.ts";
 import { describeSkipReason, type UncheckedProperty } from "../modelling/define/unchecked.ts";
-import type { LedgerEntry } from "../verdict/ledger.ts";
+import { createLedger, type LedgerEntry } from "../verdict/ledger.ts";
 import { getTentativeWarnings } from "../verdict/vacuity.ts";
 import { describeUntriedValues } from "./draws.ts";
 import { selectEffectiveParameters } from "./parts/effective-parameters.ts";
 import { compact, toPrintable } from "./parts/layout.ts";
-import { buildLedger } from "./run.ts";
 
 /** Returns a sentence for each reason why properties were skipped. */
 export function describeUnchecked(unchecked: readonly UncheckedProperty[]): string[] {
@@ -26,7 +25,7 @@ export function describeUnchecked(unchecked: readonly UncheckedProperty[]): stri
  */
 export const listUnexercised = (result: ConfigurationResult): LedgerEntry[] =>
   result.basis?.doubts?.length
-    ? buildLedger({ result }).records.filter((each) => getTentativeWarnings(each).length > 0)
+    ? createLedger(result).records.filter((each) => getTentativeWarnings(each).length > 0)
     : [];
 
 /** Names what was not exercised. Returns an empty string if there are no entries. */
@@ -70,6 +69,6 @@ export function describeObjectAssumptions({ assumedViews = [], faked }: Configur
 /** Returns the omissions and the parameter values that random runs never tried, for a report that lists no draws. */
 export function describeAllOmissions(result: ConfigurationResult): string[] {
   const untriedValues =
-    isPass(result) && isSimulation(result) ? describeUntriedValues(selectEffectiveParameters(result).draws) : [];
+    isPass(result) && result.method === "runs" ? describeUntriedValues(selectEffectiveParameters(result).draws) : [];
   return [...describeOmissions(result), ...untriedValues];
 }

@@ -11,7 +11,6 @@ import { formatCount, pluralise } from "../base/numbers.ts";
 import { createWarning } from "../base/warning.ts";
 import { IMPURITY_HINT, SynodError, summariseError } from "../errors.ts";
 import type { Address, Event, Message } from "../modelling/define/event.ts";
-import { emitWarnings } from "../modelling/define/fields.ts";
 import { pickParameterFields } from "../modelling/define/instances.ts";
 import type { Checkable } from "../modelling/define/model.ts";
 import type { Effect, ReadComponent, System } from "../modelling/define/system.ts";
@@ -44,7 +43,8 @@ import {
 } from "../report/parts/trace-text.ts";
 import { buildTrace } from "../report/trace/build-trace.ts";
 import { reproduceViolation } from "../search/analysis/counterexample.ts";
-import type { Counterexample } from "../search/analysis/result.ts";
+import { requireNoDoubt } from "../verdict/doubts.ts";
+import type { Counterexample } from "../verdict/result.ts";
 import { PREDICATE, saveFollowUp } from "./follow-up.ts";
 import type { RunSource } from "./run-sources.ts";
 
@@ -163,9 +163,9 @@ export class GeneratedRun<State> {
 
   readHolds(): boolean {
     const { model } = this.source;
-    // Warn only here, because a model needs no properties if the predicate examines the events or states.
+    // Object only here, because a model needs no properties if the predicate examines the events or states.
     if (listShrinkableProperties(model).length === 0)
-      emitWarnings([createWarning("vacuous", [], `${model.name}: ${ALWAYS_HOLDS}`)]);
+      requireNoDoubt([createWarning("vacuous", [], `${model.name}: ${ALWAYS_HOLDS}`)]);
     return this.readFailure() === undefined;
   }
 

@@ -11,7 +11,7 @@ import { hasRuns, type JobItem } from "../job/job-item.ts";
 import type { JobOptions } from "../job/options.ts";
 import { describeOverrun, type TaskProgress } from "../job/progress.ts";
 import { attachReplays, planReplays } from "../job/replay-plan.ts";
-import { type ConfigurationResult, isSimulation } from "../job/result/outcome.ts";
+import type { ConfigurationResult } from "../job/result/outcome.ts";
 import { loadSavedFailures } from "../job/saved/load.ts";
 import { shrinkError, shrinkFailures } from "../job/shrink-failures.ts";
 import type { Checkable } from "../modelling/define/model.ts";
@@ -63,7 +63,7 @@ export async function checkForTest(
     );
     const { result } = answer;
     const ledger = buildLedger(answer);
-    if (!isSimulation(result) || result.asExpected) return { result, ledger };
+    if (result.method === "search" || result.asExpected) return { result, ledger };
     return {
       result: { ...result, failures: await shrinkFailures(item, result, options, signal, { onProgress() {} }) },
       ledger,

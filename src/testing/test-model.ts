@@ -20,8 +20,9 @@ import type { JobItem } from "../job/job-item.ts";
 import { hasRuns } from "../job/job-item.ts";
 import { DEFAULT_JOB_OPTIONS, type JobOptions } from "../job/options.ts";
 import { planReplays } from "../job/replay-plan.ts";
+import type { ConfigurationResult } from "../job/result/outcome.ts";
 import { loadSavedFailures } from "../job/saved/load.ts";
-import { requireNoWarnings } from "../modelling/define/accepted-warnings.ts";
+import { listLabelledWarnings } from "../modelling/define/accepted-warnings.ts";
 import { formatCombination } from "../modelling/define/draws.ts";
 import { emitWarnings, listenToWarnings } from "../modelling/define/fields.ts";
 import { type Checkable, isModel, type Model } from "../modelling/define/model.ts";
@@ -34,8 +35,8 @@ import { TEST_LAYOUT } from "../report/parts/layout.ts";
 import { renderModelPass } from "../report/passes.ts";
 import type { ResultRow } from "../report/result-rows.ts";
 import { summariseResult } from "../report/result-summary.ts";
-import type { Ledger } from "../verdict/ledger.ts";
-import { computeJobVerdict, listUnacceptedWarnings } from "../verdict/verdict.ts";
+import { requireNoDoubt } from "../verdict/doubts.ts";
+import { concludeJob, type JobMember } from "../verdict/verdict.ts";
 import { checkForTest, type TestRequest } from "./job-for-test.ts";
 import { requireKnownKeys } from "./matchers.ts";
 import { annotate, createErrorAt, listProjectFiles, type RunningTest, toTestError } from "./running-test.ts";
@@ -43,7 +44,7 @@ import { buildMatcherResult, formatTestReport } from "./test-result.ts";
 
 /** The options of `testModel`. Apart from `timeout`, they are those of `synod check`. */
 export interface TestModelOptions<P extends Parameters = Parameters> {
-  /** Fails a configuration that has a warning. */
+  /** Fails a configuration even for a warning that is only advice. */
   readonly strict?: boolean | undefined;
   /** Checks a variant of the model. Only planted bugs may set or draw these parameters. */
   readonly set?: Partial<Values<P>> | undefined;
@@ -82,7 +83,7 @@ const SKIP_REASONS: Readonly<Record<SkippedConfiguration["reason"], string>> = {
  * and each failure that is saved in `traces/`. Call it where you would call `test`. The tests run in Vitest's thread.
  *
  * @example
- * testModel(paxos, { strict: true });
+ * testModel(paxos);
  */
 export function testModel<P extends Parameters>(model: Model<P>, testOptions: TestModelOptions<NoInfer<P>> = {}): void {
   const callSite = new Error();
@@ -182,30 +183,28 @@ function createTestJob(model: Model, options: JobOptions, folder: string): Model
   return job;
 }
 
-/**
- * Takes the ledger of a test, and returns whether the test has passed. Throws if something that went unchecked fails
- * it.
- */
-type TestConcluder = (ledger: Ledger) => boolean;
+/** Returns the result of a test with its final verdict. Throws if something that went unchecked fails the test. */
+type TestConcluder = (member: JobMember<ConfigurationResult>) => ConfigurationResult;
 
 /**
  * Returns the function that concludes each of a model's tests. The last test also gives the verdict on the job as a
  * whole, provided that no test was filtered out.
  */
 function createConcluder(tests: number, strict: boolean): TestConcluder {
-  const ledgers = new Map<string, Ledger>();
-  return (ledger) => {
-    const testVerdict = computeJobVerdict({ models: [[ledger]], extent: "part", strict });
-    if (testVerdict.error !== undefined) throw testVerdict.error;
-    ledgers.set(ledger.name, ledger);
-    const isLast = ledgers.size === tests;
-    const { error, falsePasses } = isLast
-      ? computeJobVerdict({ models: [[...ledgers.values()]], extent: "whole", strict })
-      : testVerdict;
+  const members = new Map<string, JobMember<ConfigurationResult>>();
+  return (member) => {
+    const [result = member.result] = concludeJob([member], { isWhole: false, strict }).results;
+    members.set(member.ledger.name, member);
+    if (members.size < tests || !result.asExpected) return result;
+    const all = [...members.values()];
+    const { results, error } = concludeJob(all, { isWhole: true, strict });
     if (error !== undefined) throw error;
-    for (const falsePass of falsePasses)
-      emitWarnings(listUnacceptedWarnings(falsePass).map((each) => `${falsePass.ledger.name}: ${each}`));
-    return testVerdict.outcome === "passed";
+    // The tests of the other configurations have ended, so this one fails on their behalf.
+    for (const [at, each] of results.entries()) {
+      const isWithheld = all[at] !== member && all[at]?.result.warnings.length !== each.warnings.length;
+      if (isWithheld) emitWarnings(requireNoDoubt(listLabelledWarnings(each).map((text) => `${each.name}: ${text}`)));
+    }
+    return results[all.indexOf(member)] ?? result;
   };
 }
 
@@ -216,14 +215,14 @@ async function testOne(
   { strict, conclude, ...request }: TestRequest & { readonly strict: boolean; readonly conclude: TestConcluder },
   test: RunningTest,
 ) {
-  const { model, result, ledger, warnings } = await captureWarnings(async () => {
+  const { model, warnings, ...checked } = await captureWarnings(async () => {
     const model = buildTestedModel(item, fullModel);
     return { model, ...(await checkForTest(item, request, model, test)) };
   });
+  const result = conclude(checked);
   const sentence = `${toPrintable(result.name)}: ${summariseResult(result).words}`;
-  const isTrue = conclude(ledger);
   const answer = {
-    isTrue,
+    isTrue: result.asExpected,
     sentence,
     result,
     model,
@@ -233,7 +232,7 @@ async function testOne(
   };
   const { pass, message } = await buildMatcherResult({ isNot: false, task: test }, answer);
   if (!pass) return { result, failure: message() };
-  if (strict) requireNoWarnings({ warnings });
+  requireNoDoubt(warnings, strict, model.acceptWarnings);
   await annotate(test, result.verdict === "violated" ? sentence : formatTestReport(result));
   return { result };
 }

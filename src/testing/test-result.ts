@@ -4,8 +4,8 @@ import { resolve } from "node:path";
 import { formatSeconds } from "../base/numbers.ts";
 import { SynodError, summariseError } from "../errors.ts";
 import type { FailureExplanation } from "../job/result/explanation.ts";
-import { type ConfigurationResult, isSimulation, type SimulationFailure } from "../job/result/outcome.ts";
-import { listLabelledWarnings, requireNoWarnings } from "../modelling/define/accepted-warnings.ts";
+import type { ConfigurationResult, SimulationFailure } from "../job/result/outcome.ts";
+import { listLabelledWarnings } from "../modelling/define/accepted-warnings.ts";
 import { emitWarnings } from "../modelling/define/fields.ts";
 import { instantiateDraw } from "../modelling/define/instances.ts";
 import type { Checkable } from "../modelling/define/model.ts";
@@ -18,6 +18,7 @@ import { listUndecidedRuns, summariseResult } from "../report/result-summary.ts"
 import { toErrorData } from "../report/run.ts";
 import { renderResult } from "../report/text.ts";
 import { buildExceptionTrace, buildTrace } from "../report/trace/build-trace.ts";
+import { requireNoDoubt } from "../verdict/doubts.ts";
 import { explainTestException, formatRerunCommand, saveTestTrace, writeFailurePage } from "./follow-up.ts";
 import {
   annotate,
@@ -100,7 +101,7 @@ export async function buildMatcherResult(
   const { isTrue: pass = isNot, sentence, result, limits } = outcome;
   const succeeds = pass !== isNot;
   if (succeeds) {
-    if (limits.strict) requireNoWarnings(result);
+    if (limits.strict) requireNoDoubt(listLabelledWarnings(result), true);
     // A passing test prints no report, so emit the warnings separately.
     emitWarnings(listLabelledWarnings(result).map((warning) => `${result.name}: ${warning}`));
     if (limits.near !== undefined) await annotate(test, sentence);
@@ -183,7 +184,7 @@ export function formatTestReport(
     };
     return shrunk ? { ...failure, shrunk: { ...shrunk, ...savedFiles } } : failure;
   };
-  const shown = isSimulation(result) ? { ...result, failures: result.failures.map(attachFiles) } : result;
+  const shown = result.method === "runs" ? { ...result, failures: result.failures.map(attachFiles) } : result;
   return renderResult({ ...files, result: shown }, { ...TEST_LAYOUT, verbose: false });
 }
 
@@ -213,6 +214,6 @@ function describeTestTimeout(result: ConfigurationResult, { timeout = 0 }: Runni
   const { inconclusive, seconds: elapsed } = result;
   if (inconclusive?.kind !== "limit" || inconclusive.limit !== "time") return [];
   return [
-    `The ${isSimulation(result) ? "runs" : "search"} stopped after ${formatSeconds(elapsed)} because the test times out after ${formatSeconds(timeout / 1000)}. Raise the timeout or lower the model's bounds.`,
+    `The ${result.method === "runs" ? "runs" : "search"} stopped after ${formatSeconds(elapsed)} because the test times out after ${formatSeconds(timeout / 1000)}. Raise the timeout or lower the model's bounds.`,
   ];
 }

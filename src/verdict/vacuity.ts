@@ -23,7 +23,8 @@ import {
   type SeenFacts,
   type TentativeWarning,
 } from "../modelling/define/tentative-warnings.ts";
-import type { FalsePass, Ledger, LedgerEntry, VerdictBasis } from "./ledger.ts";
+import type { FalsePass, Ledger, LedgerEntry } from "./ledger.ts";
+import type { VerdictBasis } from "./result.ts";
 
 /** Returns whether the model has another configuration, which might exercise what this one does not. */
 export const hasAlternatives = (part: JobPart | undefined): boolean => part?.hasAlternatives === true;

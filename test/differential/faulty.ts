@@ -20,7 +20,7 @@ import {
   simulate,
   violation,
 } from "synod";
-import type { Counterexample } from "../../src/search/analysis/result.ts";
+import type { Counterexample } from "../../src/verdict/result.ts";
 import { Cluster } from "../oracle/faults/cluster.ts";
 import {
   canAvoid,

@@ -7,7 +7,7 @@
 import { createWarning } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
 import { hasRuns } from "../../job/job-item.ts";
-import { requireNoWarnings } from "../../modelling/define/accepted-warnings.ts";
+import { requireNoDoubt } from "../../verdict/doubts.ts";
 import type { CommandOptions } from "../shared/cli/options.ts";
 import { isContinued, type Terminal } from "../shared/cli/terminal.ts";
 import { loadReplays } from "../shared/loading/saved-failures.ts";
@@ -85,5 +85,5 @@ function warnAboutRunOptions(terminal: Terminal, { limits, shrinkTime, strict }:
   );
   // A thread that replaces a crashed one must not repeat its warning.
   if (!isContinued(terminal)) terminal.stderr.write(`warning: ${sentence}\n`);
-  if (strict) requireNoWarnings({ warnings: [sentence] });
+  requireNoDoubt([sentence], strict);
 }

@@ -3,11 +3,11 @@ import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { recordCurrentModel, setMemoryLimit } from "../../base/thread-status.ts";
 import { SynodError } from "../../errors.ts";
-import { requireNoWarnings } from "../../modelling/define/accepted-warnings.ts";
 import { forgetWarnings } from "../../modelling/define/fields.ts";
 import { ModelError } from "../../modelling/trace/exception.ts";
 import { formatJsonDocument } from "../../report/json.ts";
 import { getOverallVerdict, TOOL, toErrorData } from "../../report/run.ts";
+import { requireNoDoubt } from "../../verdict/doubts.ts";
 import { formatHelp, getCommand } from "../commands.ts";
 import { EXIT, getSignalExitCode } from "../shared/cli/exit.ts";
 import { readOptions, wantsOnlyJson } from "../shared/cli/options.ts";
@@ -88,7 +88,7 @@ async function runCommandLine(args: readonly string[], terminal: Terminal): Prom
   // The output is machine-readable, so keep anything that models print out of it.
   if (!options.isText || options.format !== "text") terminal.reserveStdout?.();
   return await runWithReports(terminal, command.name, options, () => {
-    if (options.strict) requireNoWarnings({ warnings });
+    requireNoDoubt(warnings, options.strict);
     return runCommand(terminal, options);
   });
 }

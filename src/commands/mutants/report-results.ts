@@ -13,7 +13,6 @@ import { sum } from "../../base/numbers.ts";
 import { toPrintable } from "../../base/printable.ts";
 import { SynodError } from "../../errors.ts";
 import { sha256 } from "../../modelling/trace/encoding.ts";
-import type { Shard } from "../../random/simulate/results/result.ts";
 import { formatJsonDocument } from "../../report/json.ts";
 import { compact, wrapText } from "../../report/parts/layout.ts";
 import { TOOL } from "../../report/run.ts";
@@ -36,6 +35,7 @@ import type { MutantsRun, SourceMutationRun } from "../../tools/mutants/report/r
 import { renderStrykerReport } from "../../tools/mutants/report/stryker.ts";
 import { formatSourceRun } from "../../tools/mutants/report/text.ts";
 import { getProof, needsAttention } from "../../tools/mutants/result.ts";
+import type { Shard } from "../../verdict/result.ts";
 import { EXIT, getSignalExitCode } from "../shared/cli/exit.ts";
 import type { CommandOptions } from "../shared/cli/options.ts";
 import { createLayout, type Terminal } from "../shared/cli/terminal.ts";

@@ -1,8 +1,8 @@
 /** The failures of a result, in the order in which reports show them. */
 
 import type { RandomRunOrigin } from "../../modelling/trace/exception.ts";
-import type { Counterexample } from "../../search/analysis/result.ts";
-import { type ConfigurationResult, isSimulation, type ShrunkFailure } from "./outcome.ts";
+import type { Counterexample } from "../../verdict/result.ts";
+import type { ConfigurationResult, ShrunkFailure } from "./outcome.ts";
 
 interface RankedFailure {
   readonly result: ConfigurationResult;
@@ -40,7 +40,7 @@ export function listFailures(result: ConfigurationResult): FoundFailure[] {
 }
 
 function collectFailures(result: ConfigurationResult): FoundFailure[] {
-  if (!isSimulation(result))
+  if (result.method === "search")
     return result.properties.flatMap(({ counterexample }) => (counterexample ? { counterexample } : []));
   return result.failures.map(({ counterexample, run, strategy, conditions, shrunk }) => {
     return {

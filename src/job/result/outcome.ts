@@ -7,13 +7,12 @@
 import type { ExceptionRun } from "../../modelling/trace/exception.ts";
 import type { Shrunk } from "../../random/shrink/shrink.ts";
 import type { RunFailure, SimulationResult } from "../../random/simulate/results/result.ts";
-import type { CheckResult, Counterexample } from "../../search/analysis/result.ts";
+import type { CheckResult } from "../../search/analysis/result.ts";
+import type { Counterexample } from "../../verdict/result.ts";
 import type { ReplayOutcome } from "../saved/outcome.ts";
 import type { FailureExplanation } from "./explanation.ts";
 
 export type ConfigurationResult = CheckResult | ReportedSimulation;
-
-export const isSimulation = (result: ConfigurationResult): result is ReportedSimulation => "runs" in result;
 
 export interface ErrorData {
   /** The error code, such as `SYN010`. Unexpected errors have the code `SYN999`. */

@@ -7,9 +7,10 @@ import { attachDefinedAt } from "../../base/site.ts";
 import { pickParameterFields } from "../../modelling/define/instances.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { selectDecisiveFailures } from "../../random/simulate/results/conclusion.ts";
-import type { RunFailure, SimulationResult } from "../../random/simulate/results/result.ts";
+import { getStatusAfterRuns, type RunFailure, type SimulationResult } from "../../random/simulate/results/result.ts";
 import { hasExpectedViolation, isViolated } from "../../search/analysis/conclusion.ts";
-import type { CheckResult, Counterexample, Inconclusive, PropertyResult } from "../../search/analysis/result.ts";
+import type { CheckResult } from "../../search/analysis/result.ts";
+import type { CommonResult, Counterexample, Inconclusive, PropertyResult } from "../../verdict/result.ts";
 import type { ReplayOutcome } from "./outcome.ts";
 
 /**
@@ -45,20 +46,15 @@ export function addToRuns(result: SimulationResult, outcomes: readonly ReplayOut
   if (added.length === 0) return withdrawIfUndecided(result, outcomes);
   const { inconclusive: _, ...rest } = result;
   const failures = [...result.failures, ...added];
+  const extent = { failures, runs: result.runs };
+  const properties = result.properties.map((each) => ({ ...each, status: getStatusAfterRuns(each, extent) }));
   const { expected } = result;
-  if (selectDecisiveFailures(expected, failures).length === 0) return { ...result, failures };
-  return { ...rest, verdict: "violated", asExpected: expected !== undefined, failures };
-}
-
-interface ResultWithProperties extends Pick<CheckResult, "asExpected" | "expected"> {
-  readonly properties: readonly Pick<PropertyResult, "name" | "undecided">[];
+  if (selectDecisiveFailures(expected, failures).length === 0) return { ...result, failures, properties };
+  return { ...rest, verdict: "violated", asExpected: expected !== undefined, failures, properties };
 }
 
 /** Withdraws a pass if the property of a saved failure has become undecided on its trace. */
-function withdrawIfUndecided<Result extends ResultWithProperties>(
-  result: Result,
-  outcomes: readonly ReplayOutcome[],
-): Result {
+function withdrawIfUndecided<Result extends CommonResult>(result: Result, outcomes: readonly ReplayOutcome[]): Result {
   const reasons = new Map<string, string>();
   for (const each of outcomes)
     if (each.outcome === "lost" && each.undecided !== undefined)
@@ -67,7 +63,7 @@ function withdrawIfUndecided<Result extends ResultWithProperties>(
   if (reasons.size === 0 || !isPass) return result;
   const properties = result.properties.map((each) => {
     const undecided = reasons.get(each.name);
-    return undecided === undefined ? each : { ...each, undecided, ...("status" in each && { status: "unknown" }) };
+    return undecided === undefined ? each : { ...each, undecided, status: "unknown" };
   });
   const inconclusive: Inconclusive = { kind: "cut off", properties: [...reasons.keys()], witnesses: [], actions: [] };
   return { ...result, properties, inconclusive, verdict: "inconclusive", asExpected: false };
@@ -92,6 +88,7 @@ export function createReplayResult(
   const expected = counterexample && model.expect?.violates;
   const result = {
     name,
+    method: "search" as const,
     ...pickParameterFields(model),
     replayOf: path,
     verdict: status === "unknown" ? ("inconclusive" as const) : status,

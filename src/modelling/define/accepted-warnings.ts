@@ -1,6 +1,6 @@
 /**
- * Implements `acceptWarnings`, with which a model declares a warning harmless and gives a reason. That affects only the
- * reports and strict mode (in which any other warning fails the check), never a verdict.
+ * Implements `acceptWarnings`, with which a model declares a warning harmless and gives a reason. The warning then no
+ * longer keeps a check from passing (verdict/doubts.ts), and the pass lists it as an assumption.
  *
  * A warning has a *label*, which reports print in brackets after it. The label consists of the warning's name and the
  * parts of its subject, joined by ": ". A key of `acceptWarnings` matches a whole label or its first parts. A warning
@@ -104,16 +104,11 @@ function findAcceptanceReason(named: NamedWarning, acceptances: WarningAcceptanc
   return reasons.findLast((reason) => reason !== undefined);
 }
 
-/**
- * Returns the warnings that are not accepted, with their labels. Results from the shards of earlier Synod versions have
- * no labels.
- */
-export function listLabelledWarnings({ warnings, namedWarnings = [] }: ResultWarnings): string[] {
-  return warnings.map((sentence) => {
-    const named = namedWarnings.find(({ message }) => message === sentence);
-    return named === undefined ? sentence : `${sentence} [${formatWarningLabel(named)}]`;
-  });
-}
+export const formatLabelledWarning = (named: NamedWarning): string => `${named.message} [${formatWarningLabel(named)}]`;
+
+/** Returns the warnings that are not accepted, with their labels. */
+export const listLabelledWarnings = ({ namedWarnings = [] }: ResultWarnings): string[] =>
+  namedWarnings.map(formatLabelledWarning);
 
 /** Returns a line for each accepted warning. */
 export function formatAcceptedWarnings({ acceptedWarnings = [] }: ResultWarnings): string[] {
@@ -121,7 +116,7 @@ export function formatAcceptedWarnings({ acceptedWarnings = [] }: ResultWarnings
 }
 
 /** Explains how to accept the first warning that can be accepted, if there is one. */
-export function explainHowToAccept({ namedWarnings = [] }: ResultWarnings): string | undefined {
+export function explainHowToAccept({ namedWarnings = [] }: Partial<ResultWarnings>): string | undefined {
   const first = namedWarnings.find(({ name }) => isAcceptable(name));
   if (first === undefined) return undefined;
   const entry = `acceptWarnings: { ${JSON.stringify(formatWarningLabel(first))}: "<why>" }`;
@@ -175,19 +170,4 @@ export function addResultWarnings<Result extends ResultWarnings>(
   const warned = triageWarnings([...listLabelledWarnings(result), ...more], acceptances);
   const acceptedWarnings = [...(result.acceptedWarnings ?? []), ...(warned.acceptedWarnings ?? [])];
   return { ...result, ...warned, ...(acceptedWarnings.length > 0 && { acceptedWarnings }) };
-}
-
-/** Returns SYN007 if there are warnings. */
-export function createStrictError(warned: ResultWarnings): SynodError | undefined {
-  const [first, ...others] = listLabelledWarnings(warned);
-  if (first === undefined) return undefined;
-  const advice = explainHowToAccept(warned) ?? [];
-  const more = others.length === 0 ? [] : `The other warnings: ${others.join("; ")}`;
-  return new SynodError("strict", first, { hint: ["Strict mode allows no warning.", advice, more].flat().join(" ") });
-}
-
-/** Throws SYN007 if there are warnings. Call it for a check that would otherwise pass in strict mode. */
-export function requireNoWarnings(warned: ResultWarnings): void {
-  const error = createStrictError(warned);
-  if (error !== undefined) throw error;
 }

@@ -32,11 +32,14 @@ export function instantiateDraw<State>(model: Checkable<State>, values: Paramete
   const { expect: _, ...built } = draws.build(extractCombination(draws, values ?? model.parameters));
   const editedFields = Object.entries(fields).filter(([key, value]) => value !== example[key as keyof Checkable]);
   const addedWarnings = (model.warnings ?? []).filter((each) => !example.warnings?.includes(each));
+  // An empty array also removes the properties that only other draws have.
+  const hasRemovedAll = properties.length === 0 && removedNames.length > 0;
+  const isKept = ({ name }: { readonly name: string }) => !hasRemovedAll && !removedNames.includes(name);
   return finaliseProperties<State, Checkable<State>>({
     ...built,
     ...Object.fromEntries(editedFields),
     ...(model.expect && { expect: model.expect }),
-    properties: [...built.properties.filter(({ name }) => !removedNames.includes(name)), ...added],
+    properties: [...built.properties.filter(isKept), ...added],
     skipped: [...(built.skipped ?? []), ...skipped.filter((each) => !example.skipped?.includes(each))],
     warnings: [...(built.warnings ?? []), ...addedWarnings],
   });

@@ -55,7 +55,7 @@ export interface TentativeWarning {
   readonly lacks: readonly MissingFact[];
   /** For an observer, the properties that read it. */
   readonly readers?: readonly string[];
-  /** Set if it makes a result vacuous, which fails even without strict mode. */
+  /** Set if it makes a result vacuous, which no model can accept. */
   readonly isFatal?: true;
 }
 

@@ -1,15 +1,16 @@
 /** An exhaustive search, within limits, for a run that violates a property in fewer steps than a known one. */
 
+import type { LimitKind } from "../../base/long-work.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { isEnding, isLiveness, type Property } from "../../modelling/define/property.ts";
 import { attachTrace } from "../../modelling/trace/exception.ts";
 import { attachTraceToError, negateWitness } from "../../search/analysis/counterexample.ts";
 import { collectExplicitFindings } from "../../search/analysis/findings.ts";
 import { ExplicitProgressCheck } from "../../search/analysis/liveness/liveness.ts";
-import type { Counterexample } from "../../search/analysis/result.ts";
 import type { PropertyEvaluator } from "../../search/engine/evaluation/evaluator.ts";
-import { type LimitKind, type ResolvedLimits, resolveLimits } from "../../search/engine/limits.ts";
+import { type ResolvedLimits, resolveLimits } from "../../search/engine/limits.ts";
 import { ExplicitSearch } from "../../search/engine/search.ts";
+import type { Counterexample } from "../../verdict/result.ts";
 
 /**
  * Work that pauses often, so that it can run either synchronously or in time slices. It is resumed with true if it must

@@ -6,8 +6,8 @@
 
 import { sum } from "../../base/numbers.ts";
 import type { DrawDomain } from "../../modelling/define/draws.ts";
+import type { Shard } from "../../verdict/result.ts";
 import { listDrawLengths } from "./draws/sequence.ts";
-import type { Shard } from "./results/result.ts";
 import { ROUND_LENGTH } from "./runner.ts";
 
 export interface ChunkPosition {

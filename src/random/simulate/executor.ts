@@ -12,12 +12,13 @@ import { restoreBuild } from "../../modelling/define/builds.ts";
 import { suppressExceptionsByName } from "../../modelling/define/ignoring-exceptions.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { throttleCheck } from "../../search/engine/limits.ts";
+import type { Shard } from "../../verdict/result.ts";
 import type { RandomRunEnd, WalkSubject } from "./checking/checked-walk.ts";
 import { type ChunkPosition, ChunkSequence } from "./chunks.ts";
 import { DrawRecorder } from "./draws/recorder.ts";
 import { shouldUseSimulator } from "./plan.ts";
 import { type ChunkRecorder, type ChunkStatistics, SimulationRecorder } from "./recorder.ts";
-import { type Shard, type SimulatedRuns, sumSimulatedRuns } from "./results/result.ts";
+import { type SimulatedRuns, sumSimulatedRuns } from "./results/result.ts";
 import { RandomRunner, type RunnerFailure, type RunnerOptions } from "./runner.ts";
 
 /** Specifies a sequence of runs. */

@@ -16,6 +16,7 @@ import { ignoreCutOffs } from "../../modelling/define/undecided.ts";
 import { Census } from "../../search/analysis/census.ts";
 import { reproduceViolation } from "../../search/analysis/counterexample.ts";
 import { discardsViolations } from "../../search/analysis/discarded-violations.ts";
+import type { PropertyExamination } from "../../verdict/result.ts";
 import { resolveSchedule } from "../walk/resolve-schedule.ts";
 import type { WalkCell } from "../walk/step.ts";
 import type { RandomWalk } from "../walk/walk.ts";
@@ -26,7 +27,6 @@ import type { RoundCoverage } from "./results/coverage.ts";
 import { CoverageRecorder } from "./results/coverage-recorder.ts";
 import type { ThreadFindings, UndecidedRun } from "./results/findings.ts";
 import { needsSearch, type SimulationInventory } from "./results/inventory.ts";
-import type { PropertyExamination } from "./results/result.ts";
 import { RandomRunner, type RunnerOptions } from "./runner.ts";
 
 /** What a thread reports at the end of a chunk. */

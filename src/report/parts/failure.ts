@@ -9,12 +9,11 @@
 import { formatCount, formatSeconds, pluralise } from "../../base/numbers.ts";
 import type { FailureExplanation } from "../../job/result/explanation.ts";
 import type { FoundFailure } from "../../job/result/failures.ts";
-import {
-  type CompletedOutcome,
-  type ConfigurationResult,
-  isSimulation,
-  type ReportedException,
-  type ShrunkFailure,
+import type {
+  CompletedOutcome,
+  ConfigurationResult,
+  ReportedException,
+  ShrunkFailure,
 } from "../../job/result/outcome.ts";
 import type { ReplayOutcome } from "../../job/saved/outcome.ts";
 import type { Evidence } from "../../modelling/define/evidence.ts";
@@ -24,7 +23,8 @@ import type { ExceptionRun, RandomRunOrigin } from "../../modelling/trace/except
 import type { Replay } from "../../modelling/trace/replay.ts";
 import type { Trace } from "../../modelling/trace/trace-file.ts";
 import type { SimulationResult } from "../../random/simulate/results/result.ts";
-import { type CheckResult, type Counterexample, isFromDiagrams } from "../../search/analysis/result.ts";
+import { type CheckResult, isFromDiagrams } from "../../search/analysis/result.ts";
+import type { Counterexample } from "../../verdict/result.ts";
 import { describeGuidedRuns } from "../inconclusive.ts";
 import { describeMatch } from "../near.ts";
 import { describeMinimality, describeReduction, describeStages, formatStates, formatZones } from "../result-summary.ts";
@@ -155,7 +155,7 @@ export const formatShrinkingError = (error: string | undefined): string =>
 
 /** Returns remarks on how a failure was found, with what effort, and whether a shorter trace may exist. */
 function describeDiscovery(result: ConfigurationResult, failure: FoundFailure, layout: TextLayout): string[] {
-  return isSimulation(result)
+  return result.method === "runs"
     ? describeDiscoveryBySimulation(result, failure, layout)
     : describeDiscoveryBySearch(result, failure.counterexample);
 }

@@ -13,7 +13,7 @@ import {
   toSafeFileName,
   toSavedSteps,
 } from "../../modelling/trace/trace-file.ts";
-import type { Counterexample } from "../../search/analysis/result.ts";
+import type { Counterexample } from "../../verdict/result.ts";
 import { toSerialisableEvidence } from "../json.ts";
 import { TOOL } from "../run.ts";
 

@@ -26,13 +26,13 @@ import { confirmRun, evaluateAtEnd, type Replay, type ReplayedStep, replay } fro
 import type { EventSequence } from "../../modelling/trace/replay-to-violation.ts";
 import { addStepHistories } from "../../modelling/trace/step-history.ts";
 import { checkLiveness, createDeadEndEvidence } from "../../modelling/trace/whole-run.ts";
+import type { Counterexample } from "../../verdict/result.ts";
 import type { LoopStep } from "../engine/diagrams/liveness/loop.ts";
 import type { PropertyEvaluator } from "../engine/evaluation/evaluator.ts";
 import type { ExplicitSearch } from "../engine/search.ts";
 import { areIdsEqual } from "../engine/single-steps.ts";
 import type { StateSpace } from "../engine/state-space.ts";
 import type { ExplicitLasso } from "./liveness/open-states.ts";
-import type { Counterexample } from "./result.ts";
 import { findPathTo, findStateNumber, unpackState } from "./state-graph.ts";
 
 /** How many states beyond the end of a trace are re-explored in search of the goal of a `possible` property. */

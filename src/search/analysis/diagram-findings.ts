@@ -5,6 +5,7 @@
 
 import { attachDefinedAt, type LazyCallStack } from "../../base/site.ts";
 import { isEnding, isEvaluable, type Property } from "../../modelling/define/property.ts";
+import type { PropertyResult, WitnessResult } from "../../verdict/result.ts";
 import type { DiagramSearch } from "../engine/diagrams/search.ts";
 import type { SearchStatistics } from "../engine/limits.ts";
 import { findEventsAlong, reproduceViolation } from "./counterexample.ts";
@@ -20,7 +21,6 @@ import {
   warnAboutUnknownBounds,
 } from "./findings.ts";
 import { diagnoseGrowth } from "./growth.ts";
-import type { PropertyResult, WitnessResult } from "./result.ts";
 import { diagnoseSlowness } from "./slowness.ts";
 import { getSample } from "./tentative-warnings.ts";
 import { examineSearch } from "./unexercised.ts";

@@ -6,9 +6,10 @@
 import { NEVER_WAITED } from "../../modelling/define/fault-free-tally.ts";
 import type { Property } from "../../modelling/define/property.ts";
 import type { SeenValuesLookup, System } from "../../modelling/define/system.ts";
+import type { PropertyResult } from "../../verdict/result.ts";
 import type { PropertyEvaluator } from "../engine/evaluation/evaluator.ts";
 import { DISCARDED_VIOLATION, discardsViolations } from "./discarded-violations.ts";
-import type { BoundResult, PropertyResult } from "./result.ts";
+import type { BoundResult } from "./result.ts";
 import { reviseResult } from "./revise-result.ts";
 
 /** The limit of a bound that a node reports, but that the system does not list. */

@@ -7,6 +7,7 @@
  * calls the latter `goals`. `decidedAt` is the first state that violated a property or satisfied a witness, or -1.
  */
 
+import type { LimitKind } from "../../base/long-work.ts";
 import type { LazyCallStack } from "../../base/site.ts";
 import { attachDefinedAt } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
@@ -23,8 +24,9 @@ import {
   type LikelyMistake,
   type SeenFacts,
 } from "../../modelling/define/tentative-warnings.ts";
+import type { PropertyResult, WitnessResult } from "../../verdict/result.ts";
 import type { PropertyEvaluator } from "../engine/evaluation/evaluator.ts";
-import type { LimitKind, SearchStatistics } from "../engine/limits.ts";
+import type { SearchStatistics } from "../engine/limits.ts";
 import type { ReductionResult } from "../engine/reduce/reduction.ts";
 import type { ExplicitSearch } from "../engine/search.ts";
 import type { StateSpace } from "../engine/state-space.ts";
@@ -35,7 +37,7 @@ import { listBoundResults, withdrawFalsePasses } from "./false-passes.ts";
 import { diagnoseGrowth } from "./growth.ts";
 import type { ExplicitProgressCheck } from "./liveness/liveness.ts";
 import { warnAboutObjectIdentity } from "./object-identity.ts";
-import type { CheckResult, Growth, PropertyResult, WitnessResult } from "./result.ts";
+import type { CheckResult, Growth } from "./result.ts";
 import { diagnoseSlowness } from "./slowness.ts";
 import { getSample, type SampledProperty } from "./tentative-warnings.ts";
 import { examineSearch, findAbsentFields, findIneffectiveProperties } from "./unexercised.ts";

@@ -10,7 +10,7 @@ import { FAULTS } from "../../modelling/actors/faults.ts";
 import { type Address, roleOf } from "../../modelling/define/event.ts";
 import { formatDidYouMean } from "../../modelling/define/names.ts";
 import type { StoppedTimer, System } from "../../modelling/define/system.ts";
-import type { Inconclusive } from "./result.ts";
+import type { Inconclusive } from "../../verdict/result.ts";
 
 /**
  * Returns whether an action is declared idle. An action may end in its kind, in parentheses. The declaration `server:

@@ -1,22 +1,8 @@
-/**
- * The result of a check, as plain data. Every report is generated from it. The comments use these terms:
- *
- * - A *witness* is a `sometimes` property: a state that must be reachable. A check that misses one is *vacuous*.
- * - A *progress* property is a liveness or `possible` property.
- * - A *bound* is a limit that keeps the model finite. It *cuts off* the steps that would exceed it.
- * - A *staged* search runs in stages, each of which starts at a witness that the previous one has reached.
- * - A model *draws* parameters if its random runs use randomly chosen values for them.
- */
+/** The result of a search. It adds the statistics of the search to what every result has (verdict/result.ts). */
 
-import type { Site } from "../../base/site.ts";
-import type { ResultWarnings } from "../../modelling/define/accepted-warnings.ts";
-import type { Evidence, PropertyRole } from "../../modelling/define/evidence.ts";
-import type { ParameterAssignment } from "../../modelling/define/parameters.ts";
-import type { StoppedTimer, TimingAssumptions } from "../../modelling/define/system.ts";
-import type { UncheckedProperty } from "../../modelling/define/unchecked.ts";
-import type { Replay } from "../../modelling/trace/replay.ts";
-import type { VerdictBasis } from "../../verdict/ledger.ts";
-import type { LimitKind, SearchStatistics } from "../engine/limits.ts";
+import type { TimingAssumptions } from "../../modelling/define/system.ts";
+import type { CommonResult } from "../../verdict/result.ts";
+import type { SearchStatistics } from "../engine/limits.ts";
 import type { ReductionResult } from "../engine/reduce/reduction.ts";
 import type { ExpansionStatistics } from "../engine/state-space.ts";
 import type { CoveredStep } from "../engine/step-coverage.ts";
@@ -29,120 +15,8 @@ import type { CoveredStep } from "../engine/step-coverage.ts";
  */
 export type CheckVerdict = "held" | "violated" | "inconclusive";
 
-/** The reason why a check is inconclusive. */
-export type Inconclusive =
-  /** `advice` is set if the search has taken longer than the model's own `searchLimit`. */
-  | { readonly kind: "limit"; readonly limit: LimitKind; readonly advice?: string }
-  /**
-   * Some witness was never reached, some goal was always exempt or never triggered, or some action was never enabled.
-   */
-  | ({ readonly kind: "vacuous" } & VacuityDetails)
-  /** A staged search cannot decide progress properties, or a `recovers` property was only sampled. */
-  | ({ readonly kind: "unjudged"; readonly properties: readonly string[] } & VacuityDetails)
-  /** A bound cuts off runs before they reach the goal of a progress property, or stops time. */
-  | ({ readonly kind: "cut off"; readonly properties: readonly string[] } & VacuityDetails);
-
-/** Both arrays are empty unless the check is vacuous. */
-interface VacuityDetails {
-  readonly witnesses: readonly string[];
-  readonly actions: readonly string[];
-  /** The timers among the actions that would have fired but for the timeout budget, if there are any. */
-  readonly stoppedTimers?: readonly StoppedTimer[];
-  /** Set if some run has used up the timeout budget, so that a higher one may enable the actions. */
-  readonly isOutOfTimeouts?: true;
-  /** The roles whose restart is among the actions because all of their fields are durable. */
-  readonly durableRoles?: readonly string[];
-  /** Set if the configurations of the model divide its actions among them. */
-  readonly usesExercises?: true;
-}
-
-export interface Counterexample extends Omit<Replay, "states"> {
-  readonly property: string;
-  readonly evidence: Evidence;
-  /** The index of the initial state that the trace starts from. */
-  readonly initial: number;
-  /** The path of the saved failure, if the counterexample came from a file rather than from the search. */
-  readonly saved?: string;
-  /** Set if it is not the run in that file, but was found by a search for the same bug. */
-  readonly isFoundBySearch?: true;
-  /** If the model draws parameters: the values of all parameters in this run, and those that are not the defaults. */
-  readonly parameters?: ParameterAssignment["parameters"];
-  readonly changed?: ParameterAssignment["changed"];
-  readonly needs?: ParameterAssignment["needs"];
-  /** Set if the model draws nothing, and `parameters` are those of a smaller cluster that shrinking has found. */
-  readonly isLowered?: true;
-}
-
-/** The shallowest state in which a goal is still pending and a bound cuts off an event. */
-export interface CutOffRun {
-  readonly bounds: readonly string[];
-  /** The number of steps from an initial state. */
-  readonly steps: number;
-  /** For `endsOnlyWhen`, the number of terminal states that are cut off in this way. */
-  readonly ends?: number;
-  /** For `eventuallyAlways`, true if the goal holds in that state. It could still be lost beyond the bound. */
-  readonly goalHolds?: boolean;
-}
-
-export interface PropertyResult {
-  // The definition of the property.
-  readonly name: string;
-  readonly kind: "always" | "step" | "possible" | "eventually" | "ending";
-  readonly about: string;
-  readonly source: string;
-  readonly role?: PropertyRole;
-  /** The call stack of the property's definition, innermost frame first. */
-  readonly definedAt: readonly Site[];
-
-  // The outcome.
-  /** `unknown` if the property was left undecided. */
-  readonly status: "held" | "violated" | "unknown";
-  readonly counterexample?: Counterexample;
-  /** Set if the counterexample is not known to be a shortest one. */
-  readonly isShortest?: false;
-
-  // What limits the meaning of "held".
-  /** The timers and actions whose fairness a liveness property relies on. Message delivery is always assumed. */
-  readonly restsOn?: readonly string[];
-  /** Set for a per-member property whose array was empty in every state. */
-  readonly isEmpty?: true;
-  /** Set if the bounds are too small for the property to fail, so that holding says nothing. */
-  readonly isOutOfReach?: true;
-  /** Set for an `endsOnlyWhen` property if no state is terminal. */
-  readonly hasNoEnds?: true;
-  /** The bounds at which an `endsOnlyWhen` property lets a run end in any state. */
-  readonly mayEndAt?: readonly string[];
-  /** Set for a refinement, which says nothing about the liveness of its specification. */
-  readonly isRefinement?: true;
-  /** Set for a `recovers` property, which covers only one schedule from a state. */
-  readonly isRecovery?: true;
-  /** Set if a `recovers` property was tried from only some of the states that were searched for other properties. */
-  readonly isSampled?: true;
-  /** For a `recovers` property, describes the nodes that stayed down, if any. */
-  readonly down?: string;
-  /** Set if a `recovers` property exempts the states in which too many nodes are recovering. */
-  readonly exemptsRecovering?: true;
-  /** Set for an `eventuallyAlways` property, with the bounds that it accepts. */
-  readonly persistence?: { readonly upTo: readonly string[] };
-
-  // Why the property is undecided, or its pass is vacuous.
-  /** Why a fault-free run has left the property undecided. */
-  readonly undecided?: string;
-  /** A run to the state from which that fault-free run began. `run` is its 1-based number in a simulation. */
-  readonly undecidedRun?: Counterexample & { readonly run?: number };
-  /** The bounds that left the property undecided by stopping time. */
-  readonly timeStoppedAt?: readonly string[];
-  /** Explains why the property would hold regardless of what the protocol does, which makes the check vacuous. */
-  readonly saysNothing?: string;
-  /** Set if a bound prevented a liveness property from being decided. */
-  readonly cutOff?: CutOffRun;
-
-  /** How many times the property was evaluated. In all other states, its result was already cached. */
-  readonly evaluations: number;
-}
-
 /** Returns the names of the `recovers` properties that are undecided because they were only sampled. */
-export function listSampled({ properties }: Pick<CheckResult, "properties">): string[] {
+export function listSampled({ properties }: Pick<CommonResult, "properties">): string[] {
   return properties.filter(({ isSampled, status }) => isSampled && status === "unknown").map(({ name }) => name);
 }
 
@@ -187,12 +61,6 @@ export interface SlowProperty {
   readonly seconds: number;
   /** Of the parts of the state that the property reads, the one with the most values. */
   readonly reads?: { readonly name: string; readonly values: number };
-}
-
-export interface WitnessResult extends Pick<PropertyResult, "name" | "about" | "definedAt"> {
-  readonly reached: boolean;
-  /** The length of a shortest run that reaches the witness. Decision diagrams and random runs may not know it. */
-  readonly steps?: number;
 }
 
 export interface BoundResult {
@@ -247,38 +115,10 @@ export interface StoredExternalLimit {
 /** An option that may let a search finish. */
 export type Remedy = "reduce";
 
-/** The fields common to the results of model checking and of simulation. */
-export interface CommonResult extends ParameterAssignment, ResultWarnings {
-  readonly name: string;
-  /** The call stack of the model's definition, innermost frame first. */
-  readonly definedAt: readonly Site[];
-  /** The property that was expected to be violated. */
-  readonly expected?: string;
-  /** Whether the expected violation was found or, if none was expected, whether nothing was violated. */
-  readonly asExpected: boolean;
-  /** What the model says that its bounds do not cover. With drawn parameters, it has said so in every draw. */
-  readonly leavesOut?: readonly string[];
-  /** The properties on which the verdict says nothing. They are not among `properties`. */
-  readonly unchecked?: readonly UncheckedProperty[];
-  /** The roles with object nodes. The verdict assumes that their views are complete. */
-  readonly assumedViews?: readonly string[];
-  /** The roles whose objects have a `fake`. The verdict covers no other times, and no other random numbers. */
-  readonly faked?: { readonly clock: readonly string[]; readonly random: readonly string[] };
-  /** What the verdict of a job needs to know about the model. It is not a stable part of the API. */
-  readonly basis?: VerdictBasis;
-  /** Actions that were enabled despite being declared idle. */
-  readonly notIdle: readonly string[];
-  readonly seconds: number;
-  /** Throughput, in states or steps per second. */
-  readonly rate: number;
-  /** The memory used by the whole process at the end, in bytes. */
-  readonly memory: number;
-}
-
 /** The result of `check`. The counts are totals over all stages, and include only representatives if it was reduced. */
 export interface CheckResult extends CommonResult, SearchStatistics {
+  readonly method: "search";
   readonly verdict: CheckVerdict;
-  readonly inconclusive?: Inconclusive;
   /** If the search hit a limit, the part of the state that took many values. The state space may be infinite. */
   readonly growth?: Growth;
   /** The guided runs beside the search, if there were any and the search did not finish. */
@@ -292,14 +132,8 @@ export interface CheckResult extends CommonResult, SearchStatistics {
   readonly notReduced?: string;
   /** The name of the property that made the search ignore `reduce`, if a property did. */
   readonly notReducedFor?: string;
-  readonly properties: readonly PropertyResult[];
-  readonly witnesses: readonly WitnessResult[];
   /** Every stage except the last. Their states are included in the totals. */
   readonly stages: readonly StageResult[];
-  /** Set if nothing was searched, and this is the result of replaying the saved failure with this path. */
-  readonly replayOf?: string;
-  /** The prepared state in which the search began, if any. */
-  readonly startsFrom?: string;
   readonly bounds: readonly BoundResult[];
   /** For a system with time, the limits on drift, delays and pauses within which it was searched. */
   readonly assumptions?: TimingAssumptions;

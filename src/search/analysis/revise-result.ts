@@ -1,5 +1,5 @@
 /** Changes the result for a property after its search has ended. */
-import type { PropertyResult } from "./result.ts";
+import type { PropertyResult } from "../../verdict/result.ts";
 
 /** The fields that explain a result's outcome, and so may be wrong for a new one. */
 const OUTCOME_DETAILS = [

@@ -22,13 +22,13 @@ import {
   type TentativeWarning,
 } from "../../modelling/define/tentative-warnings.ts";
 import { collectFieldNames } from "../../modelling/values/value.ts";
+import type { PropertyResult } from "../../verdict/result.ts";
 import { createFatalWarning } from "../../verdict/vacuity.ts";
 import type { PropertyEvaluator, TrackedProperty } from "../engine/evaluation/evaluator.ts";
 import type { StateSpace } from "../engine/state-space.ts";
 import { Census } from "./census.ts";
 import { EACH, formatFieldPath } from "./field-paths.ts";
 import { markMisspelt } from "./misspelt-fields.ts";
-import type { PropertyResult } from "./result.ts";
 import { inspectProperties, type SampledProperty } from "./tentative-warnings.ts";
 
 export const ALWAYS_EMPTY = "its list was always empty";

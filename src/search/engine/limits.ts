@@ -5,6 +5,7 @@
 
 import { performance } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
+import type { LimitKind } from "../../base/long-work.ts";
 import { LoopAbandoned } from "../../base/long-work.ts";
 import { isStopRequested, sendHeartbeat } from "../../base/thread-status.ts";
 import { collectGarbage, getAvailableMemory, getLargestGrowth } from "./memory.ts";
@@ -22,8 +23,6 @@ export interface ResolvedLimits {
   /** The memory limit for the whole process, in bytes. */
   readonly maxMemory: number;
 }
-
-export type LimitKind = "states" | "depth" | "time" | "memory" | "interrupted";
 
 /** Thrown to abandon an operation when a limit is reached. */
 export class LimitReached extends LoopAbandoned {

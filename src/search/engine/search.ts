@@ -15,6 +15,7 @@
  */
 
 import { performance } from "node:perf_hooks";
+import type { LimitKind } from "../../base/long-work.ts";
 import { iterateWithPolling, runWithPolling } from "../../base/long-work.ts";
 import { isEvaluating } from "../../modelling/define/evaluate.ts";
 import { hasObjects } from "../../modelling/define/host.ts";
@@ -26,7 +27,7 @@ import { CostModel } from "./costs.ts";
 import { PropertyEvaluator } from "./evaluation/evaluator.ts";
 import { UNKNOWN_PARTS } from "./evaluation/read-sets.ts";
 import { MAX_WIDTH, type RowLayout } from "./layout.ts";
-import { LimitGuard, type LimitKind, LimitReached, type ResolvedLimits, type SearchStatistics } from "./limits.ts";
+import { LimitGuard, LimitReached, type ResolvedLimits, type SearchStatistics } from "./limits.ts";
 import type { Reduction } from "./reduce/reduction.ts";
 import { StateSpace, TOO_NARROW } from "./state-space.ts";
 import { TerminalStateCheck } from "./terminal-states.ts";

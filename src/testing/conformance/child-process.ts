@@ -8,7 +8,6 @@ import { setImmediate } from "node:timers";
 import { formatCount } from "../../base/numbers.ts";
 import { createWarning } from "../../base/warning.ts";
 import { SynodError, summariseError } from "../../errors.ts";
-import { emitWarnings } from "../../modelling/define/fields.ts";
 import type { Value } from "../../modelling/values/value.ts";
 import {
   awaitWithTimeout,
@@ -38,6 +37,7 @@ const MAX_LINE_LENGTH = 16e6;
 const MAX_STDERR_LENGTH = 1e6;
 
 export class ChildProcessHost implements ImplementationHost {
+  readonly warnings: string[] = [];
   stderr = "";
   private readonly program: ProcessImplementation;
   private readonly timeouts: HostTimeouts;
@@ -109,7 +109,7 @@ export class ChildProcessHost implements ImplementationHost {
       const surplus = `the process printed ${quote(unread)} after its last answer, so that was never compared`;
       remarks.push(surplus);
       // The surplus output seems to contain a message that the node has sent too late.
-      if (unread.includes('"message"')) emitWarnings([createWarning("late-send", [program.role], surplus)]);
+      if (unread.includes('"message"')) this.warnings.push(createWarning("late-send", [program.role], surplus));
     }
     if (exit === undefined) {
       remarks.push(
@@ -119,7 +119,7 @@ export class ChildProcessHost implements ImplementationHost {
       // Race detectors and leak checkers give their verdict in this way.
       const failure = appendStderr(`the process ${describeExit(exit)} after its last answer`, stderr);
       remarks.push(failure);
-      emitWarnings([createWarning("failing-exit", [program.role], failure)]);
+      this.warnings.push(createWarning("failing-exit", [program.role], failure));
     }
     return remarks;
   }

@@ -11,8 +11,8 @@ import { createWarning } from "../../base/warning.ts";
 import { SynodError, summariseError } from "../../errors.ts";
 import { loadDepartures } from "../../job/saved/load.ts";
 import { matchesModel } from "../../job/saved/parameters.ts";
-import { emitWarnings } from "../../modelling/define/fields.ts";
 import type { Checkable, Model } from "../../modelling/define/model.ts";
+import { NO_PROPERTIES } from "../../modelling/define/model.ts";
 import { listComponentOwners, type System } from "../../modelling/define/system.ts";
 import { attachTrace } from "../../modelling/trace/exception.ts";
 import { replay } from "../../modelling/trace/replay.ts";
@@ -21,6 +21,7 @@ import { generateCandidates, type ShrinkCandidate } from "../../random/shrink/ca
 import { IndependentRuns } from "../../random/simulate/independent-runs.ts";
 import { deriveRunSeed } from "../../random/walk/random.ts";
 import type { Schedule } from "../../random/walk/walk.ts";
+import { requireNoDoubt } from "../../verdict/doubts.ts";
 import { listProjectFiles } from "../running-test.ts";
 import { ChildProcessHost } from "./child-process.ts";
 import { ConformanceCoverage } from "./coverage.ts";
@@ -99,6 +100,8 @@ class ConformanceTest {
   private readonly deadline: number;
   private readonly runs: IndependentRuns<unknown>;
   private readonly coverage: ConformanceCoverage;
+  /** They count only at the end, so that they cannot hide a departure. */
+  private readonly warnings: string[] = [];
 
   constructor(
     role: RoleUnderTest,
@@ -130,7 +133,11 @@ class ConformanceTest {
       throw new SynodError("lateFailure", `${lateWork}, so that was never compared with the model`, {
         hint: "A step must return a Promise for all the work that it starts, and a timer must be fired by `timeout`.",
       });
-    return coverage.buildResult(await this.host.finish());
+    const remarks = await this.host.finish();
+    const { warnings = [], acceptWarnings, system } = this.role.model;
+    const ofModel = [...warnings, ...(system.deferred?.warnings ?? [])].filter((each) => each !== NO_PROPERTIES);
+    requireNoDoubt([...this.host.warnings, ...this.warnings, ...ofModel], false, acceptWarnings);
+    return coverage.buildResult(remarks);
   }
 
   private async testGivenTrace(path: string): Promise<void> {
@@ -146,7 +153,7 @@ class ConformanceTest {
 
   private async testSavedTraces(): Promise<void> {
     const { name, model } = this.role;
-    const warn = (sentence: string) => emitWarnings([createWarning("unreplayable-departure", [], sentence)]);
+    const warn = (sentence: string) => this.warnings.push(createWarning("unreplayable-departure", [], sentence));
     const savedTraces = loadDepartures(process.cwd(), listProjectFiles(model), (thrown) =>
       warn(summariseError(thrown)),
     );
@@ -204,8 +211,8 @@ class ConformanceTest {
 
   private requireCoverage(): void {
     const { coverage } = this;
-    emitWarnings(
-      coverage
+    this.warnings.push(
+      ...coverage
         .listEmptyFields()
         .map((field) =>
           createWarning("uncompared-field", [field], `the field ${field} of the view was always undefined`),

@@ -36,6 +36,8 @@ export interface HostOutput {
 }
 
 export interface ImplementationHost {
+  /** What the implementation has done outside its steps that fails the test. */
+  readonly warnings: readonly string[];
   /** Rejects with a Misbehaviour if the step fails. */
   takeStep(input: HostInput): Promise<HostOutput>;
   /** Rejects with a Misbehaviour if the implementation has done something outside its steps. */

@@ -4,7 +4,7 @@
  */
 
 import type { Address, Message } from "../../modelling/define/event.ts";
-import type { Counterexample } from "../../search/analysis/result.ts";
+import type { Counterexample } from "../../verdict/result.ts";
 
 /** What an implementation gets in place of its network and its disk. All values are copied on their way in and out. */
 // biome-ignore lint/suspicious/noExplicitAny: the implementation knows what it has saved

@@ -53,6 +53,7 @@ const METHODS = { deliver: "receive", timeout: "timeout", act: "act" } as const;
  * stopped.
  */
 export class InProcessHost implements ImplementationHost {
+  readonly warnings: string[] = [];
   lateWork: string | undefined;
   /** Whether any step has succeeded. Until then, a failure is blamed on the setup of the test. */
   private hasStarted = false;
@@ -216,9 +217,11 @@ export class InProcessHost implements ImplementationHost {
     if (!hasStop) this.lateWork ??= work;
     const remark = `${work}, so that was never compared with the model`;
     this.remarks.add(remark);
-    // The warning cannot wait for the result, which may have been returned already.
-    if (verb === "sends" && phase === "stopped")
-      emitWarnings([createWarning("late-send", [this.implementation.role], remark)]);
+    if (verb !== "sends" || phase !== "stopped") return;
+    const warning = createWarning("late-send", [this.implementation.role], remark);
+    this.warnings.push(warning);
+    // The result may have been returned already.
+    emitWarnings([warning]);
   }
 
   private requireNoStray(): void {

@@ -19,7 +19,7 @@ import { renderRunPage } from "../../report/page/page.ts";
 import { compact, TEST_LAYOUT, toPrintable } from "../../report/parts/layout.ts";
 import { formatBriefParameters, formatRunLength, HTML_REPORT, renderTrace } from "../../report/parts/trace-text.ts";
 import { buildTrace, formatTraceFileName } from "../../report/trace/build-trace.ts";
-import type { Counterexample } from "../../search/analysis/result.ts";
+import type { Counterexample } from "../../verdict/result.ts";
 import { TRACE_FOLDER } from "../follow-up.ts";
 import type { Departure } from "./implementation.ts";
 import type { ConformanceMismatch } from "./player.ts";

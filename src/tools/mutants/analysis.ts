@@ -17,8 +17,8 @@ import { SynodError } from "../../errors.ts";
 import { sha256 } from "../../modelling/trace/encoding.ts";
 import type { ModelError } from "../../modelling/trace/exception.ts";
 import { isPartial } from "../../search/analysis/conclusion.ts";
-import type { Counterexample } from "../../search/analysis/result.ts";
 import { SECOND } from "../../search/engine/costs.ts";
+import type { Counterexample } from "../../verdict/result.ts";
 import {
   type Baselines,
   includesTarget,

@@ -14,7 +14,7 @@ import { DrawSequence } from "../../random/simulate/draws/sequence.ts";
 import { RandomRunner, type RunnerFailure } from "../../random/simulate/runner.ts";
 import { replaySchedule } from "../../random/walk/resolve-schedule.ts";
 import { reproduceViolation } from "../../search/analysis/counterexample.ts";
-import type { Counterexample } from "../../search/analysis/result.ts";
+import type { Counterexample } from "../../verdict/result.ts";
 
 export interface DeclaredRunChunk {
   /** The 0-based number of its first run. */

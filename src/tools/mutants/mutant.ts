@@ -11,7 +11,8 @@ import type { Checkable } from "../../modelling/define/model.ts";
 import { ModelError } from "../../modelling/trace/exception.ts";
 import { shrink } from "../../random/shrink/index.ts";
 import type { SimulationResult } from "../../random/simulate/results/result.ts";
-import type { CheckResult, Counterexample } from "../../search/analysis/result.ts";
+import type { CheckResult } from "../../search/analysis/result.ts";
+import type { Counterexample } from "../../verdict/result.ts";
 import type { CpuBudget } from "./budget.ts";
 import {
   buildTarget,

@@ -10,7 +10,7 @@ import type { Checkable } from "../../modelling/define/model.ts";
 import { always, violation } from "../../modelling/define/property.ts";
 import type { System } from "../../modelling/define/system.ts";
 import { sameValue } from "../../modelling/values/value.ts";
-import type { Counterexample } from "../../search/analysis/result.ts";
+import type { Counterexample } from "../../verdict/result.ts";
 import type { CpuBudget } from "./budget.ts";
 import { findFirstCounterexample } from "./mutant.ts";
 import { type GroupCall, listSystems } from "./recording.ts";

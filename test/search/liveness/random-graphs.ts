@@ -2,7 +2,7 @@
 import { check } from "synod";
 import { expect } from "vitest";
 import { Random } from "../../../src/random/walk/random.ts";
-import type { PropertyResult } from "../../../src/search/analysis/result.ts";
+import type { PropertyResult } from "../../../src/verdict/result.ts";
 import { isKept, shortestBreak } from "../../oracle/liveness.ts";
 import { type Arrow, FAIRNESS, type Fairness, type Graph, modelOf } from "./graphs.ts";
 

@@ -38,7 +38,7 @@ export function loadReplays(
   const plan = planReplays(job, all, {
     folder,
     options,
-    isSimulation: command === "simulate",
+    hasOnlyRuns: command === "simulate",
     listedFiles: usesProject ? listModelFiles(folder, {}) : [],
     selects: selectsOnlyConfigurations ? "configurations" : wholeScope,
   });

@@ -19,7 +19,7 @@ import { renderReplay } from "../../../report/parts/failure.ts";
 import { summariseResult } from "../../../report/result-summary.ts";
 import { toErrorData } from "../../../report/run.ts";
 import { buildExceptionTrace, buildTrace, formatTraceFileName } from "../../../report/trace/build-trace.ts";
-import type { Counterexample } from "../../../search/analysis/result.ts";
+import type { Counterexample } from "../../../verdict/result.ts";
 import type { CommandOptions } from "../cli/options.ts";
 import { createLayout, formatExceptionTrace, type Terminal } from "../cli/terminal.ts";
 import { createTraceOrigin } from "./traces.ts";

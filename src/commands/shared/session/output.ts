@@ -36,7 +36,6 @@ import { renderPassSummary } from "../../../report/passes.ts";
 import { renderResultRows } from "../../../report/result-rows.ts";
 import {
   type AnyOutcome,
-  getReplayedPath,
   getResultStatus,
   isCompleted,
   listGoneFailures,
@@ -44,7 +43,7 @@ import {
   toErrorData,
 } from "../../../report/run.ts";
 import { renderCoverage } from "../../../report/simulation-coverage.ts";
-import { describeAcceptedWarnings, renderResult, renderWarnings } from "../../../report/text.ts";
+import { renderResult, renderWarnings } from "../../../report/text.ts";
 import { formatNearCommand } from "../../../report/trace/build-trace.ts";
 import { isFileArgument } from "../cli/model-argument.ts";
 import { type CommandOptions, DEFAULT_OUT } from "../cli/options.ts";
@@ -70,7 +69,7 @@ const isFailure = (outcome: AnyOutcome): boolean =>
 
 /** Returns whether an outcome is that of a saved failure that no longer happens. */
 const isFixedFailure = ({ result }: SearchOutcome | SimulationOutcome) =>
-  getReplayedPath(result) !== undefined && result.verdict !== "violated";
+  result.replayOf !== undefined && result.verdict !== "violated";
 
 export class SessionPrinter {
   readonly previews: Previews;
@@ -167,22 +166,22 @@ export class SessionPrinter {
     if (!isPrinted) this.printModel(group.model, ended, left);
   }
 
-  /** Prints the warnings on what the job as a whole has not checked. */
-  printJobWarnings(warnings: readonly string[], accepted: readonly string[] = [], advice = ""): void {
-    const { width, style } = narrowLayout(this.layout);
-    const texts = warnings.map((each) => `warning: ${toPrintable(each, 1000)}`);
-    const notes = this.options.quiet ? [] : describeAcceptedWarnings(accepted, this.layout);
-    const lines = [
-      ...wrapIndented(texts, width, style.yellow, 0),
-      ...wrapIndented([toPrintable(advice, 1000), ...notes], width, style.dim, 0),
-    ];
-    this.print(lines.join("\n"), "block");
+  /** Prints a result again, since the verdict on the whole job has given it a warning. */
+  printRevisedOutcome(outcome: AnyOutcome): void {
+    if (!isCompleted(outcome)) return;
+    const { layout, isBrief } = this;
+    // In brief output, a pass gets its row later.
+    if (isFixedFailure(outcome) || (outcome.result.asExpected && !isBrief))
+      this.print(renderWarnings(outcome.result, layout).join("\n"), "line");
+    else if (!outcome.result.asExpected) this.print(renderResult(outcome, layout), "block");
   }
 
   /** Prints the warnings that belong to no result. No other report contains them, so without text they go to stderr. */
   warnAboutProject(warnings: readonly string[]): void {
-    if (this.options.isText) this.printJobWarnings(warnings);
-    else for (const each of warnings) this.printWarning(`warning: ${toPrintable(each, 1000)}`);
+    const { width, style } = narrowLayout(this.layout);
+    const texts = warnings.map((each) => `warning: ${toPrintable(each, 1000)}`);
+    if (this.options.isText) this.print(wrapIndented(texts, width, style.yellow, 0).join("\n"), "block");
+    else for (const text of texts) this.printWarning(text);
   }
 
   /** Prints the closing remarks, and the failures that brief output has held back. */
@@ -248,8 +247,6 @@ export class SessionPrinter {
     const files = this.items.find((each) => each.name === name) ?? {};
     const formatNearCheck = (path: string) => formatNearCommand(terminal.formatInvocation("check"), path, files);
     this.print(renderGoneFailures(listGoneFailures(outcome), layout, formatNearCheck), isBrief ? "line" : "block");
-    // Today, a fixed failure gets its warnings later, with the overall verdict. It has some here only if it is merged
-    // from a shard that an earlier version of Synod wrote.
     if (isFixedFailure(outcome)) this.print(renderWarnings(result, layout).join("\n"), "line");
   }
 

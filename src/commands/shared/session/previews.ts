@@ -14,7 +14,7 @@ import { stripConfiguration } from "../../../modelling/define/configuration.ts";
 import { findMainFailure, renderMainFailure } from "../../../report/main-failure.ts";
 import { renderDraftFailure } from "../../../report/parts/failure.ts";
 import { type TextLayout, toPrintable, wrapIndented, wrapText } from "../../../report/parts/layout.ts";
-import type { Counterexample } from "../../../search/analysis/result.ts";
+import type { Counterexample } from "../../../verdict/result.ts";
 import type { CommandOptions } from "../cli/options.ts";
 import type { StatusLine } from "../cli/status-line.ts";
 

@@ -5,12 +5,12 @@
 
 import { formatCount, pluralise } from "../../../base/numbers.ts";
 import { hasRuns, type JobItem } from "../../../job/job-item.ts";
-import { type ConfigurationResult, isSimulation } from "../../../job/result/outcome.ts";
+import type { ConfigurationResult } from "../../../job/result/outcome.ts";
 import { countRunsMade } from "../../../random/simulate/results/result.ts";
 import { getModelName } from "../../../report/page/check-page-data.ts";
 import { toPrintable } from "../../../report/parts/layout.ts";
 import { formatStates, summariseResult } from "../../../report/result-summary.ts";
-import { getReplayedPath, getResultStatus } from "../../../report/run.ts";
+import { getResultStatus } from "../../../report/run.ts";
 
 /** Returns a line such as "Checking paxos: 8 searches and 2 sets of random runs". */
 export function formatPlanLine(items: readonly JobItem[], command: "check" | "simulate"): string {
@@ -48,8 +48,8 @@ export function describeEnd(result: ConfigurationResult): string {
     const isMissed = failure === undefined || result.expected !== undefined;
     return isMissed ? "not the expected result" : `${toPrintable(failure.counterexample.property)} is violated`;
   }
-  if (getReplayedPath(result) !== undefined)
+  if (result.replayOf !== undefined)
     return `the saved failure ${result.verdict === "held" ? "was replayed" : "could not be replayed"}`;
-  const extent = isSimulation(result) ? pluralise(countRunsMade(result), "random run") : formatStates(result);
+  const extent = result.method === "runs" ? pluralise(countRunsMade(result), "random run") : formatStates(result);
   return `no violation in ${extent}`;
 }

@@ -6,7 +6,6 @@
 import { existsSync, rmSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { SynodError, summariseError } from "../../../errors.ts";
-import { isSimulation } from "../../../job/result/outcome.ts";
 import { suggestName } from "../../../modelling/define/names.ts";
 import { appendAtomically, writeAtomically } from "../../../modelling/trace/trace-file.ts";
 import { isObject } from "../../../modelling/values/value.ts";
@@ -167,7 +166,7 @@ const WEIGHT_OF_RANDOM_STEP = 500;
  */
 function reportWeights({ outcomes }: CommandRun): Report {
   const weights = listResults(outcomes).flatMap((result) => {
-    const weight = isSimulation(result) ? WEIGHT_OF_RANDOM_STEP * result.steps : result.generated;
+    const weight = result.method === "runs" ? WEIGHT_OF_RANDOM_STEP * result.steps : result.generated;
     return Number.isNaN(weight) ? [] : [[result.name, weight]];
   });
   return { files: { "costs.json": `${JSON.stringify(Object.fromEntries(weights), null, 2)}\n` } };

@@ -1,13 +1,14 @@
 /**
  * Writes and reads the file in which one shard (`--shard 1/4`) leaves its results for `synod merge`. A file contains
  * complete results, so every report can be generated on another machine without the models. It is JSON with a digest of
- * its contents. Format version 2 must remain readable.
+ * its contents. Format versions from 2 on must remain readable.
  */
 
 import { statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { readTextFile } from "../../../base/read-text.ts";
 import { PACKAGE_ROOT } from "../../../base/site.ts";
+import { parseWarning } from "../../../base/warning.ts";
 import { restoreError, SynodError } from "../../../errors.ts";
 import type { EngineOutcome, ErrorData } from "../../../job/result/outcome.ts";
 import type { ReplayOutcome } from "../../../job/saved/outcome.ts";
@@ -15,12 +16,13 @@ import { decodeJson, parseJson, replaceForJson, sha256 } from "../../../modellin
 import { type ExceptionRun, ModelError } from "../../../modelling/trace/exception.ts";
 import type { DrawnOrigin } from "../../../modelling/trace/trace-file.ts";
 import { isObject } from "../../../modelling/values/value.ts";
+import { getStatusAfterRuns } from "../../../random/simulate/results/result.ts";
 import type { SkippedConfigurations } from "../../../report/final-summary.ts";
 import { toSerialisableEvidence } from "../../../report/json.ts";
 import { type CommandRun, isCompleted, isInterrupted } from "../../../report/run.ts";
 import type { MutantsRun } from "../../../tools/mutants/report/run.ts";
 
-const SHARD_VERSION = 2;
+const SHARD_VERSION = 3;
 
 /**
  * The digest of all the code in this build, which build.mjs writes. It is read at once, since Synod may be rebuilt
@@ -146,9 +148,9 @@ export function readShard(path: string, folder: string): ShardFile | MutantsShar
   if (!isObject(json)) throw createNotAShardError(absolute, "it is not an object");
   const { digest, ...contents } = json;
   if (contents.shardVersion === undefined) throw createNotAShardError(absolute, "it has no shardVersion");
-  if (contents.shardVersion !== SHARD_VERSION)
+  if (contents.shardVersion !== 2 && contents.shardVersion !== SHARD_VERSION)
     throw createOtherVersionError(
-      `${absolute} has shard format ${contents.shardVersion}, but this Synod reads format ${SHARD_VERSION}`,
+      `${absolute} has shard format ${contents.shardVersion}, but this Synod reads formats 2 and ${SHARD_VERSION}`,
     );
   const text = JSON.stringify(contents);
   // A corrupt file must never produce a verdict.
@@ -161,8 +163,24 @@ export function readShard(path: string, folder: string): ShardFile | MutantsShar
   const lacksField = (outcome: ShardOutcome) =>
     "result" in outcome && getRequiredFields(outcome).some((name) => !(name in outcome.result));
   if (shard.found.some(lacksField)) throw createOtherVersionError(`${path} was written by an earlier version of Synod`);
+  const found = contents.shardVersion === 2 ? shard.found.map(migrateSavedFailures).map(migrateResult) : shard.found;
   // Older simulation shards have no `share` field. Each of them contains every configuration.
-  return { ...shard, found: shard.found.map(migrateSavedFailures), share: shard.share ?? [...shard.all.keys()] };
+  return { ...shard, found, share: shard.share ?? [...shard.all.keys()] };
+}
+
+/**
+ * In format 2, a result has no `method`, the properties and witnesses of random runs have no `status` and `reached`,
+ * and the oldest warnings have no names.
+ */
+function migrateResult(outcome: ShardOutcome): ShardOutcome {
+  if ("error" in outcome) return outcome;
+  const { warnings, namedWarnings = warnings.map(parseWarning) } = outcome.result;
+  const named = namedWarnings.length > 0 && { namedWarnings };
+  if ("gone" in outcome) return { ...outcome, result: { ...outcome.result, ...named, method: "search" } };
+  const { result } = outcome;
+  const properties = result.properties.map((each) => ({ ...each, status: getStatusAfterRuns(each, result) }));
+  const witnesses = result.witnesses.map((each) => ({ ...each, reached: each.run !== undefined }));
+  return { ...outcome, result: { ...result, ...named, method: "runs", properties, witnesses } };
 }
 
 /** Before 0.12.0, the `near` of a saved failure described a search, which covered the trace if it had a `level`. */

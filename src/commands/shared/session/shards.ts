@@ -11,21 +11,14 @@ import { SynodError } from "../../../errors.ts";
 import type { JobItem } from "../../../job/job-item.ts";
 import { findDefiningFile } from "../../../job/saved/origin.ts";
 import { canonicalText, isObject } from "../../../modelling/values/value.ts";
-import type { Shard, SimulationResult } from "../../../random/simulate/results/result.ts";
+import type { SimulationResult } from "../../../random/simulate/results/result.ts";
 import type { SkippedConfigurations } from "../../../report/final-summary.ts";
 import type { CommandRun } from "../../../report/run.ts";
+import type { Shard } from "../../../verdict/result.ts";
 import type { CommandOptions } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";
 import type { NamedReporter } from "./reporters.ts";
 import { formatShardFileName, type MutantsShardFile, type ShardFile, serialiseShard } from "./shard-file.ts";
-
-/**
- * Returns whether a shard passes `--strict` on to the merge. Some warnings are about what all shards have checked
- * together, so `--strict` applies to their merge too.
- */
-export function defersStrict({ strict, shard }: Pick<CommandOptions, "strict" | "shard">): boolean {
-  return strict && shard !== undefined && shard.of > 1;
-}
 
 /** Returns the reporter that writes a shard's results for `synod merge`, or an empty array without `--shard`. */
 export function createShardReporter(
@@ -54,7 +47,8 @@ export function createShardReporter(
     const leftOut = items.filter(({ name }) => left.includes(name));
     return [...withOutcome, ...leftOut].map((each) => all.indexOf(each));
   };
-  const isDeferred = defersStrict({ strict, shard });
+  // Some warnings are about what all shards have checked together, so `--strict` applies to their merge too.
+  const isDeferred = strict && of > 1;
   // The options that affect the results, which `requireSameJob` compares.
   const asked = { set, properties, near, ...limits };
   const whole = {

@@ -4,7 +4,8 @@
  */
 import { pluralise } from "../../../base/numbers.ts";
 import { createWarning } from "../../../base/warning.ts";
-import { type GoalTimes, mergeGoalTimes, summariseGoalTimes } from "../results/result.ts";
+import type { GoalTimes } from "../../../verdict/result.ts";
+import { mergeGoalTimes, summariseGoalTimes } from "../results/result.ts";
 
 export interface WaitStatistics extends GoalTimes {
   /** The fewest steps for which a run had been waiting when it ended. It is 0 if one ended without a wait. */

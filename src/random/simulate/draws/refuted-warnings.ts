@@ -6,7 +6,6 @@
  */
 
 import { formatWarningLabel, type NamedWarning, parseWarning } from "../../../base/warning.ts";
-import type { ResultWarnings } from "../../../modelling/define/accepted-warnings.ts";
 import { roleOf } from "../../../modelling/define/event.ts";
 import type { Checkable } from "../../../modelling/define/model.ts";
 import { findZoneComponent, type System } from "../../../modelling/define/system.ts";
@@ -46,28 +45,4 @@ function listEffectiveOptions(system: System<unknown>): string[] {
 
 export function isRefuted(named: NamedWarning, refuted: readonly string[]): boolean {
   return refuted.some((label) => `${formatWarningLabel(named)}: `.startsWith(`${label}: `));
-}
-
-/** The names of the warnings that `listRefutedWarnings` may return. */
-const REFUTABLE_WARNINGS = [
-  "no-properties",
-  "no-nodes",
-  "unknown-address",
-  "unknown-action",
-  "unknown-message",
-  "ineffective-option",
-];
-
-/**
- * Returns the warnings of a shard that stand whatever the other shards find. Another shard's draws may refute a
- * warning, and `long-wait` is a claim about all runs, of which a shard has seen only some.
- */
-export function selectIrrefutableWarnings({
-  namedWarnings = [],
-  draws,
-}: ResultWarnings & { readonly draws?: unknown }): ResultWarnings {
-  const standing = namedWarnings.filter(
-    ({ name }) => name !== "long-wait" && !(draws && REFUTABLE_WARNINGS.includes(name)),
-  );
-  return { warnings: standing.map(({ message }) => message), namedWarnings: standing };
 }

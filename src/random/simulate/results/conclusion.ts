@@ -8,6 +8,7 @@
  * still settle.
  */
 
+import type { LimitKind } from "../../../base/long-work.ts";
 import { sum } from "../../../base/numbers.ts";
 import { attachDefinedAt } from "../../../base/site.ts";
 import { formatWarningLabel, type NamedWarning, parseWarning } from "../../../base/warning.ts";
@@ -23,16 +24,15 @@ import { NEVER_EVALUATED } from "../../../search/analysis/conclusion.ts";
 import { DISCARDED_VIOLATION } from "../../../search/analysis/discarded-violations.ts";
 import { describeVacuity } from "../../../search/analysis/idle-actions.ts";
 import { examineCompanions, warnAboutUntriggered, warnIfAllEmpty } from "../../../search/analysis/unexercised.ts";
-import type { LimitKind } from "../../../search/engine/limits.ts";
-import type { VerdictBasis } from "../../../verdict/ledger.ts";
+import type { Inconclusive, PropertyResult, VerdictBasis } from "../../../verdict/result.ts";
 import { divideLikelyMistakes, exemptFatalWarnings, hasAlternatives } from "../../../verdict/vacuity.ts";
 import { isRefuted } from "../draws/refuted-warnings.ts";
 import { ROUND_LENGTH } from "../runner.ts";
 import { addDrawTallies } from "./draw-tally.ts";
 import { mergeFindings, type RunFindings } from "./findings.ts";
 import { type InventoryItem, mergeInventories, type SimulationInventory } from "./inventory.ts";
-import type { RunFailure, SimulatedProperty, SimulationInconclusive, SimulationResult } from "./result.ts";
-import { type SimulatedRuns, sumSimulatedRuns } from "./result.ts";
+import type { RunFailure, SimulationResult } from "./result.ts";
+import { getStatusAfterRuns, type SimulatedRuns, sumSimulatedRuns } from "./result.ts";
 
 export interface RoundTotals {
   /** The 0-based index of the round, counted across all shards. */
@@ -96,8 +96,7 @@ export function buildSimulationResult(
   // *companions* (the witnesses that Synod adds to a refinement) were reached. Only a liveness property has
   // `goalTimes`, and only if no failure has cut it short.
   const triggered = properties.filter(({ goalTimes, saysNothing }) => goalTimes && saysNothing === undefined);
-  const reached = witnesses.map(({ name, run }) => ({ name, reached: run !== undefined }));
-  const companions = examineCompanions(reached, outline.basis?.companions);
+  const companions = examineCompanions(witnesses, outline.basis?.companions);
   const seen = mergeSeenFacts([
     ...stateFacts,
     ...companions.seen,
@@ -120,6 +119,7 @@ export function buildSimulationResult(
   const notIdle = rounds.actions.filter(({ isIdle, round }) => isIdle && round !== undefined);
   const result: Omit<SimulationResult, "definedAt"> = {
     name,
+    method: "runs",
     ...pickParameterFields(outline),
     ...(expected !== undefined && { expected }),
     ...(outline.startsFrom !== undefined && { startsFrom: outline.startsFrom }),
@@ -182,21 +182,25 @@ function aggregate(outline: SimulationOutline, totals: readonly RoundTotals[], f
 
   // Keep the first failure of each property.
   const failures = inOrder.filter((failure) => failure === findFailure(failure.counterexample.property));
-  const properties = outline.properties.map((property) => {
+  const extent = { failures, runs: sum(totals.map(({ runs }) => runs)) };
+  const properties = outline.properties.map((property): PropertyResult => {
     const { name, kind, about, source, role, isOutOfReach, isRecovery, down, definedAt } = property;
     const violated = findFailure(name) !== undefined;
     const evaluations = findings.evaluations.get(name) ?? 0;
     const times = violated || decisiveFailure ? undefined : findings.goalTimes.get(name);
     // After a failure, the findings of some parts may include runs that do not count. The details below are then left
     // out.
-    const isComplete = !decisiveFailure && !violated && totals.some(({ runs }) => runs > 0);
+    const isComplete = !decisiveFailure && !violated && extent.runs > 0;
     const isEmpty = isComplete && findings.empty.has(name);
     const saysNothing = isComplete ? findVacuityReason(name, findings) : undefined;
     const examined = isComplete ? findings.examined.get(name) : undefined;
     const undecided = isComplete ? findUndecidedReason(property, findings) : undefined;
     const undecidedRun = isComplete ? findings.undecidedRuns.get(name) : undefined;
+    const status = getStatusAfterRuns(
+      { name, ...(undecided && { undecided }), ...(saysNothing && { saysNothing }) },
+      extent,
+    );
     const tracked = {
-      violated,
       evaluations,
       ...(examined && { examined }),
       ...(isEmpty && { isEmpty }),
@@ -209,12 +213,18 @@ function aggregate(outline: SimulationOutline, totals: readonly RoundTotals[], f
       ...(saysNothing !== undefined && { saysNothing }),
       ...(times && { goalTimes: { met: times.met, open: times.open } }),
     };
-    return attachDefinedAt({ name, kind: kind as SimulatedProperty["kind"], about, source, ...tracked }, definedAt);
+    return attachDefinedAt(
+      { name, kind: kind as PropertyResult["kind"], about, source, status, ...tracked },
+      definedAt,
+    );
   });
   const witnesses = outline.witnesses.map(({ name, about, definedAt }) => {
     const run = findEarliest("reached", name, lastRun);
     const times = outline.draws && !decisiveFailure && { runs: findings.timesReached.get(name) ?? 0 };
-    return attachDefinedAt({ name, about, ...(run !== undefined && { run }), ...times }, definedAt);
+    return attachDefinedAt(
+      { name, about, reached: run !== undefined, ...(run !== undefined && { run }), ...times },
+      definedAt,
+    );
   });
   const actions = outline.actions.map(({ name, isIdle }) => {
     const round = findEarliest("enabled", name, lastRound);
@@ -280,7 +290,7 @@ function findInconclusiveReason(
   { expected, stoppedTimers, durableRoles, usesExercises }: SimulationOutline,
   { runs, failures, properties, witnesses, rounds }: ReturnType<typeof aggregate>,
   exempted: readonly string[],
-): SimulationInconclusive | undefined {
+): Inconclusive | undefined {
   if (selectDecisiveFailures(expected, failures).length > 0) return undefined;
   if (rounds.stoppedBy !== undefined) return { kind: "limit", limit: rounds.stoppedBy };
   if (runs === 0) return { kind: "empty" };
@@ -288,7 +298,7 @@ function findInconclusiveReason(
   const cutOff = properties.filter(({ undecided }) => undecided !== undefined).map(({ name }) => name);
   if (cutOff.length > 0) return { kind: "cut off", properties: cutOff, witnesses: [], actions: [] };
   const vacuous = [...properties.filter(({ saysNothing }) => saysNothing !== undefined), ...warnIfAllEmpty(properties)];
-  const unreached = witnesses.filter(({ run }) => run === undefined);
+  const unreached = witnesses.filter(({ reached }) => !reached);
   const unmet = [...unreached, ...vacuous].map(({ name }) => name).filter((name) => !exempted.includes(name));
   const neverEnabled = rounds.actions
     .filter(({ isIdle, round }) => !isIdle && round === undefined)

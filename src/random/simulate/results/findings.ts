@@ -4,10 +4,11 @@
  * findings into the result.
  */
 import { sum } from "../../../base/numbers.ts";
+import type { GoalTimes, PropertyExamination, PropertyResult } from "../../../verdict/result.ts";
 import type { WaitStatistics } from "../checking/waits.ts";
-import { type GoalTimes, mergeGoalTimes, type PropertyExamination, type SimulatedProperty } from "./result.ts";
+import { mergeGoalTimes } from "./result.ts";
 
-export type UndecidedRun = NonNullable<SimulatedProperty["undecidedRun"]>;
+export type UndecidedRun = NonNullable<PropertyResult["undecidedRun"]>;
 
 export interface RunFindings {
   /** Keyed by property name. With drawn parameters, a part may lack a property that another one has. */

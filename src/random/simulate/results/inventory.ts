@@ -9,17 +9,17 @@ import type { Checkable } from "../../../modelling/define/model.ts";
 import { getRecoveryFields, isEvaluable, type Property } from "../../../modelling/define/property.ts";
 import { listSkips, type PropertySkip } from "../../../modelling/define/unchecked.ts";
 import { isIdle } from "../../../search/analysis/idle-actions.ts";
+import type { PropertyResult } from "../../../verdict/result.ts";
 import { isRunProperty } from "../checking/liveness.ts";
-import type { SimulatedProperty } from "./result.ts";
 
 export type InventoryItem = { readonly name: string; readonly definedAt?: LazyCallStack | undefined };
 
 export interface SimulationInventory {
   readonly properties: readonly (InventoryItem &
-    Pick<SimulatedProperty, "about" | "source" | "role" | "isOutOfReach" | "isRecovery" | "down"> & {
+    Pick<PropertyResult, "about" | "source" | "role" | "isOutOfReach" | "isRecovery" | "down"> & {
       readonly kind: string;
     })[];
-  readonly witnesses: readonly (InventoryItem & Pick<SimulatedProperty, "about">)[];
+  readonly witnesses: readonly (InventoryItem & Pick<PropertyResult, "about">)[];
   readonly actions: readonly { readonly name: string; readonly isIdle: boolean }[];
   readonly skips: readonly PropertySkip[];
   /** What the configuration says that it does not cover, such as "crashes". It is undefined before the first draw. */

@@ -13,6 +13,7 @@
  * property are searched for a fair infinite run (fair-components.ts, lasso.ts).
  */
 import { performance } from "node:perf_hooks";
+import type { LimitKind } from "../../../base/long-work.ts";
 import {
   type Eventual,
   explainVacuousLiveness,
@@ -20,10 +21,10 @@ import {
   type Possible,
 } from "../../../modelling/define/liveness.ts";
 import { mayCutOff } from "../../../modelling/define/system.ts";
+import type { CutOffRun } from "../../../verdict/result.ts";
 import type { EventWithFairness } from "../../engine/event-attributes.ts";
-import { createLimitCheck, type LimitKind, type ResolvedLimits } from "../../engine/limits.ts";
+import { createLimitCheck, type ResolvedLimits } from "../../engine/limits.ts";
 import type { ExplicitSearch } from "../../engine/search.ts";
-import type { CutOffRun } from "../result.ts";
 import { createStateGraph, type StateGraph } from "../state-graph.ts";
 import { createComponentFinder } from "./fair-components.ts";
 import { findLasso } from "./lasso.ts";

@@ -8,11 +8,11 @@
  */
 import type { Eventual, Possible } from "../../../modelling/define/liveness.ts";
 import { sometimes } from "../../../modelling/define/property.ts";
+import type { PropertyResult } from "../../../verdict/result.ts";
 import { PropertyEvaluator } from "../../engine/evaluation/evaluator.ts";
 import { type EventWithFairness, getFairnessAssumption } from "../../engine/event-attributes.ts";
 import type { StateSpace } from "../../engine/state-space.ts";
 import { NO_PARENT } from "../../engine/visited.ts";
-import type { PropertyResult } from "../result.ts";
 import { findPathTo, type StateGraph, type StatePredicate } from "../state-graph.ts";
 
 type ProgressGoal<State> = Pick<Eventual<State>, "name" | "goal" | "unless" | "from" | "isPersistent">;

@@ -14,6 +14,7 @@
  */
 
 import { performance } from "node:perf_hooks";
+import type { LimitKind } from "../../../base/long-work.ts";
 import { runWithPolling } from "../../../base/long-work.ts";
 import { IMPURITY_HINT, SynodError } from "../../../errors.ts";
 import { hasObjects } from "../../../modelling/define/host.ts";
@@ -23,7 +24,7 @@ import type { System } from "../../../modelling/define/system.ts";
 import { CostModel } from "../costs.ts";
 import { PropertyEvaluator } from "../evaluation/evaluator.ts";
 import { forecastSize } from "../forecast.ts";
-import { type LimitKind, LimitReached } from "../limits.ts";
+import { LimitReached } from "../limits.ts";
 import { StateSpace } from "../state-space.ts";
 import { isClosed } from "./closure.ts";
 import type { Coroutine } from "./coroutine.ts";

@@ -1,7 +1,8 @@
 /** Stops a search with decision diagrams at a limit, after a grace period if it is building a counterexample. */
 import { performance } from "node:perf_hooks";
+import type { LimitKind } from "../../../base/long-work.ts";
 import { isStopRequested } from "../../../base/thread-status.ts";
-import { createLimitCheck, type LimitKind, LimitReached, type ResolvedLimits } from "../limits.ts";
+import { createLimitCheck, LimitReached, type ResolvedLimits } from "../limits.ts";
 import type { Coroutine } from "./coroutine.ts";
 
 /** The grace period in milliseconds. It must be shorter than the time after which the watchdog stops a thread. */

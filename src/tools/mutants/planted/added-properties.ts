@@ -9,7 +9,8 @@ import { addResultWarnings, listLabelledWarnings } from "../../../modelling/defi
 import { type Checkable, listAddedProperties } from "../../../modelling/define/model.ts";
 import { reproduces } from "../../../modelling/trace/reproduces.ts";
 import { isPartial } from "../../../search/analysis/conclusion.ts";
-import type { CheckResult, PropertyResult } from "../../../search/analysis/result.ts";
+import type { CheckResult } from "../../../search/analysis/result.ts";
+import type { PropertyResult } from "../../../verdict/result.ts";
 
 /** What the search of one configuration showed about the added properties. */
 export interface AddedPropertyTrial {

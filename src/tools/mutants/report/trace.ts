@@ -5,7 +5,7 @@ import { ModelError } from "../../../modelling/trace/exception.ts";
 import { renderException } from "../../../report/parts/failure.ts";
 import { compact, type TextLayout, toPrintable } from "../../../report/parts/layout.ts";
 import { formatBriefParameters, formatRunLength, renderTrace } from "../../../report/parts/trace-text.ts";
-import type { Counterexample } from "../../../search/analysis/result.ts";
+import type { Counterexample } from "../../../verdict/result.ts";
 import { getProof, type MutantResult } from "../result.ts";
 import { explainMutantStatus, formatProofCommand, getMutationName, getStatusTerm } from "./findings.ts";
 import { formatMutant } from "./text.ts";
