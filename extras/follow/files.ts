@@ -36,6 +36,9 @@ export async function followInputs<State, Line>(
   const files = (found.files ?? []).map((each, at) => ({ ...each, skipped: each.skipped + (logs[at]?.skipped ?? 0) }));
   const warnings = [...logs.flatMap((log) => log.warnings), ...(found.warnings ?? [])];
   const result = { ...found, skipped, files, warnings };
+  const empty = logs.find(({ lines }) => lines.length === 0);
+  if (found.verdict === "explained" && empty !== undefined)
+    return { ...result, verdict: "gave up", reason: `${empty.file} has no line to validate` };
   const failed = found.verdict === "not explained" ? found.unexplained : found.violation?.at;
   if (failed === undefined || logs[failed.log ?? 0]?.unterminated !== failed.line) return result;
   const reason = `${placeText(failed)} fails, but it has no line break and may be incomplete`;

@@ -55,7 +55,8 @@ export function followLogs<State, Line>(
   if (change !== undefined)
     warnings.push(`model ${change} lines in its array, which has no effect: the log is validated in its written order`);
   if (warning !== undefined) warnings.push(warning);
-  if (unexplained === undefined) warnings.push(...unusedLogs(lines, skipped), ...lines.unspecified());
+  const unchecked = unexplained === undefined ? [...unusedLogs(lines, skipped), ...lines.unspecified()] : [];
+  warnings.push(...unchecked);
   if (conclusion.verdict === "explained") warnings.push(...properties.warnings());
   lines.repeatSamples(point.trail.values, () => limits.exceeded() !== undefined);
   const impurity = lines.impurity();
@@ -70,6 +71,7 @@ export function followLogs<State, Line>(
   return {
     model,
     ...conclusion,
+    ...(conclusion.verdict === "explained" && unchecked.length > 0 && { verdict: "gave up", reason: unchecked[0] }),
     explained: point.passed - sum(point.skipped) - (point.blank?.count ?? 0),
     about: lines.total - sum(skipped),
     skipped: sum(skipped),

@@ -44,7 +44,7 @@ import {
 import { listFaultsBeyondBudgets } from "./beyond-budgets.ts";
 import { createConfirmation, isObjectNode } from "./confirmation.ts";
 import { EnvelopeReads } from "./envelopes.ts";
-import { canAffectNode, createFaultBudgets, type FaultBudget } from "./faults.ts";
+import { canAffectNode, createFaultBudgets, type FaultBudget, type Faults } from "./faults.ts";
 import { ActorLayers } from "./layers.ts";
 import { createNodeGroups } from "./node-groups.ts";
 import { NodeSteps } from "./node-steps.ts";
@@ -185,11 +185,14 @@ function compileActorSystem<R extends NodesByRole, O extends ObserversByName>(
     // The required steps and the bounds, and which bounds a check has run into so far.
     actions: listRequiredActions(nodes, budgets, nameStep),
     bounds: [
-      ...budgets.map(({ name, kind, component, limit }) => ({
-        name,
-        limit,
-        reached: (valuesOf: SeenValuesLookup) => valuesOf(component).includes(0),
-        isFault: isFault(kind),
+      ...budgets.map((budget) => ({
+        name: budget.name,
+        limit: budget.limit,
+        reached: (valuesOf: SeenValuesLookup) => valuesOf(budget.component).includes(0),
+        isFault: isFault(budget.kind),
+        ...(listSparedNodes(nodes, budget).length > 0 && {
+          roles: [...new Set(nodes.filter((node) => canAffectNode(budget, node)).map(({ role }) => role))],
+        }),
       })),
       ...Object.entries(allBounds).map(([name, limit]) => ({
         name,
@@ -206,7 +209,11 @@ function compileActorSystem<R extends NodesByRole, O extends ObserversByName>(
     hasUndefinedBudget: Object.values<unknown>(faults || {}).includes(undefined),
     stoppedTimers: (valuesOf) => listStoppedTimers(steps, budgets, valuesOf),
     handledTypes: [...new Set(nodes.flatMap(({ definition }) => Object.keys(definition.on)))],
-    oversights: [...warnings, ...warnOfUnusableBudgets(nodes, budgets)],
+    oversights: [
+      ...warnings,
+      ...warnOfUnusableBudgets(nodes, budgets),
+      ...warnOfSparedServers(nodes, budgets, faults || {}),
+    ],
     warnings: (valuesOf, hasSeenAll) => [
       ...scope.deferred.warnings,
       ...findOversights(nodes, observers, valuesOf, hasSeenAll),
@@ -358,6 +365,27 @@ function warnOfUnusableBudgets(nodes: readonly ActorNode[], budgets: readonly Fa
       createWarning("ineffective-option", [name], `the ${name} has no effect: ${describeMissingField(needs, allowed)}`),
     ];
   });
+}
+
+/** Returns the nodes that a restart budget cannot strike, provided that it can strike others. */
+function listSparedNodes(nodes: readonly ActorNode[], budget: FaultBudget): ActorNode[] {
+  const spared = nodes.filter((node) => !canAffectNode(budget, node));
+  return budget.needs === "durable" && budget.limit > 0 && spared.length < nodes.length ? spared : [];
+}
+
+/**
+ * Warns if a restart budget without `only` strikes nothing but nodes that take the initiative, and spares a server: a
+ * node that has state, and only reacts. Sparing the clients of a server that crashes is usual.
+ */
+function warnOfSparedServers(nodes: readonly ActorNode[], budgets: readonly FaultBudget[], faults: Faults): string[] {
+  const budget = budgets.find(({ needs }) => needs === "durable");
+  if (budget === undefined || Object(faults.restart).only) return [];
+  const isServer = ({ definition: { actions = {}, start, sequential }, initial }: ActorNode) =>
+    Object.keys(actions).length === 0 && !start && !sequential && Object.keys(Object(initial)).length > 0;
+  if (nodes.some((node) => canAffectNode(budget, node) && (isServer(node) || node.definition.sequential))) return [];
+  const roles = new Set(listSparedNodes(nodes, budget).flatMap((node) => (isServer(node) ? node.role : [])));
+  const advice = "give it `durable`, or list the nodes that may crash in the budget's `only`";
+  return [...roles].map((role) => createWarning("never-crashes", [role], `${role} never crashes; ${advice}`));
 }
 
 /** Explains which field the nodes must define before a fault can strike them. */

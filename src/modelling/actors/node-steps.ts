@@ -398,11 +398,11 @@ export class NodeSteps {
   /** Builds the result of an event. It is a step only with `hasEffect`, and if the handler has reported no bound. */
   createResult(event: Event, action: Effect["action"], response: NodeResponse, hasEffect: boolean): EventResult {
     const { reaction, updates, timers } = response;
-    const { local, reached, isNoop, requests } = reaction;
-    // Warn of changes that a bound discards. The bounds of sequential code are exempt, since that code finds out that
-    // it has reached one only after it has changed the state.
+    const { local, reached, requests } = reaction;
+    // Warn of messages and records that a bound discards. A change of state alone is usual, as in counting before the
+    // test. The bounds of sequential code are exempt, since that code finds out only afterwards that it has reached one.
     const bound = reached.find((each) => this.node.definition.sequential?.bounds?.[each] === undefined);
-    if (bound !== undefined && !isNoop && action !== null)
+    if (bound !== undefined && updates.length > 0 && action !== null)
       this.shared.findings.warnings.add(
         createWarning(
           "discarded-changes",

@@ -16,6 +16,7 @@ import { isBytes } from "../values/bytes.ts";
 import { collectFieldNames, sameValue, toShortText } from "../values/value.ts";
 import type { ActorNode, ObserverInstance } from "./actors.ts";
 
+type Message = Inbox[number]["message"];
 type ActorNodes = readonly ActorNode[];
 type ObserverInstances = readonly ObserverInstance[];
 type ReceivedEvent = ObserverInstance["received"][number];
@@ -33,7 +34,7 @@ export function findOversights(
   const roles = [...new Set(nodes.map(({ role }) => role))];
   const listMembers = (role: string) => nodes.filter((node) => node.role === role);
   return [
-    ...roles.flatMap((role) => warnOfUnhandledMessages(role, listMembers(role), valuesOf, hasSeenAll)),
+    ...roles.flatMap((role) => warnOfUnhandledMessages(role, nodes, valuesOf, hasSeenAll)),
     ...roles.flatMap((role) => warnOfMissingDurableFields(role, listMembers(role), valuesOf, hasSeenAll)),
     ...(hasSeenAll ? warnOfConstantObservers(observers, valuesOf) : []),
   ];
@@ -55,22 +56,33 @@ export function warnOfUnknownBounds(reached: readonly string[], known: readonly 
 /** Caps the messages scanned after a partial search, which usually fails to finish because inboxes keep growing. */
 const MAX_SCANNED_MESSAGES = 1_000_000;
 
-/** Returns a warning for each message type that a role receives but has no handler for. */
+const ACKNOWLEDGEMENT = /(?:^ack|[-_ ]ack|Ack|ACK)(?:nowledge(?:d|ment))?$/;
+
+/**
+ * Returns a warning for each message type that a role receives but has no handler for. A role may ignore an
+ * acknowledgement that carries no data, unless it may be meant for a handler of some node.
+ */
 function warnOfUnhandledMessages(
   role: string,
-  nodes: ActorNodes,
+  all: ActorNodes,
   valuesOf: SeenValuesLookup,
   hasSeenAll: boolean,
 ): string[] {
-  const handled = new Set(nodes.flatMap(({ definition }) => Object.keys(definition.on)));
-  return [...collectSentTypes(nodes, valuesOf, hasSeenAll)]
-    .filter((type) => !handled.has(type))
+  const nodes = all.filter((node) => node.role === role);
+  const handled = listHandledTypes(nodes);
+  const isIgnorable = ({ type, ...data }: Message) =>
+    ACKNOWLEDGEMENT.test(type) &&
+    Object.keys(data).length === 0 &&
+    !listHandledTypes(all).some((each) => ACKNOWLEDGEMENT.test(each) || findNearestName(type, [each]));
+  return [...collectSentMessages(nodes, valuesOf, hasSeenAll).values()]
+    .filter((message) => !handled.includes(message.type) && !isIgnorable(message))
+    .map(({ type }) => type)
     .sort()
     .map((type) =>
       createWarning(
         "unhandled-message",
         [role, type],
-        `${role} receives ${type}, but has no handler for it${formatDidYouMean(type, [...handled])}`,
+        `${role} receives ${type}, but has no handler for it${formatDidYouMean(type, handled)}`,
       ),
     );
 }
@@ -85,10 +97,10 @@ export function warnOfUnknownTypes(
   valuesOf: SeenValuesLookup,
   hasSeenAll: boolean,
 ) {
-  const handled = nodes.flatMap(({ definition }) => Object.keys(definition.on));
+  const handled = listHandledTypes(nodes);
   const unhandled = [...read].filter((type) => !handled.includes(type));
   if (unhandled.length === 0) return [];
-  const known = [...handled, ...collectSentTypes(nodes, valuesOf, hasSeenAll)];
+  const known = [...handled, ...collectSentMessages(nodes, valuesOf, hasSeenAll).keys()];
   const sends = hasSeenAll ? "sends" : "has sent so far";
   return unhandled
     .map(String)
@@ -101,14 +113,17 @@ export function warnOfUnknownTypes(
     });
 }
 
-function collectSentTypes(nodes: ActorNodes, valuesOf: SeenValuesLookup, hasSeenAll: boolean): Set<string> {
-  const types = new Set<string>();
+const listHandledTypes = (nodes: ActorNodes): string[] => nodes.flatMap(({ definition }) => Object.keys(definition.on));
+
+/** Returns one message of each type that the nodes have received. */
+function collectSentMessages(nodes: ActorNodes, valuesOf: SeenValuesLookup, hasSeenAll: boolean) {
+  const types = new Map<string, Message>();
   let remaining = hasSeenAll ? Number.POSITIVE_INFINITY : MAX_SCANNED_MESSAGES;
   for (const { inbox } of nodes) {
     for (const messages of valuesOf(inbox) as readonly Inbox[]) {
       if (remaining <= 0) break;
       remaining -= messages.length;
-      for (const { message } of messages) types.add(message.type);
+      for (const { message } of messages) types.set(message.type, message);
     }
   }
   return types;
@@ -175,7 +190,9 @@ function warnOfConstantObservers(observers: ObserverInstances, valuesOf: SeenVal
     const reason = isConstant ? explainConstantObserver(observer, observers) : undefined;
     if (reason === undefined) return [];
     const text = createWarning("constant-observer", [name], `observer ${name} never changes: ${reason}`);
-    return [{ of: "observer", name, warning: text, lacks: [{ facts: [FACTS.changed(name)] }] }];
+    // An observer of errors receives nothing, and a property forbids it to change.
+    const forbidden = observer.received.length === 0 ? [FACTS.forbidden(`observed.${name}`)] : [];
+    return [{ of: "observer", name, warning: text, lacks: [{ facts: [FACTS.changed(name), ...forbidden] }] }];
   });
 }
 

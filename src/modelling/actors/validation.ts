@@ -121,8 +121,17 @@ export function validateActorSystem(definition: ActorSystem<NodesByRole, Observe
   const stepNames = Object.values(nodes)
     .flat()
     .flatMap(({ actions, timers }) => Object.keys({ ...actions, ...timers }));
-  const budgetWarnings = validateBudgets(faults || {}, addresses, [...new Set(types)], stepNames);
+  const budgetWarnings = validateBudgets(omitSizes(definition), addresses, [...new Set(types)], stepNames);
   return [...warnings, ...(network.warnings ?? []), ...budgetWarnings, ...validateTime(definition)];
+}
+
+/** Returns `faults` without the limits that have taken effect elsewhere, as the size of a role or as a bound. */
+function omitSizes({ faults, nodes, bounds }: ActorSystem<NodesByRole, ObserversByName>): Faults {
+  const isSize = ([name, value]: [string, unknown]) =>
+    typeof value === "number" &&
+    !FAULTS.some((fault) => fault === name) &&
+    [nodes[name]?.length, nodes[name.replace(/s$/, "")]?.length, bounds?.[name]].includes(value);
+  return Object.fromEntries(Object.entries(faults || {}).filter((each) => !isSize(each)));
 }
 
 /** Warns of the fields whose values are unexpected, in an object whose field names the model is free to choose. */

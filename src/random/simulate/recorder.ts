@@ -172,7 +172,7 @@ export class SimulationRecorder<State> implements ChunkRecorder<State> {
     const { part, census } = this;
     for (const status of checked.evaluator.properties) census.recordEvaluations(status);
     if (checked.audit?.hasSampled) census.recordMessages(checked.audit.listSeenValues);
-    const warnings = nth === 0 ? checked.collectWarnings() : [];
+    const warnings = nth === 0 ? [...checked.collectWarnings(), ...checked.listUnexercised()] : [];
     return { coverage: this.coverage.take(), warnings, seen: census.seen, thread: threadId, part };
   }
 

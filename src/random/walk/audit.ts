@@ -63,7 +63,7 @@ export class WalkAudit<State> implements WalkAuditor {
    * The state space and the evaluator that repeat computations. They are set up on demand, since that takes long, and
    * many combinations of drawn parameters make no run on the walk.
    */
-  private get search(): NonNullable<typeof this.searchInstance> {
+  get search(): NonNullable<typeof this.searchInstance> {
     if (this.searchInstance !== undefined) return this.searchInstance;
     const space = new StateSpace(this.system.fresh());
     // The search packs the ids of a state's values into a *row*. With a whole word for each component, nothing is

@@ -16,7 +16,12 @@ export const UNDECLARED = "undeclared";
 
 /** Returns the declared bounds, and any others that were reached. */
 export function listBoundResults(system: System<unknown>, listSeenValues: SeenValuesLookup): BoundResult[] {
-  const declared = system.bounds.map(({ name, limit, reached }) => ({ name, limit, reached: reached(listSeenValues) }));
+  const declared = system.bounds.map(({ name, limit, reached, roles }) => ({
+    name,
+    limit,
+    reached: reached(listSeenValues),
+    ...(roles && { roles }),
+  }));
   const others = [...(system.reported?.() ?? [])].filter((name) => declared.every((bound) => bound.name !== name));
   const all = [...declared, ...others.sort().map((name) => ({ name, limit: UNDECLARED, reached: true }))];
   return all.map((bound) => (system.stoppingTime?.().has(bound.name) ? { ...bound, stopsTime: true } : bound));

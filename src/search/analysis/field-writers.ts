@@ -15,14 +15,17 @@ import type { ModelSource } from "./misspelt-fields.ts";
  */
 export function mayBeWritten(path: FieldPath, view: unknown, system: System<unknown>, source: ModelSource): boolean {
   const field = path.at(-1) ?? "";
-  if (!source.changes(field)) return false;
   const [root, role, element] = path;
+  const listRolesThatMention = (name: string) =>
+    system.components
+      .filter(({ definition }) => definition !== undefined && mentions(printHandlers(definition), name))
+      .map((component) => roleOf(component.name));
+  if (root === "observed" && path.length === 2 && listRolesThatMention("record").length > 0) return true;
+  if (!source.changes(field)) return false;
   if (!("nodes" in Object(view)) || root === "observed") return true;
   // The path must have the form `nodes.<role>[].<field>`.
   if (root !== "nodes" || element !== EACH || path.length !== 4) return false;
-  const writers = system.components
-    .filter(({ definition }) => definition !== undefined && mentions(printHandlers(definition), field))
-    .map(({ name }) => roleOf(name));
+  const writers = listRolesThatMention(field);
   // If no handler names the field, a function that they call does, and that may serve any role.
   return writers.length === 0 || writers.includes(role ?? "");
 }

@@ -202,6 +202,8 @@ export interface BoundResult {
   readonly reached: boolean;
   /** Set if the bound has cut off a timer or a message with a deadline, so that no node got past that deadline. */
   readonly stopsTime?: true;
+  /** For a restart budget that cannot strike every node, the roles that can crash. */
+  readonly roles?: readonly string[];
 }
 
 /** The result of a stage other than the last. */

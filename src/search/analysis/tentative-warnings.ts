@@ -155,6 +155,8 @@ function inspectReads<State>(
   const isMeantToStay = (field: string) =>
     [...reads.found.values()].some((path) => path.at(-1) === field && recordIfForbidden(path));
   if (constantFields.length > 0 && constantFields.every(isMeantToStay)) facts.add(FACTS.forbidsChanges(property.name));
+  for (const [at, { name, observer }] of checked.system.components.entries())
+    if (observer !== undefined && checked.listSeenValues?.(at).length === 1) isMeantToStay(name);
   // census.ts cannot follow a view that needs several parts of the state at once, so record its fields here.
   if (declaredView !== undefined) for (const field of reads.defined) facts.add(FACTS.exists(field));
   const inspection = { reads, source, facts, recordIfForbidden };

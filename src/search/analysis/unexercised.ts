@@ -8,21 +8,23 @@
  */
 
 import { isProjectDefinition, type LazyCallStack } from "../../base/site.ts";
-import { createWarning } from "../../base/warning.ts";
+import { createWarning, parseWarning } from "../../base/warning.ts";
 import { roleOf } from "../../modelling/define/event.ts";
 import { NEVER_WAITED } from "../../modelling/define/fault-free-tally.ts";
 import { NEVER_TRIGGERED } from "../../modelling/define/liveness.ts";
 import { findNearestName } from "../../modelling/define/names.ts";
+import type { System } from "../../modelling/define/system.ts";
 import {
   createJointWarning,
   FACTS,
+  getWarningText,
   type LikelyMistake,
   mergeSeenFacts,
   type SeenFacts,
   type TentativeWarning,
 } from "../../modelling/define/tentative-warnings.ts";
 import { collectFieldNames } from "../../modelling/values/value.ts";
-import { createFatalWarning } from "../../verdict/vacuity.ts";
+import { createFatalWarning, divideLikelyMistakes } from "../../verdict/vacuity.ts";
 import type { PropertyEvaluator, TrackedProperty } from "../engine/evaluation/evaluator.ts";
 import type { StateSpace } from "../engine/state-space.ts";
 import { Census } from "./census.ts";
@@ -76,6 +78,23 @@ export function examineSearch<State>(
     ],
     seen: mergeSeenFacts([...census.seen, ...readFindings.seen]),
   };
+}
+
+/** The warnings that any run can cancel, because the census of random runs records the facts that they lack. */
+const SETTLED_BY_RUNS = ["constant-field", "constant-mapping", "constant-observer", "empty-field", "no-members"];
+
+/**
+ * Returns tentative warnings about what a sample of random runs has left unexercised. It treats the sample as a complete
+ * search, and leaves it to the facts of the other states to cancel them. `system` is the one that has made the runs.
+ */
+export function examineSample<State>(sample: Omit<FinishedSearch<State>, "hasSeenAll">, system: System<State>) {
+  const { space, evaluator } = sample;
+  const { warnings, seen } = examineSearch({ ...sample, hasSeenAll: true }, [
+    ...(system.warnings?.(space.listSeenValues, true) ?? []),
+    ...findIneffectiveProperties(space, evaluator),
+  ]);
+  const suspects = warnings.filter((each) => SETTLED_BY_RUNS.includes(parseWarning(getWarningText(each)).name));
+  return divideLikelyMistakes(suspects, { seen }, false).doubts;
 }
 
 /**

@@ -1,7 +1,7 @@
 /**
  * Warns about a property that the user has defined but never added to a model, so that it is never checked. It
- * considers the properties that were created while the model's file, or the `invariants` file that `synod init`
- * creates, was loading. Any other file may be a library, whose properties need not all be used.
+ * considers the model's file, the `invariants` file that `synod init` creates, and each imported file of the project
+ * that supplies a listed property. Any other file may be a library, whose properties need not all be used.
  */
 import { basename } from "node:path";
 import { getOrCompute } from "../../base/memo.ts";
@@ -77,7 +77,7 @@ function findUnlisted<State>({ definedAt }: Checkable<State>, listed: readonly P
   return findUnused([...listed, ...inOtherConfigurations]);
 }
 
-/** Returns the properties that the model's file or its `invariants` file has created, apart from the listed ones. */
+/** Returns the properties that the model's file or its files of properties have created, apart from the listed ones. */
 function findMissing(definedAt: LazyCallStack | undefined, listed: readonly PropertyMetadata[]): UnlistedProperty[] {
   const missing = loadedDefinitions.properties.filter((property) => !isAmong(listed, property));
   if (missing.length === 0 || !listStackFiles(definedAt).some(isProjectFile)) return [];
@@ -85,8 +85,11 @@ function findMissing(definedAt: LazyCallStack | undefined, listed: readonly Prop
     .map(({ file }) => file)
     .filter(isProjectFile)
     .slice(0, 1);
-  const invariantFiles = collectWithImports(ownFiles, isProjectFile).filter(hasInvariantList);
-  return [...new Set([...ownFiles, ...invariantFiles])].flatMap((file) =>
+  const suppliers = listed.map((each) => listStackFiles(each.definedAt)[0]);
+  const propertyFiles = collectWithImports(ownFiles, isProjectFile).filter(
+    (file) => suppliers.includes(file) || hasInvariantList(file),
+  );
+  return [...new Set([...ownFiles, ...propertyFiles])].flatMap((file) =>
     missing
       .filter((each) => each.definedAt?.().some((site) => site.file === file))
       .map((property) => ({ property, file })),

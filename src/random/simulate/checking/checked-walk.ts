@@ -28,6 +28,7 @@ import { warnAboutWithheldViolations } from "../../../search/analysis/discarded-
 import { listUnacceptedTimeStops } from "../../../search/analysis/false-passes.ts";
 import { markMisspelt } from "../../../search/analysis/misspelt-fields.ts";
 import { inspectProperties, type SampledProperty } from "../../../search/analysis/tentative-warnings.ts";
+import { examineSample } from "../../../search/analysis/unexercised.ts";
 import { type AuditRate, WalkAudit } from "../../walk/audit.ts";
 import { WalkEvaluator, type WalkPropertyStatus } from "../../walk/evaluator.ts";
 import { getCallPrice, WALK_PRICE } from "../../walk/prices.ts";
@@ -355,6 +356,17 @@ export class CheckedWalk<State> {
       ),
     ];
     return dedupeWarnings(all);
+  }
+
+  /** Returns tentative warnings about what the audit's sample has left unexercised, unless a run has failed. */
+  listUnexercised(): readonly LikelyMistake[] {
+    const { audit, walk, definedAt } = this;
+    const hasFailed = this.evaluator.properties.some(
+      ({ property, isDecided }) => isDecided && property.kind !== "sometimes",
+    );
+    if (!audit?.hasSampled || !walk.hasStarted || this.isSparse || hasFailed) return [];
+    const { space, evaluator } = audit.search;
+    return examineSample({ space, evaluator, sampled: this.collectSamples(), definedAt }, walk.system);
   }
 
   /** Returns the witnesses and the unviolated properties, each with the last state and some earlier evaluations. */
