@@ -375,14 +375,16 @@ function listSparedNodes(nodes: readonly ActorNode[], budget: FaultBudget): Acto
 
 /**
  * Warns if a restart budget without `only` strikes nothing but nodes that take the initiative, and spares a server: a
- * node that has state, and only reacts. Sparing the clients of a server that crashes is usual.
+ * node that has state, and only reacts. It is usual to spare the other nodes if a server crashes, or a node with code
+ * for its recovery.
  */
 function warnOfSparedServers(nodes: readonly ActorNode[], budgets: readonly FaultBudget[], faults: Faults): string[] {
   const budget = budgets.find(({ needs }) => needs === "durable");
   if (budget === undefined || Object(faults.restart).only) return [];
   const isServer = ({ definition: { actions = {}, start, sequential }, initial }: ActorNode) =>
     Object.keys(actions).length === 0 && !start && !sequential && Object.keys(Object(initial)).length > 0;
-  if (nodes.some((node) => canAffectNode(budget, node) && (isServer(node) || node.definition.sequential))) return [];
+  const isMeantToCrash = (node: ActorNode) => isServer(node) || node.definition.restart || node.definition.sequential;
+  if (nodes.some((node) => canAffectNode(budget, node) && isMeantToCrash(node))) return [];
   const roles = new Set(listSparedNodes(nodes, budget).flatMap((node) => (isServer(node) ? node.role : [])));
   const advice = "give it `durable`, or list the nodes that may crash in the budget's `only`";
   return [...roles].map((role) => createWarning("never-crashes", [role], `${role} never crashes; ${advice}`));
