@@ -11,7 +11,11 @@ const throwingMethod = {
     throw new TypeError(`Cannot change a ${this instanceof Map ? "Map" : "Set"} that is frozen`);
   },
 };
-const frozenMethods = { add: throwingMethod, clear: throwingMethod, delete: throwingMethod, set: throwingMethod };
+/** Maps have these methods in Node 26 and later. They insert without calling `set`. */
+const INSERTING = ["getOrInsert", "getOrInsertComputed"].filter((name) => name in Map.prototype);
+const frozenMethods = Object.fromEntries(
+  ["add", "clear", "delete", "set", ...INSERTING].map((name) => [name, throwingMethod]),
+);
 
 /** Freezes a value, recursively if `isDeep` is set. A value that is already frozen is assumed to be deeply frozen. */
 export function freeze<T>(value: T, isDeep = false): T {
