@@ -12,13 +12,21 @@ import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
 
 const { allocUnsafe } = Buffer;
 
+/** The first release of each line that is known to have no such parser. */
+const FIXED_RELEASES: Record<number, string> = { 22: "22.22.3", 24: "24.16.0" };
+const { node } = process.versions;
+const fixedRelease = FIXED_RELEASES[Number.parseInt(node, 10)] ?? "26.0.0";
+/** Orders versions without `localeCompare`, whose first call is slow. */
+const padVersion = (version: string) => version.replace(/\d+/g, (part) => part.padStart(3, "0"));
+const HAS_PARSER = padVersion(node) < padVersion(fixedRelease);
+
 /**
  * Runs a function in which `assert` gives up reading source files. `assert` itself cannot be replaced, since modules
  * have imported it. But it begins by allocating a buffer, and falls back to a plain message if that throws.
  */
 export function runWithoutAssertParsing<T>(run: () => T): T {
   const original = Buffer.allocUnsafe;
-  if (original === allocateUnlessForAssert) return run();
+  if (!HAS_PARSER || original === allocateUnlessForAssert) return run();
   Buffer.allocUnsafe = allocateUnlessForAssert;
   try {
     return run();
