@@ -151,15 +151,20 @@ export function startHeartbeat(): void {
   setInterval(sendHeartbeat, HEARTBEAT_INTERVAL_MS).unref();
 }
 
+/** The name of the user's function that is running in this thread, or an empty string. */
+export const runningFunction = { what: "" };
+
 /** Calls a user function, recording it as running for the duration of the call. */
 export function runTracked<T>(what: string, run: () => T): T {
-  if (ownSlot === undefined) return run();
-  const outer = ownSlot.what;
-  ownSlot.setRunning(what);
+  const outer = runningFunction.what;
+  const outerInSlot = ownSlot?.what ?? "";
+  runningFunction.what = what;
+  ownSlot?.setRunning(what);
   try {
     return run();
   } finally {
-    ownSlot.setRunning(outer);
+    runningFunction.what = outer;
+    ownSlot?.setRunning(outerInSlot);
   }
 }
 

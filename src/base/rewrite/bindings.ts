@@ -42,13 +42,15 @@ export class Bindings {
   }
 }
 
-/** Returns whether an identifier declares a variable, an import, a function or a parameter. */
-function isDeclaration([node, parent, ...ancestors]: AstPath): boolean {
+/** Returns whether an identifier declares a variable, an import, a class, a function or a parameter. */
+export function isDeclaration([node, parent, ...ancestors]: AstPath): boolean {
   switch (parent?.type) {
     case "VariableDeclarator":
+    case "ClassDeclaration":
       return parent.id === node;
     case "ImportSpecifier":
     case "ImportDefaultSpecifier":
+    case "ImportNamespaceSpecifier":
       return parent.local === node;
     case "ObjectProperty":
       return parent.value === node && ancestors[0]?.type === "ObjectPattern";

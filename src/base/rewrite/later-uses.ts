@@ -106,7 +106,7 @@ function mayPassOn(path: AstPath): boolean {
   });
 }
 
-function contains({ loc }: Node, { line, column }: Site): boolean {
+export function contains({ loc }: Node, { line, column }: Site): boolean {
   // Babel counts columns from 0.
   const compareWith = (place: Pick<Site, "line" | "column">) => line - place.line || column - 1 - place.column;
   return !!loc && compareWith(loc.start) >= 0 && compareWith(loc.end) < 0;

@@ -13,6 +13,7 @@
  * - Disks, pauses, links and clocks have further components, if the system has them (layers.ts).
  */
 
+import { captureCallers } from "../../base/site.ts";
 import { createWarning, DistinctWarnings } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
 import { requireArguments, warnAboutExtraArgument } from "../define/arguments.ts";
@@ -68,10 +69,8 @@ export function actorSystem<const R extends NodesByRole, O extends ObserversByNa
 ): System<ActorState<R, O>> {
   const form = "actorSystem({ nodes, network, faults })";
   requireArguments(form, [definition], ["an object"]);
-  return compileActorSystem<R, O>(definition, "checked", [
-    ...validateActorSystem(definition),
-    ...warnAboutExtraArgument(form, extra),
-  ]);
+  const warnings = [...validateActorSystem(definition), ...warnAboutExtraArgument(form, extra)];
+  return { ...compileActorSystem<R, O>(definition, "checked", warnings), definedAt: captureCallers(actorSystem) };
 }
 
 /** Returns the timers and actions of a node, which are the steps that need no message. */

@@ -87,14 +87,17 @@ const isDeferredWork = ({ name }: NamedWarning): boolean => name === "deferred-w
 export const hasDeferredWorkWarning = ({ namedWarnings = [] }: ResultWarnings): boolean =>
   namedWarnings.some(isDeferredWork);
 
+/** Returns whether a warning is about a call that any step may make, and so any run may be the first to find. */
+export const isAboutCall = (named: NamedWarning): boolean => isDeferredWork(named) || named.name === "clock-or-random";
+
 /**
- * Moves the warnings about deferred work to the front, since they may be the cause of the others. Keeps one per
- * subject, since several engines and threads may each have reported it.
+ * Moves the warnings about deferred work, clocks and random numbers to the front, since they may be the cause of the
+ * others. Keeps one per subject, since several engines and threads may each have reported it.
  */
 function putDeferredWorkFirst(warnings: readonly NamedWarning[]): NamedWarning[] {
-  const deferred = warnings.filter(isDeferredWork);
-  const distinct = deferred.filter((each) => each === deferred.find(({ subject }) => subject === each.subject));
-  return [...distinct, ...warnings.filter((each) => !isDeferredWork(each))];
+  const ofCalls = warnings.filter(isAboutCall);
+  const distinct = ofCalls.filter((each) => each === ofCalls.find(({ subject }) => subject === each.subject));
+  return [...distinct, ...warnings.filter((each) => !isAboutCall(each))];
 }
 
 /** Returns the reason of the narrowest entry that covers a warning: for `a: b: c`, of that key, `a: b` or `a`. */

@@ -4,7 +4,11 @@
  * system remembers its build, and whatever begins or resumes work on a system first calls `restoreBuild`.
  */
 
+import { runningFunction } from "../../base/thread-status.ts";
 import { SynodError, summariseError } from "../../errors.ts";
+import { DeferredWork } from "../values/deferred/deferred-work.ts";
+import { fallback } from "../values/deferred/watch.ts";
+import { runWithStandIns } from "../values/purity/ambient.ts";
 import { rewordAssertion, runWithoutAssertParsing } from "../values/purity/node-assert.ts";
 import { sameValue } from "../values/value.ts";
 import { collectCreated } from "./created-properties.ts";
@@ -51,6 +55,22 @@ export function runDefinition<Result>(model: string, run: () => Result): Result 
   }
 }
 
+/** Runs `build`, which computes initial states. Also returns the warnings about its clocks and random numbers. */
+export function watchBuild<Result>(build: () => Result): [Result, readonly string[]] {
+  const { listener } = fallback;
+  const { what } = runningFunction;
+  const work = new DeferredWork();
+  fallback.listener = work;
+  // `runTracked` would also put a time limit on the build.
+  runningFunction.what = "build";
+  try {
+    return [runWithStandIns(build), work.warnings];
+  } finally {
+    fallback.listener = listener;
+    runningFunction.what = what;
+  }
+}
+
 /**
  * Runs a function during which no build is restored or recorded as the latest. A system that is built meanwhile does
  * not remember its build, so `restoreBuild` never repeats that.
@@ -91,6 +111,8 @@ export function runTrialBuild<Result>(run: () => Result): Result {
 export function restoreBuild(system: SystemWithBuild<unknown>): boolean {
   const build = system[BUILD];
   const { latest, isSuspended } = thread;
+  // Properties are shared between systems, so their warnings go to the one that is being worked on.
+  if (!isSuspended) fallback.listener = system.deferred;
   if (build === latest || build === undefined || isSuspended) return false;
   const isInEffect = build.model === latest?.model && sameValue(build.values, latest.values);
   // `collectCreated` keeps the properties of the repeated build from being recorded as the user's.

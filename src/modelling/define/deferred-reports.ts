@@ -4,6 +4,7 @@
  */
 import { SynodError } from "../../errors.ts";
 import type { DeferredWork } from "../values/deferred/deferred-work.ts";
+import { holdStandIns } from "../values/purity/stand-ins.ts";
 import { listLabelledWarnings, triageWarnings, type WarningAcceptances } from "./accepted-warnings.ts";
 import { emitWarnings } from "./fields.ts";
 import type { Property } from "./property.ts";
@@ -18,15 +19,16 @@ export function listDeferredWork<State>(system: System<State>, properties: reado
 /**
  * Runs a check, and waits for the callbacks that its steps have left behind. If one of them throws, that error replaces
  * the check's outcome. Any SynodError gets the warnings about deferred work attached, since they may explain it.
- * `listWork` is called once the check has ended.
+ * `listWork` is called once the check has ended. Until then, clocks and random number generators are watched.
  */
 export async function awaitDeferredWork<Result>(
   run: () => Promise<Result>,
   listWork: () => readonly DeferredWork[],
   acceptances: WarningAcceptances | undefined,
 ): Promise<Result> {
+  const release = holdStandIns();
   // Hold back the result or error of the check until the callbacks have run.
-  const [outcome] = await Promise.allSettled([run()]);
+  const [outcome] = await Promise.allSettled([run()]).finally(release);
   const works = [...new Set(listWork())];
   try {
     for (const work of works) await work.settle();

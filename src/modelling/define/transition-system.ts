@@ -8,6 +8,7 @@
  */
 
 import { getOrCompute } from "../../base/memo.ts";
+import { captureCallers } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
 import { DeferredWork } from "../values/deferred/deferred-work.ts";
@@ -119,7 +120,8 @@ export function transitionSystem<State extends object>(
 ): System<State> {
   const usage = "transitionSystem({ initial, actions })";
   requireArguments(usage, [definition], ["an object"]);
-  return compileSystem(definition, "checked", [...validateSystem(definition), ...warnAboutExtraArgument(usage, extra)]);
+  const warnings = [...validateSystem(definition), ...warnAboutExtraArgument(usage, extra)];
+  return { ...compileSystem(definition, "checked", warnings), definedAt: captureCallers(transitionSystem) };
 }
 
 const SYSTEM: Fields = {

@@ -10,7 +10,6 @@ import { getOrCompute } from "../../base/memo.ts";
 import { findImpureFunction } from "../../modelling/actors/impure-function.ts";
 import type { Event } from "../../modelling/define/event.ts";
 import type { Effect } from "../../modelling/define/system.ts";
-import { getAmbientCallCount } from "../../modelling/values/purity/ambient.ts";
 import { createAuditMismatchError } from "../../modelling/values/purity/diagnosis.ts";
 import { runWithFullAudits } from "../../modelling/values/purity/sampling.ts";
 import type { Value } from "../../modelling/values/value.ts";
@@ -91,12 +90,10 @@ export class ReactionCache implements ReadTreeSource<number> {
   /** Computes a step and memoises it. Throws SYN013 if the audit computes a different one. */
   private addStep(move: InternedEvent, cells: WalkCells): WalkStep | null {
     const { tables, group } = this;
-    // Ambient calls are those of `Math.random` and `Date.now`. A step that makes one is sampled separately.
-    const ambientCallsBefore = getAmbientCallCount();
     const values = this.buildInputValues(move, cells);
     const selectStep = (effects: readonly Effect[]) => this.toStep(move, cells, effects);
     const step = computeStep({ tables, group, move, cells, values, selectStep });
-    if (!this.passesAudit(move, cells, step, getAmbientCallCount() > ambientCallsBefore))
+    if (!this.passesAudit(move, cells, step))
       throw createAuditMismatchError(findImpureFunction(tables.system, group, [values[0]], move.event));
     const reads: unknown[] = [];
     for (const component of this.keys) reads.push(component, this.valueAt(component));
@@ -135,12 +132,11 @@ export class ReactionCache implements ReadTreeSource<number> {
   }
 
   /** Returns false if the step is sampled and the audit computes a different one. */
-  private passesAudit(move: InternedEvent, cells: WalkCells, step: WalkStep | null, hasAmbientCall: boolean): boolean {
+  private passesAudit(move: InternedEvent, cells: WalkCells, step: WalkStep | null): boolean {
     const { audit, moves } = this.tables;
     // A step that chooses audits its outcomes as it computes them.
     if (audit === undefined || step instanceof ChoosingStep) return true;
-    if (!audit.shouldSample(`${move.eventType} ${step && this.describePath(step, cells)} ${hasAmbientCall}`))
-      return true;
+    if (!audit.shouldSample(`${move.eventType} ${step && this.describePath(step, cells)}`)) return true;
     const effects = audit.expand(this.group, this.buildInputValues(move, cells), createMoveFilter(move, moves));
     const audited = this.toStep(move, cells, effects);
     if (step === null || audited === null) return step === audited;

@@ -8,7 +8,8 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { getHeapStatistics } from "node:v8";
-import { realNow, realUptime } from "../../modelling/values/purity/ambient.ts";
+import { realUptime } from "../../modelling/values/purity/ambient.ts";
+import { realNow } from "../../modelling/values/purity/stand-ins.ts";
 
 // A clock that Synod's purity audits leave alone. Budgets are also checked inside handlers, where an audit shifts the
 // ordinary clocks, even a stored `Date.now`.

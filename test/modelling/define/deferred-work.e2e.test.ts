@@ -1,5 +1,5 @@
 // A step that leaves a timer or a callback behind gets a warning, and that work never affects the verdict.
-import { randomBytes, randomInt } from "node:crypto";
+import { pbkdf2Sync, randomBytes, randomInt } from "node:crypto";
 import { once } from "node:events";
 import { createWriteStream, stat } from "node:fs";
 import { stat as statLater } from "node:fs/promises";
@@ -108,7 +108,10 @@ describe.each([
     ["a cleared immediate", () => clearImmediate(setImmediate(nothing))],
     ["an async function without await", async () => 1],
     ["a promise that nobody waits for", () => [Promise.resolve(1), new Promise(nothing)]],
-    ["a synchronous call of Node", () => [randomBytes(4), gzipSync("a"), structuredClone(new Date(0))]],
+    [
+      "a synchronous call of Node",
+      () => [pbkdf2Sync("a", "b", 1, 4, "sha1"), gzipSync("a"), structuredClone(new Date(0))],
+    ],
   ])("%s gets none", async (_, work) => {
     expect(await labelsOf(modelFor(work))).toEqual([]);
   });

@@ -1,18 +1,27 @@
 /**
  * Collects the *deferred work* of one system: timers, callbacks and I/O that the model's steps start and that outlive
  * the step. A step must be synchronous, so such work is never checked. watch.ts detects it, and this module turns it
- * into warnings, and keeps the first error that a late callback throws.
+ * into warnings, and keeps the first error that a late callback throws. Calls of real clocks and random number
+ * generators (purity/stand-ins.ts) become warnings in the same way.
  */
+import { getOrCompute } from "../../../base/memo.ts";
 import { runTracked } from "../../../base/thread-status.ts";
 import { createWarning, DistinctWarnings } from "../../../base/warning.ts";
 import { SynodError, summariseError } from "../../../errors.ts";
+import type { AmbientSource } from "../purity/sources.ts";
+import { activeSources } from "../purity/stand-ins.ts";
 import type { DeferredWorkOrigin } from "./origin.ts";
 import type { DeferredWorkKind } from "./resources.ts";
 import { type DeferredWorkListener, isSilenced, waitForNextTurn, watchDeferredWork } from "./watch.ts";
 
-/** The limit on the warnings of a system. Beyond it, the single warning `TOO_MANY` is added. */
+/** The limit on the warnings of a system. Beyond it, there is only one more of each name. */
 const MAX_WARNINGS = 100;
-const TOO_MANY = createWarning("deferred-work", ["others"], `steps defer work in more than ${MAX_WARNINGS} ways`);
+const TOO_MANY = {
+  "deferred-work": `steps defer work in more than ${MAX_WARNINGS} ways`,
+  "clock-or-random": `the model reads a clock or draws random numbers in more than ${MAX_WARNINGS} ways`,
+};
+
+const SOURCE_FIXES = { clock: "use a timer instead", random: "use `choose` or a counter in the state instead" };
 
 const PHRASES: Record<DeferredWorkKind, readonly [work: string, consequence: string]> = {
   timer: ["a timer", "it never fires"],
@@ -31,7 +40,7 @@ export class DeferredWork implements DeferredWorkListener {
   /** The warnings so far. The array is replaced, and never mutated. */
   warnings: readonly string[] = [];
   private readonly distinctWarnings = new DistinctWarnings();
-  private readonly reportedOrigins = new WeakSet<DeferredWorkOrigin>();
+  private readonly reportedOrigins = new Map<string, WeakSet<DeferredWorkOrigin>>();
   private failure: SynodError | undefined;
   /** Whether `settleLater` is already waiting for the callbacks. */
   private isFailureAwaited = false;
@@ -42,19 +51,31 @@ export class DeferredWork implements DeferredWorkListener {
   }
 
   noteWork(what: string, kind: DeferredWorkKind, origin: DeferredWorkOrigin): void {
-    if (this.reportedOrigins.has(origin)) return;
-    this.reportedOrigins.add(origin);
-    const { place, file, call, callers } = origin;
     const [work, consequence] = PHRASES[kind];
+    this.warn("deferred-work", what, kind, origin, `leaves ${work} behind at ${origin.place}, and ${consequence}`);
+  }
+
+  noteSource(what: string, source: AmbientSource, origin: DeferredWorkOrigin): void {
+    const kind = source.kind === "clock" ? "clock" : "random";
+    const canFake = activeSources.own !== undefined && source.own !== undefined;
+    const fix = canFake ? `add \`fake: ["${kind}"]\` to its node` : SOURCE_FIXES[kind];
+    const deed = `calls ${source.name} at ${origin.place}, whose other results are never checked; ${fix}`;
+    this.warn("clock-or-random", what, source.name, origin, deed);
+  }
+
+  private warn(name: keyof typeof TOO_MANY, what: string, kind: string, origin: DeferredWorkOrigin, deed: string) {
+    const reported = getOrCompute(this.reportedOrigins, name, () => new WeakSet());
+    if (reported.has(origin)) return;
+    reported.add(origin);
+    const { file, call, callers } = origin;
     // The nodes of a role share their code, so the text omits the node's number and the sender of the message.
     const step = what.replace(/^([^:]+) \d+:/, "$1:").replace(/ from .+ \d+$/, "");
     const subject = [file, `${kind} ${call}`, ...(callers === undefined ? [] : [`via ${callers}`])];
-    const text = createWarning(
-      "deferred-work",
-      subject,
-      `${step} leaves ${work} behind at ${place}, and ${consequence}`,
+    this.distinctWarnings.add(
+      this.warnings.length < MAX_WARNINGS
+        ? createWarning(name, subject, `${step} ${deed}`)
+        : createWarning(name, ["others"], TOO_MANY[name]),
     );
-    this.distinctWarnings.add(this.warnings.length < MAX_WARNINGS ? text : TOO_MANY);
     this.warnings = [...this.distinctWarnings.values()];
   }
 

@@ -1,6 +1,6 @@
 /**
  * Finds the line of the model that has deferred some work (started a timer, a callback or I/O that outlives its step),
- * by inspecting the call stack. watch.ts calls it whenever such work is created.
+ * or has called a clock or a random number generator, by inspecting the call stack. watch.ts calls it in each case.
  *
  * The origin also provides the label by which a user can accept the warning in `acceptWarnings`. The label contains
  * hashes of source text instead of line numbers, so it survives edits elsewhere in the file, but never moves to another
@@ -72,6 +72,16 @@ export function findOrigin(innermost: StackBoundary): DeferredWorkOrigin | undef
 }
 
 const keepFrames = (_: Error, frames: NodeJS.CallSite[]) => frames;
+
+/** Enough frames to see past those of Node's hooks. */
+const HOOK_FRAMES = 6;
+
+/** Returns whether the promise that `hook` is told about only waits for other code to resolve it. */
+export function isPassivePromise(hook: StackBoundary): boolean {
+  const frames = (captureStack(hook, HOOK_FRAMES, keepFrames) ?? []) as NodeJS.CallSite[];
+  const creator = frames.find((frame) => !/^node:.*_hooks$/.test(frame.getFileName() ?? ""));
+  return ["Promise", "withResolvers"].includes(creator?.getFunctionName() ?? "");
+}
 
 /**
  * Returns a cache key for the stack frames above Synod's innermost one. Deeper frames depend on the engine, and are

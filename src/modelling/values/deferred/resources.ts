@@ -3,6 +3,7 @@
  * callbacks and I/O that outlive a model's step.
  */
 import { clearImmediate as importedClearImmediate } from "node:timers";
+import { forwardCall } from "./origin.ts";
 
 export type DeferredWorkKind = "timer" | "callback" | "I/O";
 
@@ -40,10 +41,21 @@ function isStdioWrite(argument: unknown): boolean {
   return Object(stream)._isStdio === true;
 }
 
-/** Calls `report` if a `node:crypto` job turns out to be asynchronous, which shows when Node sets its `ondone`. */
-export function watchCryptoJob(type: string, resource: DeferredResource, report: () => void): void {
+/**
+ * Calls `report` if a job turns out to be asynchronous. That shows when Node sets its callback, which is `ondone` in
+ * node:crypto and `cb` in node:zlib.
+ */
+export function watchJob(type: string, resource: DeferredResource, report: () => void): void {
   if (type.endsWith("REQUEST") && !type.startsWith("HTTP"))
     Object.defineProperty(resource, "ondone", { get: () => ignore, set: report, configurable: true });
+  if (type !== "ZLIB") return;
+  // A stream needs its callback in order to continue.
+  let callback: unknown;
+  const setCallback = (given: unknown) => {
+    callback = given;
+    if (typeof given === "function") forwardCall(setCallback, report);
+  };
+  Object.defineProperty(resource, "cb", { get: () => callback, set: setCallback, configurable: true });
 }
 
 const ignore = (): void => {};

@@ -9,20 +9,25 @@
  */
 import { createHook, executionAsyncId, executionAsyncResource } from "node:async_hooks";
 import { setImmediate as importedSetImmediate } from "node:timers";
+import { inspect } from "node:util";
+import { runningFunction } from "../../../base/thread-status.ts";
+import type { AmbientSource } from "../purity/sources.ts";
 import { findFakeClock, watchFakeClock } from "./fake-timers.ts";
-import { type DeferredWorkOrigin, findOrigin } from "./origin.ts";
+import { type DeferredWorkOrigin, findOrigin, isPassivePromise } from "./origin.ts";
 import {
   cancelResource,
   classifyResource,
   type DeferredResource,
   type DeferredWorkKind,
-  watchCryptoJob,
+  watchJob,
 } from "./resources.ts";
 
 /** Receives what the steps of one system leave behind. */
 export interface DeferredWorkListener {
   /** Records work that was still pending when the function named by `what` returned. */
   noteWork(what: string, kind: DeferredWorkKind, origin: DeferredWorkOrigin): void;
+  /** Records that the function named by `what` has called a real clock or random number generator. */
+  noteSource(what: string, source: AmbientSource, origin: DeferredWorkOrigin): void;
   /** Records an uncaught exception of a late callback. */
   noteException(thrown: unknown): void;
 }
@@ -32,12 +37,16 @@ interface CreatedWork {
   readonly origin: DeferredWorkOrigin;
   /** Is called when the step returns. Returns whether the work was still pending. */
   readonly abandon: () => boolean;
+  /** Set for a promise that may merely wait for other work of the step, whose origin is then more precise. */
+  readonly isIndirect: boolean;
 }
 
 interface TrackedPromise {
   readonly promise: Promise<unknown>;
   /** The promise that it waits for, if it comes from `then` or `await`. */
   readonly parent: number | undefined;
+  /** The call of its constructor, if the model has made one. */
+  readonly origin: DeferredWorkOrigin | undefined;
   isSettled: boolean;
   /** Whether another promise waits for this one, so that a rejection counts as handled. */
   hasHandler: boolean;
@@ -60,6 +69,8 @@ const promises = new Map<number, TrackedPromise>();
 const rejections: (readonly [DeferredWorkListener, TrackedPromise, unknown])[] = [];
 /** The owner of each pending callback or promise, by which `before` recognises a late callback. */
 const owners = new WeakMap<object, DeferredWorkListener>();
+/** A constructed promise gets a callback only if it is resolved with a thenable, which shows only when that runs. */
+const thenableReports = new WeakMap<object, () => void>();
 
 let lateCallbacks = 0;
 let isHookOn = false;
@@ -102,33 +113,48 @@ export function watchDeferredWork<Result>(owner: DeferredWorkListener, what: str
   }
 }
 
-const SILENT_LISTENER: DeferredWorkListener = { noteWork() {}, noteException() {} };
+const SILENT_LISTENER: DeferredWorkListener = { noteWork() {}, noteSource() {}, noteException() {} };
 
 /** Runs code that is no part of any run. What it leaves behind is cancelled, but not reported. */
 export const watchSilently = <Result>(run: () => Result): Result => watchDeferredWork(SILENT_LISTENER, "", run);
 
 export const isSilenced = (): boolean => listener === SILENT_LISTENER;
 
+/**
+ * The listener for functions that belong to no system, such as properties. It is that of the system that is being
+ * built or checked (builds.ts).
+ */
+export const fallback: { listener: DeferredWorkListener | undefined } = { listener: undefined };
+
+/** Reports a call of a source, unless Synod or the console has made it. `entry` marks the top of the stack. */
+export function reportSourceCall(source: AmbientSource, entry: (...given: never) => unknown): void {
+  const origin = findOrigin(entry);
+  if (origin !== undefined) (listener ?? fallback.listener)?.noteSource(runningFunction.what, source, origin);
+}
+
 /** Records new work if the model has created it, and returns whether it has. `running` marks the top of the stack. */
 function recordCreatedWork(
   kind: DeferredWorkKind,
   running: (...given: never) => unknown,
   abandon: () => boolean,
+  isIndirect = false,
 ): boolean {
   const origin = findOrigin(running);
-  if (origin !== undefined) createdWork.push({ kind, origin, abandon });
+  if (origin !== undefined) createdWork.push({ kind, origin, abandon, isIndirect });
   return origin !== undefined;
 }
 
 /** Abandons and reports the work created since the given positions, and catches the rejections of its promises. */
 function reportPendingWork(owner: DeferredWorkListener, what: string, firstWork: number, firstPromise: number): void {
   const pending = createdWork.splice(firstWork).filter(({ abandon }) => abandon());
+  const direct = pending.filter(({ isIndirect }) => !isIndirect);
   // What a late callback defers in turn is covered by the warning on that callback.
-  if (!isLate) for (const { kind, origin } of pending) owner.noteWork(what, kind, origin);
+  if (!isLate) for (const { kind, origin } of direct.length > 0 ? direct : pending) owner.noteWork(what, kind, origin);
   awaitsIo ||= pending.some(({ kind }) => kind === "I/O");
   const hasCallbacks = isLate || pending.length > 0;
   for (const tracked of createdPromises.splice(firstPromise)) {
-    const { promise, parent, isSettled } = tracked;
+    const { promise, parent, origin, isSettled } = tracked;
+    if (origin && !hasCallbacks) thenableReports.set(promise, () => owner.noteWork(what, "callback", origin));
     // To await a plain value, V8 wraps it in a settled promise, whose parent is that of the async function.
     const awaited = parent === undefined || isSettled ? undefined : promises.get(parent);
     if (awaited !== undefined) awaited.hasHandler = true;
@@ -151,7 +177,12 @@ function init(id: number, type: string, trigger: number, resource: DeferredResou
       const isOfModel = recordCreatedWork("callback", init, () => true);
       if (!isOfModel) return;
     }
-    const tracked = { promise: resource as Promise<unknown>, parent, isSettled: false, hasHandler: false };
+    const isRoot = parent === undefined && !isLate;
+    const isPassive = isRoot && isPassivePromise(init);
+    const origin = isPassive ? findOrigin(init) : undefined;
+    const tracked = { promise: resource as Promise<unknown>, parent, origin, isSettled: false, hasHandler: false };
+    // An async function that returns a thenable, or a built-in such as `Array.fromAsync`, creates no other promise.
+    if (isRoot && !isPassive) recordCreatedWork("callback", init, () => isPending(tracked), true);
     promises.set(id, tracked);
     createdPromises.push(tracked);
     return;
@@ -160,9 +191,11 @@ function init(id: number, type: string, trigger: number, resource: DeferredResou
   if (kind === "callback") recordCreatedWork(kind, init, () => watchCallback(owner, resource));
   else if (kind !== undefined) recordCreatedWork(kind, init, () => cancelResource(type, resource));
   else {
-    // Any other resource counts only if it turns out to be an asynchronous job of node:crypto.
-    const recordJob = () => void recordCreatedWork("I/O", recordJob, () => true);
-    watchCryptoJob(type, resource, recordJob);
+    // Any other resource counts only if it turns out to be an asynchronous job.
+    const recordJob = () => {
+      if (listener !== undefined) recordCreatedWork("I/O", recordJob, () => true);
+    };
+    watchJob(type, resource, recordJob);
   }
 }
 
@@ -182,6 +215,7 @@ function watchCallback(owner: DeferredWorkListener, resource: DeferredResource):
 
 /** The hook that Node calls before any callback. If a step created the callback, this starts watching it. */
 function before(): void {
+  thenableReports.get(executionAsyncResource())?.();
   const owner = listener === undefined ? owners.get(executionAsyncResource()) : undefined;
   if (owner === undefined) return;
   lateCallbacks++;
@@ -205,6 +239,10 @@ function promiseResolve(id: number): void {
   const tracked = promises.get(id);
   if (tracked !== undefined) tracked.isSettled = true;
 }
+
+/** Only `inspect` reveals the state of a promise at once. */
+const isPending = ({ promise }: TrackedPromise): boolean =>
+  /^[^{]*\{\s*<pending>/.test(inspect(promise, { depth: 0, customInspect: false, colors: false }));
 
 const hook = createHook({ init, before, after, promiseResolve });
 

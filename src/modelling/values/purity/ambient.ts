@@ -1,12 +1,11 @@
 /**
  * Controls what clocks and random number generators return while a model's code runs. These functions are the *sources*
  * (sources.ts). Each is replaced by a proxy, its *stand-in* (stand-ins.ts), which asks the active `AmbientPolicy` for
- * the result. This module has the three policies:
+ * the result. This module has the two policies:
  *
  * - `runWithShiftedClocks` returns other times and numbers, so that the purity audit notices a dependence on them.
  * - `runWithSteadySources` returns the same results in every run, except at one call site, so that diagnosis.ts can
  *   find the call that matters.
- * - `countAmbientCalls` only counts the calls, for random runs.
  *
  * An *object* here is a library object that a node wraps (modelling/objects/). With the node's option `fake`, it has
  * its *own* deterministic clock or random numbers, which take precedence over the policy.
@@ -21,8 +20,8 @@ import {
   type AmbientPolicy,
   activeSources,
   CLOCK_SHIFT_MS,
-  exportStandIns,
   type FakedSourceKind,
+  holdStandIns,
   installStandIns,
   type OwnSources,
   removeStandIns,
@@ -50,8 +49,7 @@ function drawNextRandom(): number {
   return value;
 }
 
-/** The real clocks. */
-export const { now: realNow } = Date;
+/** The real time since the start of the process. */
 export const realUptime = performance.now.bind(performance);
 
 /**
@@ -77,15 +75,13 @@ export function interceptWhileLoading(): () => void {
   };
 }
 
-function runWithStandIns<T>(sources: readonly AmbientSource[], run: () => T): T {
-  const replacements = installStandIns(sources);
+/** Runs a function with all stand-ins installed, so that a model's calls of the sources are noticed. */
+export function runWithStandIns<T>(run: () => T): T {
+  const release = holdStandIns();
   try {
-    // Named imports, such as `randomBytes` of node:crypto, need a slow extra step. Only the full set of sources gets
-    // it.
-    if (sources === SOURCES && replacements.length > 0) exportStandIns();
     return run();
   } finally {
-    removeStandIns(replacements);
+    release();
   }
 }
 
@@ -98,33 +94,26 @@ export function runWithOwnSources<T>(own: OwnSources | undefined, run: () => T):
   if (own !== undefined) activeSources.ambient?.recordObject?.(own);
   try {
     const hasFakes = own?.elapsed !== undefined || own?.draw !== undefined;
-    return hasFakes ? runWithStandIns(SOURCES, run) : run();
+    return hasFakes ? runWithStandIns(run) : run();
   } finally {
     activeSources.own = outer;
-  }
-}
-
-function runInAmbient<T>(ambient: AmbientPolicy | undefined, sources: readonly AmbientSource[], run: () => T): T {
-  const outer = activeSources.ambient;
-  activeSources.ambient = ambient;
-  try {
-    return runWithStandIns(sources, run);
-  } finally {
-    activeSources.ambient = outer;
   }
 }
 
 const silentConsole = new Proxy(console, { get: () => () => undefined });
 
 /** Runs a function under a policy, with a muted console and without polling for time limits. */
-function runInAudit<T>(ambient: AmbientPolicy | undefined, sources: readonly AmbientSource[], run: () => T): T {
+function runInAudit<T>(ambient: AmbientPolicy | undefined, run: () => T): T {
   const { console: realConsole } = globalThis;
+  const outer = activeSources.ambient;
   globalThis.console = silentConsole;
+  activeSources.ambient = ambient;
   setNextRandom(0);
   try {
     // By the altered clocks, every time limit may seem to have passed.
-    return runWithPolling(undefined, () => runInAmbient(ambient, sources, run));
+    return runWithPolling(undefined, () => runWithStandIns(run));
   } finally {
+    activeSources.ambient = outer;
     globalThis.console = realConsole;
   }
 }
@@ -133,16 +122,14 @@ function runInAudit<T>(ambient: AmbientPolicy | undefined, sources: readonly Amb
 const SHIFTED: AmbientPolicy = {
   time: (_source, _entry, real) => real + CLOCK_SHIFT_MS,
   random: drawNextRandom,
-  isLater: true,
 };
-const SHIFTED_SOURCES = SOURCES.filter(({ kind }) => kind !== "crypto");
 
 /** Runs a function with shifted clocks, different random numbers and a muted console. */
 export function runWithShiftedClocks<T>(run: () => T): T {
   // The function that `runWithSteadySources` is diagnosing may run audits of its own, and the steady policy must stay
   // in force during those. It is the only policy that has `recordUndecided`.
   const isDiagnosis = activeSources.ambient?.recordUndecided !== undefined;
-  return runInAudit(isDiagnosis ? activeSources.ambient : SHIFTED, SHIFTED_SOURCES, run);
+  return runInAudit(isDiagnosis ? activeSources.ambient : SHIFTED, run);
 }
 
 /** The calls of a clock or of a source of random numbers from one place. */
@@ -218,26 +205,7 @@ export function runWithSteadySources<T>(run: () => T, variation?: AmbientVariati
     recordObject({ elapsed, draw }) {
       fakes ??= [...(elapsed === undefined ? [] : ["clock" as const]), ...(draw ? ["random" as const] : [])];
     },
-    isLater: true,
   };
-  const result = runInAudit(steady, SOURCES, run);
+  const result = runInAudit(steady, run);
   return { result, reads, ownReads, fakes };
 }
-
-let calls = 0;
-
-/** Returns the number of calls of `Math.random` and `Date.now` within `countAmbientCalls` so far. */
-export const getAmbientCallCount = (): number => calls;
-
-const COUNTED_SOURCES = SOURCES.filter(({ name }) => name === "Math.random" || name === "Date.now");
-
-function countCall(source: AmbientSource, _entry: SourceFunction, real: number): number {
-  if (COUNTED_SOURCES.includes(source)) calls++;
-  return real;
-}
-
-const COUNTING: AmbientPolicy = { time: countCall, random: countCall, isLater: false };
-
-/** Runs a function and counts its calls of `Math.random` and `Date.now`, so that steps that make one can be audited. */
-export const countAmbientCalls = <T>(run: () => T): T =>
-  runInAmbient(activeSources.ambient ?? COUNTING, COUNTED_SOURCES, run);

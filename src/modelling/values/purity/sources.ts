@@ -1,12 +1,13 @@
 /**
  * Lists the *sources*: the functions through which code can read a clock or draw random numbers. stand-ins.ts replaces
- * them with proxies, so that audits can vary their results.
+ * them with proxies, so that their calls are noticed and audits can vary their results.
  *
  * A node that wraps a library object can give that object its *own* deterministic clock or random numbers, with the
  * option `fake`. Each source's `own` function computes that result in the format of the real function.
  */
 
 import crypto from "node:crypto";
+import os from "node:os";
 import { performance } from "node:perf_hooks";
 import { types } from "node:util";
 import { assertNodeRuntime } from "../../../base/runtime.ts";
@@ -24,6 +25,8 @@ interface SourceSlot {
   /** Returns the object that has the function. It is looked up each time, because a test may replace a whole global. */
   readonly holder: () => object | undefined;
   readonly key: string;
+  /** Set if the function is the getter of the property, and not its value. */
+  readonly isGetter?: boolean;
 }
 
 export interface ClockSource extends SourceSlot {
@@ -36,13 +39,18 @@ export interface ClockSource extends SourceSlot {
   readonly later?: (time: any, milliseconds: number) => unknown;
   /** Reads a finer clock that moves along with this one. */
   readonly sample?: () => unknown;
+  /** Set if the function formats a time, and reads the clock only if it is given none. A getter returns the function. */
+  readonly isFormatter?: boolean;
 }
 
 export interface RandomSource extends SourceSlot {
   readonly kind: "random" | "crypto";
-  /** Returns a result from an object's own stream. `call` calls the original, which validates the arguments. */
+  /**
+   * Returns a result from an object's own stream, if the source can be faked. `call` calls the original, which
+   * validates the arguments.
+   */
   // biome-ignore lint/suspicious/noExplicitAny: as above
-  readonly own: (draw: RandomBitSource, args: any[], call: () => any) => unknown;
+  readonly own: ((draw: RandomBitSource, args: any[], call: () => any, elapsed?: number) => unknown) | undefined;
 }
 
 export type AmbientSource = ClockSource | RandomSource;
@@ -129,8 +137,13 @@ const isUsualTarget = (array: unknown): boolean =>
  * The deterministic versions of the crypto functions. `call` runs the original, which throws for wrong arguments. If it
  * was given a callback, it returns undefined. Its result then arrives after the step, and is not faked.
  */
-const OWN_CRYPTO = {
+const OWN_CRYPTO: Record<string, RandomSource["own"]> = {
   randomUUID: drawUuid,
+  randomUUIDv7(draw, _given, _call, elapsed = 0) {
+    const time = computeDate(elapsed).toString(16).padStart(12, "0");
+    return `${time.slice(0, 8)}-${time.slice(8)}-7${drawUuid(draw).slice(15)}`;
+  },
+  generateKeySync: (draw, _given, call) => crypto.createSecretKey(fillRandom(draw, call().export())),
   getRandomValues(draw, [array], call) {
     // The original is slow, and some libraries call it for each digit of an id.
     if (!isUsualTarget(array)) call();
@@ -149,12 +162,29 @@ const OWN_CRYPTO = {
     const [min, max] = second === undefined ? [0, first] : [first, second];
     return min + Math.floor(drawFraction(draw) * (max - min));
   },
-} satisfies Record<string, RandomSource["own"]>;
+};
 
-const createCryptoSources = (
-  holder: SourceSlot["holder"],
-  keys: readonly (keyof typeof OWN_CRYPTO)[],
-): RandomSource[] => keys.map((key) => ({ kind: "crypto", name: `crypto.${key}`, holder, key, own: OWN_CRYPTO[key] }));
+const createCryptoSources = (holder: SourceSlot["holder"], keys: readonly string[]): RandomSource[] =>
+  keys.map((key) => ({ kind: "crypto", name: `crypto.${key}`, holder, key, own: OWN_CRYPTO[key] }));
+
+const createUptimeClock = (name: string, holder: object): ClockSource => ({
+  kind: "clock",
+  name,
+  holder: () => holder,
+  key: "uptime",
+  own: (elapsed) => computeUptime(elapsed) / 1000,
+  later: (seconds: number, milliseconds) => seconds + milliseconds / 1000,
+});
+
+const createFormatClock = (key: string): ClockSource => ({
+  kind: "clock",
+  name: `Intl.DateTimeFormat.${key}`,
+  holder: () => globalThis.Intl?.DateTimeFormat.prototype,
+  key,
+  own: computeDate,
+  isFormatter: true,
+  isGetter: key === "format",
+});
 
 const [originalDate, performanceMethods] = [Date, Object.getPrototypeOf(performance)];
 const webCryptoMethods = Object.getPrototypeOf(crypto.webcrypto);
@@ -193,10 +223,26 @@ export const SOURCES: readonly AmbientSource[] = [
     own: computeHrtime,
     later: ([seconds, nanoseconds], milliseconds) => [seconds + Math.round(milliseconds / 1000), nanoseconds],
   },
+  {
+    kind: "clock",
+    name: "performance.timeOrigin",
+    holder: () => performanceMethods,
+    key: "timeOrigin",
+    isGetter: true,
+    own: () => FIRST_DATE - FIRST_UPTIME,
+    sample: () => performance.now(),
+  },
+  createUptimeClock("process.uptime", process),
+  createUptimeClock("os.uptime", os),
+  createFormatClock("format"),
+  createFormatClock("formatToParts"),
   ...(getTemporal() === undefined ? [] : TEMPORAL_CLOCKS),
   { kind: "random", name: "Math.random", holder: () => Math, key: "random", own: drawFraction },
   // `getRandomValues` of node:crypto calls the method of Web Crypto.
   ...createCryptoSources(() => webCryptoMethods, ["getRandomValues", "randomUUID"]),
   ...createCryptoSources(() => globalThis.crypto, ["getRandomValues", "randomUUID"]),
-  ...createCryptoSources(() => crypto, ["randomBytes", "randomFillSync", "randomInt", "randomUUID"]),
+  ...createCryptoSources(() => crypto, ["randomBytes", "randomFillSync", "randomInt", "randomUUID", "randomUUIDv7"]),
+  ...createCryptoSources(() => crypto, ["generateKeySync", "generateKeyPairSync", "generatePrimeSync"]),
+  ...createCryptoSources(() => crypto.ECDH.prototype, ["generateKeys"]),
+  ...createCryptoSources(() => crypto.DiffieHellman.prototype, ["generateKeys"]),
 ];

@@ -4,21 +4,26 @@
  *
  * - The *own* sources of the running library object, if its node has the option `fake`.
  * - The user's *stub* for the source, such as a fake timer, if that always returns the same result.
- * - The *ambient* policy, which an audit installs to vary or count the results (ambient.ts).
+ * - The *ambient* policy, which an audit installs to vary the results (ambient.ts).
  * - The original function.
  *
- * A stand-in thus changes nothing outside audits and objects, so a package may store it permanently.
+ * In the last two cases, a call from a model's function also gets the warning `clock-or-random`.
+ * A stand-in changes nothing outside audits and objects, so a package may store it permanently.
  */
 
-import { syncBuiltinESMExports } from "node:module";
+import crypto, { randomUUID as importedRandomUuid } from "node:crypto";
+import { createRequire, syncBuiltinESMExports } from "node:module";
 import { getOrCompute } from "../../../base/memo.ts";
+import { runningFunction } from "../../../base/thread-status.ts";
 import { forwardCall } from "../deferred/origin.ts";
+import { reportSourceCall } from "../deferred/watch.ts";
 import {
   type AmbientSource,
   type ClockSource,
   DATE_SOURCE,
   type RandomBitSource,
   type RandomSource,
+  SOURCES,
   type SourceFunction,
 } from "./sources.ts";
 
@@ -36,8 +41,6 @@ export interface AmbientPolicy {
   recordObject?(own: OwnSources): void;
   /** Is called if an object draws from its own stream. */
   recordOwnDraw?(source: AmbientSource, entry: SourceFunction): void;
-  /** Whether the clocks whose result is not a number show a later time. */
-  readonly isLater: boolean;
 }
 
 export type FakedSourceKind = "clock" | "random";
@@ -49,15 +52,15 @@ export interface OwnSources {
   readonly draw: RandomBitSource | undefined;
 }
 
-/** The policy and the object's sources that are in force. Without either, the stand-ins change nothing. */
+/** The policy and the object's sources that are in force. Without either, the stand-ins change no result. */
 export const activeSources: { ambient: AmbientPolicy | undefined; own: OwnSources | undefined } = {
   ambient: undefined,
   own: undefined,
 };
 
 /**
- * The number of results that a policy has decided. A user's stub may itself call another stand-in. `readSource` sees
- * that from a change in this count, and then does not alter the result a second time.
+ * The number of results that have been reported or decided. A user's stub may itself call another stand-in.
+ * `readSource` sees that from a change in this count, and then does not treat the result a second time.
  */
 let decisions = 0;
 
@@ -68,10 +71,12 @@ const fixedness = new WeakMap<object, boolean>();
 /** Waits for a millisecond, without a timer or a clock, which may be stubs. */
 export const letTimePass = (): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
 
-/** Samples a source repeatedly, with the policy switched off, and returns whether all results were equal. */
+/** Samples a source repeatedly, without a policy or a warning, and returns whether all results were equal. */
 function isConstantOverTime(sample: () => unknown): boolean {
   const { ambient } = activeSources;
+  const { what } = runningFunction;
   activeSources.ambient = undefined;
+  runningFunction.what = "";
   try {
     const first = String(sample());
     for (let probe = 0; probe < PROBES; probe++) {
@@ -81,6 +86,7 @@ function isConstantOverTime(sample: () => unknown): boolean {
     return true;
   } finally {
     activeSources.ambient = ambient;
+    runningFunction.what = what;
   }
 }
 
@@ -102,16 +108,21 @@ function readSource(
 ): unknown {
   const { ambient, own } = activeSources;
   if (source.kind === "clock" && own?.elapsed !== undefined) return source.own(own.elapsed, args);
-  if (source.kind !== "clock" && own?.draw !== undefined) {
+  if (source.kind !== "clock" && source.own !== undefined && own?.draw !== undefined) {
     ambient?.recordOwnDraw?.(source, entry);
-    return source.own(own.draw, args, call);
+    return source.own(own.draw, args, call, own.elapsed);
   }
   const before = decisions;
   const real = call();
   const isAlreadyDecided = decisions !== before;
-  if (ambient === undefined || isAlreadyDecided) return real;
-  if (source.kind !== "crypto" && isFixed(source, original, (source as ClockSource).sample ?? call)) return real;
+  if (isAlreadyDecided) return real;
+  // The other functions of crypto may be slow or have effects.
+  const canBeSampled = source.kind !== "crypto" || source.key === "randomUUID";
+  if (canBeSampled && isFixed(source, original, (source as ClockSource).sample ?? call)) return real;
   decisions++;
+  // A call with a callback is reported as deferred work.
+  if (runningFunction.what !== "" && typeof args.at(-1) !== "function") reportSourceCall(source, entry);
+  if (ambient === undefined) return real;
   return source.kind === "clock"
     ? decideTime(ambient, source, entry, real)
     : decideRandom(ambient, source, entry, real);
@@ -121,7 +132,7 @@ function decideTime(ambient: AmbientPolicy, source: ClockSource, entry: SourceFu
   // A policy chooses only plain milliseconds. Other clocks, such as `process.hrtime`, have `later` to shift them.
   if (source.later === undefined) return ambient.time(source, entry, real as number);
   ambient.recordUndecided?.(source, entry);
-  return ambient.isLater ? source.later(real, CLOCK_SHIFT_MS) : real;
+  return source.later(real, CLOCK_SHIFT_MS);
 }
 
 function decideRandom(ambient: AmbientPolicy, source: RandomSource, entry: SourceFunction, real: unknown): unknown {
@@ -131,32 +142,33 @@ function decideRandom(ambient: AmbientPolicy, source: RandomSource, entry: Sourc
   return real;
 }
 
-/** Returns whether a call of the source can go straight to the original. */
-function isIdle({ kind }: AmbientSource): boolean {
-  const { ambient, own } = activeSources;
-  if (kind === "clock") return ambient === undefined && own?.elapsed === undefined;
-  if (own?.draw !== undefined) return false;
-  if (kind === "random") return ambient === undefined;
-  // A policy never changes the results of crypto, but it may want to record the calls.
-  return ambient?.recordUndecided === undefined;
-}
+/** Returns whether a call of a source can go straight to the original. */
+const isIdle = (): boolean =>
+  runningFunction.what === "" && activeSources.ambient === undefined && activeSources.own === undefined;
+
+/** The real clock. */
+export const { now: realNow } = Date;
 
 function createFunctionTraps(source: AmbientSource): ProxyHandler<SourceFunction> {
   function apply(original: SourceFunction, owner: unknown, args: unknown[]): unknown {
     const call = () => Reflect.apply(original, owner, args);
+    if (source.kind === "clock" && source.isFormatter) {
+      if (args[0] !== undefined) return call();
+      return Reflect.apply(original, owner, [readSource(source, realNow, apply, args, realNow)]);
+    }
     // If the original starts asynchronous work, `forwardCall` attributes that to the model, and not to Synod.
     return forwardCall(apply, () => readSource(source, original, apply, args, call));
   }
   // The getter removes the trap while the source is idle. The proxy then calls the original directly, and the stack has
   // no frame of Synod between the original and its caller.
-  return Object.defineProperty({}, "apply", { get: () => (isIdle(source) ? undefined : apply) });
+  return Object.defineProperty({}, "apply", { get: () => (isIdle() ? undefined : apply) });
 }
 
 const CALLED_DATE: ClockSource = { ...DATE_SOURCE, name: "Date()" };
 
 const DATE_TRAPS: ProxyHandler<DateConstructor> = {
   construct: function construct(date, parts, newTarget): object {
-    if (parts.length > 0 || isIdle(DATE_SOURCE)) return Reflect.construct(date, parts, newTarget);
+    if (parts.length > 0 || isIdle()) return Reflect.construct(date, parts, newTarget);
     return Reflect.construct(
       date,
       [readSource(DATE_SOURCE, date, construct, [], () => new date().getTime())],
@@ -168,6 +180,14 @@ const DATE_TRAPS: ProxyHandler<DateConstructor> = {
   },
 };
 
+function createTraps(source: AmbientSource): object {
+  if (source === DATE_SOURCE) return DATE_TRAPS;
+  if (source.kind !== "clock" || !source.isFormatter || !source.isGetter) return createFunctionTraps(source);
+  // The getter returns a bound function, which may be stored and called later.
+  const bound = { ...source, isGetter: false };
+  return { apply: (getter: SourceFunction, owner: unknown) => getStandIn(bound, getter.call(owner)) };
+}
+
 /** Caches stand-ins by source name and by original. The name is needed since one stub may replace several sources. */
 const standIns = new Map<string, WeakMap<object, object>>();
 /** The function that each stand-in replaces. It also tells whether a function is a stand-in. */
@@ -178,67 +198,108 @@ function getStandIn(source: AmbientSource, original: object): object {
   const byOriginal = getOrCompute(standIns, source.name, () => new WeakMap<object, object>());
   const known = byOriginal.get(original);
   if (known !== undefined) return known;
-  const standIn = new Proxy(original, (source === DATE_SOURCE ? DATE_TRAPS : createFunctionTraps(source)) as object);
+  const standIn = new Proxy(original, createTraps(source));
   byOriginal.set(original, standIn);
   originals.set(standIn, original);
   return standIn;
 }
 
-type SourceHolder = Record<string, unknown>;
-
-interface InstalledStandIn {
-  readonly holder: SourceHolder;
+/** A property that holds a source, as its value or as its getter. */
+interface SourceProperty {
+  readonly holder: object;
   readonly key: string;
+  readonly isGetter?: boolean | undefined;
+}
+
+interface InstalledStandIn extends SourceProperty {
   readonly standIn: object;
   readonly isInherited: boolean;
+}
+
+const readProperty = ({ holder, key, isGetter }: SourceProperty): unknown =>
+  isGetter ? Object.getOwnPropertyDescriptor(holder, key)?.get : Reflect.get(holder, key);
+
+/** Unlike an assignment, it does not throw if the holder is frozen. */
+function writeProperty({ holder, key, isGetter }: SourceProperty, value: unknown): void {
+  if (isGetter) Reflect.defineProperty(holder, key, { get: value as SourceFunction });
+  else Reflect.set(holder, key, value);
 }
 
 /** Puts a stand-in in the place of each source that has none. */
 export function installStandIns(sources: readonly AmbientSource[]): InstalledStandIn[] {
   const replacements: InstalledStandIn[] = [];
   for (const source of sources) {
-    const holder = source.holder() as SourceHolder | undefined;
-    const original = holder?.[source.key];
+    const property = { holder: source.holder() ?? {}, key: source.key, isGetter: source.isGetter };
+    const original = readProperty(property);
     if (typeof original !== "function" || originals.has(original)) continue;
     const standIn = getStandIn(source, original);
-    replacements.push(installStandIn(holder as SourceHolder, source.key, standIn));
+    replacements.push(installStandIn(property, standIn));
     // Libraries recognise a date by `value.constructor === Date`.
     if (source === DATE_SOURCE && original.prototype?.constructor === original)
-      replacements.push(installStandIn(original.prototype, "constructor", standIn));
+      replacements.push(installStandIn({ holder: original.prototype, key: "constructor" }, standIn));
   }
   return replacements;
 }
 
-function installStandIn(holder: SourceHolder, key: string, standIn: object): InstalledStandIn {
-  const isInherited = !Object.hasOwn(holder, key);
-  // Unlike an assignment, it does not throw if the holder is frozen.
-  Reflect.set(holder, key, standIn);
-  return { holder, key, standIn, isInherited };
+function installStandIn(property: SourceProperty, standIn: object): InstalledStandIn {
+  const isInherited = !Object.hasOwn(property.holder, property.key);
+  writeProperty(property, standIn);
+  return { ...property, standIn, isInherited };
 }
 
 /** Puts the originals back, except where the user has since put something else. */
 export function removeStandIns(replacements: readonly InstalledStandIn[]): void {
-  for (const { holder, key, standIn, isInherited } of replacements) {
-    if (holder[key] !== standIn) continue;
-    if (isInherited) Reflect.deleteProperty(holder, key);
-    else Reflect.set(holder, key, originals.get(standIn));
+  for (const installed of replacements) {
+    if (readProperty(installed) !== installed.standIn) continue;
+    if (installed.isInherited) Reflect.deleteProperty(installed.holder, installed.key);
+    else writeProperty(installed, originals.get(installed.standIn));
   }
+}
+
+/** The number of callers that need the stand-ins, and the stand-ins that were installed for them. */
+let holders = 0;
+const held: InstalledStandIn[] = [];
+
+/**
+ * Installs all stand-ins until the returned function is called. That takes longer than a step, so a check does it once
+ * for all of its steps. Concurrent checks may end in any order.
+ */
+export function holdStandIns(): () => void {
+  const replacements = installStandIns(SOURCES);
+  holders++;
+  held.push(...replacements);
+  if (replacements.length > 0) exportStandIns();
+  return () => {
+    if (--holders > 0 || held.length === 0) return;
+    removeStandIns(held.splice(0));
+    if (!areExported) updateNamedImports();
+  };
+}
+
+const require = createRequire(import.meta.url);
+
+/**
+ * Updates named imports, such as `randomBytes` of node:crypto. In some versions of Node, `require` does that for one
+ * module. Updating all modules is the last resort, since their imports then also get the stubs of a test.
+ */
+function updateNamedImports(): void {
+  for (const name of ["node:crypto", "node:os", "node:process"]) require(name);
+  if (importedRandomUuid !== crypto.randomUUID) syncBuiltinESMExports();
 }
 
 const { queueMicrotask: realQueueMicrotask } = globalThis;
 let areExported = false;
 
 /**
- * Gives the installed stand-ins to named imports, such as `randomBytes` of node:crypto. That takes longer than a step,
- * so the imports keep them until the code that is running now has returned to the event loop. Node can only update the
- * imports of all its modules at once, so they also get any stub that a test has put there, until the next update.
+ * Gives the installed stand-ins to named imports. That is slow, so the imports keep them at least until the code that
+ * is running now has returned to the event loop.
  */
-export function exportStandIns(): void {
+function exportStandIns(): void {
   if (areExported) return;
   areExported = true;
-  syncBuiltinESMExports();
+  updateNamedImports();
   realQueueMicrotask(() => {
     areExported = false;
-    syncBuiltinESMExports();
+    updateNamedImports();
   });
 }

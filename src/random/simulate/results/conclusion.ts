@@ -11,7 +11,7 @@
 import { sum } from "../../../base/numbers.ts";
 import { attachDefinedAt } from "../../../base/site.ts";
 import { formatWarningLabel, type NamedWarning, parseWarning } from "../../../base/warning.ts";
-import { addResultWarnings, type ResultWarnings } from "../../../modelling/define/accepted-warnings.ts";
+import { addResultWarnings, isAboutCall, type ResultWarnings } from "../../../modelling/define/accepted-warnings.ts";
 import type { DrawsResult } from "../../../modelling/define/draws.ts";
 import { NEVER_WAITED } from "../../../modelling/define/fault-free-tally.ts";
 import { pickParameterFields } from "../../../modelling/define/instances.ts";
@@ -320,7 +320,7 @@ function refutesLongWait(part: SimulationResult, warning: NamedWarning): boolean
 
 /**
  * Merges the warnings of shards. As without shards, they come from the first round. Later rounds add only the warnings
- * of their drawn parameters, and those about simulated runs that did not replay.
+ * of their drawn parameters, those about simulated runs that did not replay, and those about single calls.
  */
 function mergeShardWarnings(parts: readonly SimulationResult[], refuted: readonly string[]): ResultWarnings {
   const first: ResultWarnings = parts.find(({ shard }) => shard.part === 1) ?? { warnings: [] };
@@ -329,7 +329,7 @@ function mergeShardWarnings(parts: readonly SimulationResult[], refuted: readonl
   ) => {
     const list = [...(getList(first) ?? [])];
     for (const each of parts.flatMap((part) => getList(part) ?? [])) {
-      const countsInAnyShard = parts[0]?.draws !== undefined || each.name === "unconfirmed-run";
+      const countsInAnyShard = parts[0]?.draws !== undefined || each.name === "unconfirmed-run" || isAboutCall(each);
       if (!countsInAnyShard) continue;
       const isListed = list.some((known) => formatWarningLabel(known) === formatWarningLabel(each));
       if (!isListed) list.push(each);

@@ -1,0 +1,202 @@
+/**
+ * Finds the module variables in which a model keeps data outside its state: those that a step assigns, and those that
+ * only some builds set. Running the model cannot show that, since a module need not export its variables.
+ *
+ * The search starts at the calls that define the model, and follows names to their declarations. It thus ignores other
+ * models and the tests in the same file. Mutated objects, such as caches, are left to the purity audit.
+ */
+import type { Node } from "@babel/types";
+import { getOrCompute } from "../memo.ts";
+import { isProjectFile, type LazyCallStack, listDefiningSites, listStackFiles, type Site } from "../site.ts";
+import { type AstPath, findAstPaths, getFieldName, isCall, isFunction, isMember } from "./ast-path.ts";
+import { isDeclaration, isReference } from "./bindings.ts";
+import { contains } from "./later-uses.ts";
+import { collectWithImports, loadSyntaxTree, readSourceText, resolveImport } from "./source-files.ts";
+import { readName } from "./tree.ts";
+
+/** When a piece of code runs. A *step* here is any function that a check calls, including guards and properties. */
+type Phase = "loading" | "every build" | "some builds" | "step";
+
+export interface AssignedVariable extends Omit<Site, "column"> {
+  readonly name: string;
+  readonly phase: Phase;
+}
+
+/** An identifier in a file. */
+interface Occurrence {
+  readonly file: string;
+  readonly path: AstPath;
+}
+
+interface VariableUses {
+  isRead: boolean;
+  readonly writes: (AssignedVariable & { readonly path: AstPath })[];
+}
+
+/** Returns an assignment for each such variable. `definedAt` is the call stack that has created the model. */
+export function findAssignedVariables(definedAt: LazyCallStack): AssignedVariable[] {
+  // Most models have no such variable, and need neither a parser nor a source map.
+  const files = collectWithImports(listStackFiles(definedAt), isProjectFile);
+  if (!files.some((file) => /^(export )?(let|var)\s/m.test(readSourceText(file)))) return [];
+  const tracer = new VariableTracer();
+  for (const site of listDefiningSites(definedAt).filter(({ file }) => isProjectFile(file))) {
+    const call = findAstPaths(loadSyntaxTree(site.file), isCall).findLast(([node]) => contains(node, site));
+    if (call !== undefined) tracer.visit(site.file, call[0], "loading");
+  }
+  return [...tracer.variables.values()].flatMap(({ isRead, writes }) => {
+    // A counter that only a test reads cannot affect the model.
+    if (!isRead || (writes.every(({ path }) => path[0] === writes[0]?.path[0]) && writes.every(isLazy))) return [];
+    const findWrite = (wanted: Phase) => writes.find(({ phase }) => phase === wanted);
+    return findWrite("step") ?? (findWrite("every build") ? [] : (findWrite("some builds") ?? []));
+  });
+}
+
+class VariableTracer {
+  /** The uses of each module variable, by the identifier that declares it. */
+  readonly variables = new Map<Node, VariableUses>();
+  private readonly identifiers = new Map<string, AstPath[]>();
+  private readonly declarations = new Map<string, AstPath[]>();
+  private readonly visited = new Map<Node, Set<Phase>>();
+
+  /** Records the uses of variables in a piece of code, and in all that it refers to. */
+  visit(file: string, code: Node, outer: Phase): void {
+    const phases = getOrCompute(this.visited, code, () => new Set());
+    if (phases.has(outer)) return;
+    phases.add(outer);
+    for (const path of this.listIdentifiers(file)) {
+      const depth = path.indexOf(code);
+      if (depth < 0 || (findAssignment(path) === undefined && !isReference(path))) continue;
+      const phase = path.slice(0, depth + 1).reduceRight((phase, _, at) => enterNode(path, at, phase), outer);
+      for (const declaration of this.resolve({ file, path })) this.follow({ file, path }, declaration, phase);
+    }
+  }
+
+  private follow(use: Occurrence, { file, path }: Occurrence, phase: Phase): void {
+    const statement = path.find((node) => isFunction(node) || /Declarat/.test(node.type));
+    const declaration = path.find((node) => node.type === "VariableDeclaration");
+    if (declaration && declaration.kind !== "const" && !path.some(isFunction)) this.recordUse(use, path[0], phase);
+    const isParameter = isFunction(statement) && !("id" in statement && statement.id === path[0]);
+    const value = statement?.type === "VariableDeclarator" ? statement.init : statement;
+    if (!value || isParameter) return;
+    const callee = isMember(use.path[1]) ? use.path.slice(1) : use.path;
+    const isCalled = isCall(callee[1]) && callee[1].callee === callee[0];
+    if (!isFunction(value)) this.visit(file, value, "loading");
+    else if (isCalled) this.visit(file, value.body, phase);
+    else this.visit(file, value.body, enterFunction([value, ...use.path.slice(1)], phase));
+  }
+
+  private recordUse({ file, path }: Occurrence, variable: Node, phase: Phase): void {
+    const uses = getOrCompute(this.variables, variable, (): VariableUses => ({ isRead: false, writes: [] }));
+    const assignment = findAssignment(path);
+    uses.isRead ||= assignment === undefined || path[path.indexOf(assignment) + 1]?.type !== "ExpressionStatement";
+    if (assignment === undefined || phase === "loading") return;
+    // After `+=` or `??=`, the value still depends on earlier builds.
+    const keepsOldValue = phase === "every build" && assignment.operator !== "=";
+    const line = assignment.loc?.start.line ?? 0;
+    uses.writes.push({ file, line, name: readName(variable), path, phase: keepsOldValue ? "some builds" : phase });
+  }
+
+  private listIdentifiers(file: string): AstPath[] {
+    return getOrCompute(this.identifiers, file, () =>
+      findAstPaths(loadSyntaxTree(file), (node) => node.type === "Identifier"),
+    );
+  }
+
+  /** Returns the declarations of a name that belong directly to a function, or else to the file. */
+  private listDeclarations(file: string, name: string, scope?: Node): Occurrence[] {
+    const all = getOrCompute(this.declarations, file, () =>
+      this.listIdentifiers(file).filter((path) => isDeclaration(path) && findAssignment(path) === undefined),
+    );
+    const findScope = ([node, ...ancestors]: AstPath) =>
+      ancestors.find((each) => isFunction(each) && !("id" in each && each.id === node));
+    return all
+      .filter((path) => readName(path[0]) === name && findScope(path) === scope)
+      .map((path) => ({ file, path }));
+  }
+
+  /** Returns the declarations that an identifier may refer to, in its own file or in those that it imports. */
+  private resolve({ file, path }: Occurrence): Occurrence[] {
+    const name = readName(path[0]);
+    const scopes = [...path.filter(isFunction), undefined];
+    const found =
+      scopes.map((scope) => this.listDeclarations(file, name, scope)).find(({ length }) => length > 0) ?? [];
+    const [, specifier, statement] = found[0]?.path ?? [];
+    if (statement?.type !== "ImportDeclaration") return found;
+    const ofNamespace = specifier?.type === "ImportNamespaceSpecifier" && path[1] && getFieldName(path[1]);
+    const exported = specifier?.type === "ImportSpecifier" ? readName(specifier.imported) : ofNamespace || name;
+    // The file may only pass the name on from one that it imports.
+    return collectWithImports([resolveImport(file, statement.source.value) ?? []].flat(), isProjectFile)
+      .flatMap((each) => this.listDeclarations(each, exported))
+      .filter((each) => each.path[2]?.type !== "ImportDeclaration");
+  }
+}
+
+/** Returns the expression that assigns the variable of an identifier, as opposed to one of its fields. */
+function findAssignment(path: AstPath) {
+  const at = path.findIndex(({ type }) => /^(Assignment|Update|(Optional)?Member)Expression$/.test(type));
+  const node = path[at];
+  if (node?.type === "UpdateExpression") return node;
+  return node?.type === "AssignmentExpression" && node.left === path[at - 1] ? node : undefined;
+}
+
+/** Returns the phase inside the node at a position of an identifier's path, given the phase around that node. */
+function enterNode(path: AstPath, at: number, phase: Phase): Phase {
+  const node = path[at] as Node;
+  if (isFunction(node)) return enterFunction(path.slice(at), phase);
+  if (phase !== "every build") return phase;
+  const branches = /^(IfStatement|SwitchStatement|ConditionalExpression|LogicalExpression|For|While)/.test(node.type);
+  const isSkippable = branches && !isOnEveryBranch(node, readName(path[0]));
+  const mayHaveReturned = listEarlierStatements(node, path[0]).some((each) => listReturns(each).length > 0);
+  return isSkippable || mayHaveReturned ? "some builds" : phase;
+}
+
+/** Returns the phase inside a function that is passed on, and not called. Its ancestors say where it is used. */
+function enterFunction([fn, parent]: readonly Node[], phase: Phase): Phase {
+  if (phase === "step") return phase;
+  const returnsSystem = findAstPaths(fn, (node) => node.type === "ObjectProperty" && getFieldName(node) === "system");
+  const hasBuildKey = [fn, parent].some((node) => node !== undefined && getFieldName(node) === "build");
+  if (hasBuildKey || returnsSystem.some((path) => path.find(isFunction) === fn)) return "every build";
+  // A method such as `map` calls its callback at once, or not at all.
+  const isCallback = isCall(parent) && isMember(parent.callee) && ARRAY_METHOD.test(getFieldName(parent.callee) ?? "");
+  if (!isCallback) return "step";
+  return phase === "loading" ? phase : "some builds";
+}
+
+const ARRAY_METHOD = /^(from|map|flatMap|forEach|filter|reduce)$/;
+
+const listReturns = (code: Node): AstPath[] =>
+  findAstPaths(code, ({ type }) => type === "ReturnStatement").filter((path) => !path.some(isFunction));
+
+const listEarlierStatements = (block: Node, node: Node): Node[] =>
+  block.type === "BlockStatement" ? block.body.filter(({ end }) => Number(end) <= Number(node.start)) : [];
+
+const hasName = (code: Node | null | undefined, name: string): boolean =>
+  findAstPaths(code ?? undefined, (node) => node.type === "Identifier" && node.name === name).length > 0;
+
+/** Returns whether all branches of a statement mention a variable, or a function that may set one. */
+function isOnEveryBranch(code: Node, name: string): boolean {
+  const isOn = (branch: Node | null | undefined): boolean =>
+    branch?.type === "IfStatement" ? isOnEveryBranch(branch, name) : hasName(branch, name);
+  if ("alternate" in code) return isOn(code.consequent) && isOn(code.alternate);
+  return code.type === "SwitchStatement" && code.cases.every((each) => each.consequent.length === 0 || isOn(each));
+}
+
+/** Returns whether an assignment only fills an empty variable, with a value that depends on no argument. */
+function isLazy({ name, path }: { readonly name: string; readonly path: AstPath }): boolean {
+  const assignment = findAssignment(path);
+  if (assignment?.type !== "AssignmentExpression") return false;
+  const parameters = path.filter(isFunction).flatMap(({ params }) => params.flatMap((each) => listNames(each)));
+  if (listNames(assignment.right).some((each) => each === name || parameters.includes(each))) return false;
+  if (["??=", "||="].includes(assignment.operator)) return true;
+  // The test is either around the assignment, or returns before it.
+  const guards = path.flatMap((node) => [node, ...listEarlierStatements(node, assignment)]);
+  const isGuard = (node: Node) =>
+    node.type === "IfStatement" &&
+    listNames(node.test)
+      .filter((each) => each !== "undefined")
+      .join() === name;
+  return assignment.operator === "=" && guards.some(isGuard);
+}
+
+const listNames = (code: Node): string[] =>
+  findAstPaths(code, (node) => node.type === "Identifier").map(([node]) => readName(node));

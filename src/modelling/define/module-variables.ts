@@ -1,0 +1,34 @@
+/** Warns about data that a model keeps in a module variable, where no check can see or restore it. */
+import { basename } from "node:path";
+import { getOrCompute } from "../../base/memo.ts";
+import { type AssignedVariable, findAssignedVariables } from "../../base/rewrite/module-variables.ts";
+import { formatSite, type LazyCallStack } from "../../base/site.ts";
+import { createWarning } from "../../base/warning.ts";
+
+interface Defined {
+  readonly definedAt?: LazyCallStack | undefined;
+}
+
+interface DefinedModel extends Defined {
+  readonly system: Defined;
+  readonly properties: readonly Defined[];
+}
+
+const warningsByDefinition = new WeakMap<LazyCallStack, readonly string[]>();
+
+export function warnAboutModuleVariables({ definedAt, system, properties }: DefinedModel): string[] {
+  // The call of `defineModel` leads to all of these parts, but a bare system has no such call.
+  const definitions = definedAt ? [definedAt] : [system, ...properties].flatMap((part) => part.definedAt ?? []);
+  return definitions.flatMap((each) =>
+    getOrCompute(warningsByDefinition, each, () => findAssignedVariables(each).map(createVariableWarning)),
+  );
+}
+
+function createVariableWarning({ name, file, line, phase }: AssignedVariable): string {
+  const variable = `the module variable ${name} at ${formatSite({ file, line, column: 1 })}`;
+  const sentence =
+    phase === "step"
+      ? `a function of the model assigns ${variable}, which no state includes; move it into the state`
+      : `a build may keep an earlier build's value of ${variable}; set it in every build, or declare it in \`build\``;
+  return createWarning("module-variable", [basename(file), name], sentence);
+}
