@@ -79,7 +79,7 @@ export const simulatorFaults: readonly CaughtByTest[] = [
   {
     what: "in the simulator, step properties saw only stuttering steps",
     file: "src/random/simulate/simulator/run.ts",
-    right: "property.check(before!, after)",
+    right: "property.check(before, after)",
     wrong: "property.check(after, after)",
     test,
     name: "every run agrees with the walk",

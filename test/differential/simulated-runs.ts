@@ -19,7 +19,8 @@ export function compareSimulated<State>(subject: WalkSubject<State>, seed: numbe
   const { system } = subject;
   const properties = subject.properties
     .filter(isEvaluable)
-    .filter((each) => each.kind !== "sometimes" && !isRecovery(each));
+    .filter((each) => each.kind !== "sometimes")
+    .filter((each) => !isRecovery(each));
   const checked = new CheckedWalk({ system, properties }, { onViolation: () => false }, "none");
   const live = new LiveSystem(system.fresh("uncached"));
   const seen = new Set<string>();

@@ -59,7 +59,8 @@ export interface Observer<Seen, Recorded = never> {
   observeMessage?(seen: Seen, passage: InFlight<Message> & { readonly kind: "received" | "sent" }, node: Address): Seen;
   /**
    * `observeMessage` slows the simulator down. With this flag, the simulator updates the observer only in a part of
-   * some runs, so the properties that read the observer must hold for an outdated value too.
+   * some runs, so the lemmas that read it must hold for an outdated value too. If any other property reads it, the
+   * simulator goes back to updating it in every step.
    */
   readonly sampled?: boolean;
   /**

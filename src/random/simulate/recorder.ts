@@ -9,7 +9,7 @@ import { getOrCompute } from "../../base/memo.ts";
 import { sum } from "../../base/numbers.ts";
 import type { DrawsResult } from "../../modelling/define/draws.ts";
 import type { ParameterAssignment } from "../../modelling/define/parameters.ts";
-import { isEvaluable, isLiveness, type Property } from "../../modelling/define/property.ts";
+import { isEvaluable, isLiveness, isRecovery, type Property } from "../../modelling/define/property.ts";
 import type { ReadComponent } from "../../modelling/define/system.ts";
 import type { LikelyMistake, SeenFacts } from "../../modelling/define/tentative-warnings.ts";
 import { ignoreCutOffs } from "../../modelling/define/undecided.ts";
@@ -178,17 +178,23 @@ export class SimulationRecorder<State> implements ChunkRecorder<State> {
 
   private getExamination(property: Property<State>): PropertyExamination {
     const { simulatorTotals } = this.runner;
-    const sampledRuns = simulatorTotals.sampledRuns.get(property.name) ?? 0;
-    // The simulator has abandoned a property if it could evaluate it, but has not sampled it in all of its runs.
-    const isAbandoned = isEvaluable(property) && sampledRuns < simulatorTotals.runs;
-    return { runs: this.checkedRuns.get(property.name) ?? 0, sampledRuns, ...(isAbandoned && { isAbandoned }) };
+    const fastRuns = simulatorTotals.runsByProperty.get(property.name) ?? 0;
+    // The simulator has abandoned a property if it could evaluate it, but has not done so in all of its runs.
+    const isAbandoned = isEvaluable(property) && fastRuns < simulatorTotals.runs;
+    const sampledRuns = property.role === "auxiliary" || isRecovery(property) ? fastRuns : 0;
+    const runs = (this.checkedRuns.get(property.name) ?? 0) + fastRuns - sampledRuns;
+    return { runs, sampledRuns, ...(isAbandoned && { isAbandoned }) };
   }
 
   /** This thread's findings so far. `continuations` is a property's tally of its fault-free runs. */
   private get part(): ThreadFindings {
     const { properties, recoveries } = this.runner.checked.evaluator;
     const { monitors } = this.runner.checked.liveness;
-    const evaluations = new Map(properties.map(({ property, evaluations }) => [property.name, evaluations]));
+    // The simulator does not count its evaluations, but makes at least one in each run.
+    const countFastRuns = ({ name }: Property<State>) => this.runner.simulatorTotals.runsByProperty.get(name) ?? 0;
+    const evaluations = new Map(
+      properties.map(({ property, evaluations }) => [property.name, evaluations || countFastRuns(property)]),
+    );
     for (const { property, evaluator } of monitors)
       evaluations.set(property.name, sum(evaluator.properties.map((each) => each.evaluations)));
     return {

@@ -38,7 +38,8 @@ test("it sees steps that come after the careful ones", async () => {
   const isLow = always<{ observed: { seen: number } }>("low", ({ observed }) =>
     observed.seen > 500 ? violation("too many messages") : undefined,
   );
-  const { verdict, inPlace } = await simulate(modelOf(system, isLow), { seed: 1, runs: 1, strategy: "in-place" });
+  const lemma = { ...isLow, role: "auxiliary" as const };
+  const { verdict, inPlace } = await simulate(modelOf(system, lemma), { seed: 1, runs: 1, strategy: "in-place" });
   // A run that is repeated with every check would show the violation too, but few are.
   expect([verdict, inPlace?.repeated ?? 0]).toEqual(["violated", 0]);
 });

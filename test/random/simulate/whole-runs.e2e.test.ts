@@ -88,11 +88,16 @@ test("a property that the simulator has given up is checked in every further run
   expect((await simulate(stream({ bug: "overwrite" }, byIdentity), { seed: 1 })).verdict).toBe("violated");
 });
 
-test("the report counts as checked only the runs that were on the walk", async () => {
-  const result = await simulate(stream({ runs: 4 }, positive), { seed: 1 });
+test("the report counts the runs that have only sampled the lemmas", async () => {
+  const result = await simulate(
+    stream({ runs: 4 }, () => ({ ...positive(), role: "auxiliary" })),
+    { seed: 1 },
+  );
   expect(result).toMatchObject({ runs: 4, inPlace: { repeated: 1, alone: 2 } });
   const sampled = result.inPlace?.runs ?? 0;
-  expect(describeStepSampling([result])).toContain(`${sampled} of ${sampled + 2} random runs checked only some`);
+  expect(describeStepSampling([result])).toContain(
+    `${sampled} of ${sampled + 2} random runs checked the lemmas in only some`,
+  );
 });
 
 test("`lasting` does not keep the simulator from trying `recovers`", async () => {

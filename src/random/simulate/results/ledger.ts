@@ -32,7 +32,7 @@ function toLedgerEntry(property: SimulatedProperty, { failures, runs }: Simulati
   const { isAbandoned = false, ...counts } = examined ?? {};
   if (isAbandoned) return { ...subject, status: "abandoned", ...counts };
   if (isOutOfReach) return { ...subject, status: "unexercised" };
-  // `recovers` is tried in only some states of a run. Any other property is merely sampled if only the simulator has
+  // `recovers` is tried in only some states of a run. A lemma is merely sampled if only the simulator has
   // evaluated it.
   return { ...subject, status: isRecovery || examined?.runs === 0 ? "sampled" : "checked", ...counts };
 }

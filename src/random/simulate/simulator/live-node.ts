@@ -33,6 +33,7 @@ type LiveNodeState = Record<string, Value>;
 /** A handler, a timer or an action. The nodes of a role share it. */
 export interface LiveReducer {
   readonly action: string;
+  readonly id: number;
   /** Whether any of its calls, in any run, has done something. */
   hasHadEffect: boolean;
 }

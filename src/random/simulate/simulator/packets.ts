@@ -62,6 +62,7 @@ export class Packets {
   private readonly inboxes: Packet[][];
   /** For each node, the number of its current connections, which each of its crashes increases. */
   private readonly connections: number[];
+  private changes: (number | string)[] = [];
 
   constructor(kind: Network["kind"], nodes: readonly LiveNode[], steps: { readonly length: number }) {
     this.kind = kind;
@@ -80,6 +81,7 @@ export class Packets {
     }
     inbox.push(packet);
     this.unscheduled.push(packet);
+    this.noteChange(packet);
   }
 
   /**
@@ -99,19 +101,35 @@ export class Packets {
     }
     inbox.splice(inbox.lastIndexOf(original) + 1, 0, duplicate);
     this.unscheduled.push(duplicate);
+    this.noteChange(duplicate);
   }
 
   /** Removes a packet that is not blocked, and unblocks the next. A "set" network keeps its messages forever. */
   remove(packet: Packet): void {
     if (this.kind === "set") return;
-    packet.goneAt = this.steps.length;
+    this.drop(packet);
     if (packet.next?.isWaiting) this.unscheduled.push(packet.next);
   }
 
   /** Drops all messages on a link, even from a set. */
   cut(sender: LiveNode, { number }: LiveNode): void {
-    for (const packet of this.inboxes[number]!)
-      if (packet.isInFlight && packet.sender === sender) packet.goneAt = this.steps.length;
+    for (const packet of this.inboxes[number]!) if (packet.isInFlight && packet.sender === sender) this.drop(packet);
+  }
+
+  private drop(packet: Packet): void {
+    packet.goneAt = this.steps.length;
+    this.noteChange(packet);
+  }
+
+  private noteChange({ type, node }: Packet): void {
+    this.changes.push(type, node.steps.node.inbox);
+  }
+
+  /** Returns the types and the inbox components of the packets that have come or gone since the last call. */
+  takeChanges(): (number | string)[] {
+    const { changes } = this;
+    this.changes = [];
+    return changes;
   }
 
   /** Ends the connections of a node that crashes. */

@@ -1,6 +1,6 @@
 /**
- * Repeats a run of the simulator on the checked walk. The simulator is fast but only samples the properties, whereas
- * the walk takes the model's real steps and checks each one. Only the walk reports failures.
+ * Repeats a run of the simulator on the checked walk. The simulator is fast but takes shortcuts, whereas the walk takes
+ * the model's real steps and checks everything in each. Only the walk reports failures.
  */
 
 import type { Event } from "../../../modelling/define/event.ts";

@@ -1,7 +1,7 @@
 /**
- * Makes one run of the simulator (simulator.ts), and evaluates the properties on a sample of its states. A run has a
- * faulty phase and then a fault-free one, whose steps timeline.ts chooses. If the model has a `recovers` property, the
- * fault-free phase pursues that property's goal.
+ * Makes one run of the simulator (simulator.ts). It checks the invariants and step properties after every step, except
+ * for lemmas, which it samples like the witnesses. A run has a faulty phase and then a fault-free one, whose steps
+ * timeline.ts chooses. If the model has a `recovers` property, the fault-free phase pursues that property's goal.
  *
  * That phase only approximates `recovers`. The *real* `recovers`, which makes its own fault-free run, is evaluated when
  * simulator.ts can afford it. Any failure is only a *suspicion*, which must be confirmed by repeating the run on the
@@ -28,12 +28,14 @@ import type {
   RecoveryAssumptions,
   RecoveryDefinition,
   Sometimes,
+  Step,
 } from "../../../modelling/define/property.ts";
 import type { ReadComponent } from "../../../modelling/define/system.ts";
 import { createStepViews, type StateVector } from "../../../modelling/trace/interpret.ts";
 import { isAboutUndefinedField } from "../../../modelling/values/purity/message-audit.ts";
 import { Random, SEED_LIMIT } from "../../walk/random.ts";
 import type { RunProperty } from "../checking/liveness.ts";
+import { ChangeTracker } from "./changes.ts";
 import { hasManyDisturbances } from "./conditions.ts";
 import { deepCopy } from "./copy.ts";
 import type { SimulatorHistory } from "./history.ts";
@@ -41,11 +43,8 @@ import type { LiveNode } from "./live-node.ts";
 import type { LiveSystem } from "./live-system.ts";
 import { SimulatorTimeline } from "./timeline.ts";
 
-/** Step properties are evaluated on one step in this many, and on each crash. */
+/** The goal is tested after one step in this many, and after each crash. The witnesses are after half of those. */
 const SAMPLE_INTERVAL = 16;
-/** A broken invariant tends to stay broken. Invariants are evaluated in one of this many samples, and at the end. */
-const INVARIANT_INTERVAL = 2;
-export const STEPS_PER_INVARIANT_CHECK = SAMPLE_INTERVAL * INVARIANT_INTERVAL;
 /**
  * In one run in this many, the fault-free phase goes on until the goal is met. In the others it ends at the first
  * action, such as a client's next request, which shows that the nodes are at work again. Actions within the first
@@ -53,9 +52,11 @@ export const STEPS_PER_INVARIANT_CHECK = SAMPLE_INTERVAL * INVARIANT_INTERVAL;
  */
 const PATIENT_ONE_IN = 4;
 
+export type SafetyProperty<State> = Always<State> | Step<State>;
+
 /** All that determines a run. */
 export interface SimulatedRunSettings<State> {
-  /** Receives the states in which the invariants were evaluated. They change afterwards. */
+  /** Receives a sample of the states. They change afterwards. */
   readonly onSample?: ((read: ReadComponent) => void) | undefined;
   /** Returns the variables that the mapping of a refinement has not changed yet. */
   readonly getUnchanged?: (property: EvaluableProperty<State>) => Set<string>;
@@ -65,8 +66,10 @@ export interface SimulatedRunSettings<State> {
   /** If the run has many disturbances, the observers of messages see this many steps, even if these are not careful. */
   readonly observedSteps: number;
   readonly depth: number;
+  /** How many steps of each kind (rarity.ts) the earlier runs have taken. */
+  readonly stepCounts?: ReadonlyMap<number, number> | undefined;
   /** The invariants and step properties, the `recovers` properties, and the witnesses to look for. */
-  readonly safety: readonly EvaluableProperty<State>[];
+  readonly safety: readonly SafetyProperty<State>[];
   readonly recoveries: readonly Always<State>[];
   readonly witnesses: readonly Sometimes<State>[];
   /** The liveness properties. Only the walk checks them, but a run that misses their goal is worth repeating there. */
@@ -99,7 +102,12 @@ export class SimulatedRun<State> {
     readonly steps: number;
   }[] = [];
   readonly faultFreeTally = createFaultFreeTally("verdicts");
+  /** Those of the settings, with this run's steps added. */
+  readonly stepCounts: Map<number, number>;
   history!: SimulatorHistory;
+  private changes!: ChangeTracker<State>;
+  private readonly lemmas: readonly SafetyProperty<State>[];
+  private readonly essentials: readonly SafetyProperty<State>[];
   private readonly live: LiveSystem<State>;
   readonly settings: SimulatedRunSettings<State>;
   private readonly random: Random;
@@ -112,6 +120,10 @@ export class SimulatedRun<State> {
     this.settings = settings;
     this.random = new Random(settings.seed);
     this.isOver = isOver;
+    this.stepCounts = new Map(settings.stepCounts);
+    // Nodes that wrap objects take such slow steps that checking their lemmas after each adds little.
+    this.lemmas = hasObjects(live.system) ? [] : settings.safety.filter(({ role }) => role === "auxiliary");
+    this.essentials = settings.safety.filter((each) => !this.lemmas.includes(each));
   }
 
   play(): this {
@@ -145,6 +157,9 @@ export class SimulatedRun<State> {
     // Selects which set of nodes stays down, both in the fault-free phase and in the real `recovers`.
     this.faultFreeTally.pick = random.below(SEED_LIMIT);
 
+    this.changes = new ChangeTracker(live);
+    this.checkEssentials();
+
     // Later steps often undo what keeps a cluster from recovering, so some runs end their faults early.
     const lastFaultyStep = recovery && random.oneIn(4) ? random.magnitude(7) : Number.POSITIVE_INFINITY;
     const isDone = this.watchForGoal(recovery, []);
@@ -153,7 +168,8 @@ export class SimulatedRun<State> {
     this.advance(timeline, shouldEndFaults);
     for (const each of settings.affordable.sample) if (this.isOpen) this.tryToRecover(each, "sample");
     if (this.isOpen) this.playFaultFreePhase(timeline, recovery);
-    if (this.suspicion === undefined) this.sample(undefined);
+    if (this.suspicion === undefined) this.checkLemmas((each) => each.kind === "always");
+    if (this.suspicion === undefined) this.sampleState();
     if (this.isOpen && settings.runProperties.some((each) => this.missesGoal(each))) {
       const canAct = live.nodes.some(({ triggers }) => triggers.some((each) => each.isEnabled));
       this.unmetGoal = canAct ? "while active" : "while idle";
@@ -219,16 +235,16 @@ export class SimulatedRun<State> {
       }
       if (this.length === settings.carefulSteps) live.isCareful = false;
       if (this.length === settings.observedSteps) live.observesMessages = false;
-      // A step is sampled by keeping the state before it. Otherwise `readPast` returns undefined.
-      live.keepsPast = random.oneIn(SAMPLE_INTERVAL);
+      live.comparesStates = random.oneIn(SAMPLE_INTERVAL);
       if (!timeline.step()) return false;
-      const past = live.readPast();
-      if (past !== undefined) this.sample(past);
-      // Nodes that wrap objects take such slow steps that checking the invariants after each adds little.
-      if (hasObjects(live.system) && this.suspicion === undefined) this.checkInvariants();
+      const isSampled = live.comparesStates || live.stepKind === undefined;
+      this.changes.noteStep();
+      this.checkEssentials();
+      if (this.suspicion === undefined) this.sampleLemmas();
       if (this.suspicion !== undefined) return false;
+      if (isSampled && random.oneIn(2)) this.sampleState();
       if (isOver?.()) throw new LoopAbandoned();
-      if (isEnough(past !== undefined)) return true;
+      if (isEnough(isSampled)) return true;
     }
     return false;
   }
@@ -249,39 +265,64 @@ export class SimulatedRun<State> {
     return this.evaluateAs(recovery, () => getAssumptions(recovery).goal(view, down));
   }
 
-  /** Evaluates the safety properties and witnesses. `past` reads the state before the last step, if that is known. */
-  private sample(past: ReadComponent | undefined): void {
-    const { safety, witnesses } = this.settings;
-    const present = this.live.readPresent();
-    const after = this.createView(present);
-    const before = past && this.createView(past);
-    const isFault = past && createFaultTest(this.live.system, past, present);
-    const checksInvariants = past === undefined || this.random.oneIn(INVARIANT_INTERVAL);
-    const seemsBroken = (property: EvaluableProperty<State>) => {
-      if (property.kind !== "step") return checksInvariants && property.check(after) !== undefined;
-      // `isFault` is undefined if there is no step to check.
-      if (isFault === undefined || isExemptStep(property, { isFault })) return false;
-      const finding = trackUnchangedVariables(this.settings.getUnchanged?.(property), () =>
-        property.check(before!, after),
-      );
-      // A step property does not apply if nothing that it reads has changed, which only tracked reads can show.
-      return finding !== undefined && this.decides(property, past!, present);
-    };
-    const property = safety.find((each) => this.evaluateAs(each, () => seemsBroken(each)));
-    if (property !== undefined) this.suspicion = { property };
-    else if (checksInvariants) this.settings.onSample?.(present);
-    if (!checksInvariants) return;
-    for (const witness of witnesses)
-      if (!this.reached.has(witness) && this.evaluateAs(witness, () => witness.check(after)))
-        this.reached.set(witness, this.length);
+  /** Checks the properties that are not sampled, in the present state and on the step that has led to it. */
+  private checkEssentials(): void {
+    const { changes } = this;
+    for (const property of this.essentials) {
+      if (property.kind === "step" && this.length === 0) continue;
+      const seemsBroken =
+        changes.beginIfAffected(property) && this.seemsBroken(property, changes.before, changes.after);
+      // An outdated observer could hide a violation. The suspicion hands the run to the walk, and makes later runs
+      // careful, so that they update the observer.
+      if (!seemsBroken && !changes.readsOutdatedObserver(property)) continue;
+      this.suspicion = { property };
+      return;
+    }
   }
 
-  private checkInvariants(): void {
-    const state = this.createView(this.live.readPresent());
-    const property = this.settings.safety.find(
-      (each) => each.kind !== "step" && this.evaluateAs(each, () => each.check(state) !== undefined),
-    );
+  /** Checks the lemmas after each crash, and after the square root of the number of steps of each other kind. */
+  private sampleLemmas(): void {
+    const { stepKind } = this.live;
+    if (stepKind === undefined) return this.checkLemmas(() => true);
+    const count = this.stepCounts.get(stepKind) ?? 0;
+    this.stepCounts.set(stepKind, count + 1);
+    const root = Math.sqrt(count);
+    // A broken invariant tends to stay broken, so every other sample is enough for those.
+    if (Number.isInteger(root)) this.checkLemmas(({ kind }) => kind === "step" || root % 2 === 0);
+  }
+
+  private checkLemmas(isSelected: (lemma: SafetyProperty<State>) => boolean): void {
+    if (this.lemmas.length === 0) return;
+    const before = this.createView(this.changes.past);
+    const after = this.createView(this.changes.present);
+    const property = this.lemmas.find((each) => isSelected(each) && this.seemsBroken(each, before, after));
     if (property !== undefined) this.suspicion = { property };
+  }
+
+  private seemsBroken(property: SafetyProperty<State>, before: State, after: State): boolean {
+    return this.evaluateAs(property, () => {
+      if (property.kind === "always") return property.check(after) !== undefined;
+      const { past, present } = this.changes;
+      if (isExemptStep(property, { isFault: createFaultTest(this.live.system, past, present) })) {
+        this.changes.forget(property);
+        return false;
+      }
+      const finding = trackUnchangedVariables(this.settings.getUnchanged?.(property), () =>
+        property.check(before, after),
+      );
+      // A step property does not apply if nothing that it reads has changed, which only comparing the values can show.
+      return finding !== undefined && this.decides(property, past, present);
+    });
+  }
+
+  /** Looks for the witnesses in the present state. */
+  private sampleState(): void {
+    const { present } = this.changes;
+    const state = this.createView(present);
+    this.settings.onSample?.(present);
+    for (const witness of this.settings.witnesses)
+      if (!this.reached.has(witness) && this.evaluateAs(witness, () => witness.check(state)))
+        this.reached.set(witness, this.length);
   }
 
   /** Evaluates the real `recovers` in the current state, and records how many steps that took. */

@@ -1,7 +1,7 @@
 /**
- * The *simulator* makes long random runs quickly, by calling the handlers directly on mutable states and only sampling
- * the properties (run.ts). It decides nothing. A run that seems to fail is a *suspicion*, and is repeated on the
- * checked *walk* (checking/checked-walk.ts), which alone reports violations, exceptions and witnesses.
+ * The *simulator* makes long random runs quickly, by calling the handlers directly on mutable states (run.ts). It
+ * decides nothing. A run that seems to fail is a *suspicion*, and is repeated on the checked *walk*
+ * (checking/checked-walk.ts), which alone reports violations, exceptions and witnesses.
  *
  * This file makes *batches* of runs for runner.ts, within a budget of counted work. It also rations the costly extras:
  * *careful* steps, which compare states to detect ignored messages (live-system.ts), and evaluations of `recovers`
@@ -28,7 +28,7 @@ import { describeConditions, hasFewTimeouts } from "./conditions.ts";
 import type { SimulatorHistory } from "./history.ts";
 import { LiveSystem } from "./live-system.ts";
 import { type HistoryReplayHooks, replayHistory } from "./replay.ts";
-import { type RecoveryAttemptReason, SimulatedRun, type SimulatedRunSettings } from "./run.ts";
+import { type RecoveryAttemptReason, type SafetyProperty, SimulatedRun, type SimulatedRunSettings } from "./run.ts";
 
 /** A batch has at most `(mean length / unit) ** 2` runs, or `atLeast`, since short runs have few variations. */
 const MAX_RUNS = { unit: 4, atLeast: 8 };
@@ -69,7 +69,7 @@ export interface SimulatorTotals {
   warnings: string[];
   /** The number of all runs, and for each property those that have looked for its violations. These are never reset. */
   runs: number;
-  readonly sampledRuns: Map<string, number>;
+  readonly runsByProperty: Map<string, number>;
 }
 
 export interface SimulatorOptions extends Pick<SimulatedRunSettings<unknown>, "onSample"> {
@@ -110,6 +110,7 @@ export class Simulator<State> {
   private runs = 0;
   private steps = 0;
   private carefulSteps = 0;
+  private stepCounts: SimulatedRunSettings<State>["stepCounts"];
   /** The work that is left in this batch. The last run may overdraw it, and the next batch then pays the debt. */
   private workLeft = 0;
   /** For each `recovers` property, the fault-free steps that it may still spend. An evaluation may overdraw them. */
@@ -191,6 +192,7 @@ export class Simulator<State> {
     const crashesBefore = live.crashes;
     const settings = this.drawSettings(random);
     const run = this.execute(settings);
+    this.stepCounts = run.stepCounts;
     this.recordRun(run, live.crashes - crashesBefore);
     // "left" means that a time or memory limit has been reached.
     if (run.end === "left") checked.end = "left";
@@ -218,9 +220,12 @@ export class Simulator<State> {
       carefulSteps: this.nextCarefulSteps,
       observedSteps: hasFewTimeouts(this.live.timeouts) ? 0 : OBSERVED_STEPS,
       depth: this.depth,
+      stepCounts: this.stepCounts,
       onSample: this.options.onSample,
       getUnchanged: (property) => this.getStatus(property).unchanged,
-      safety: properties.filter((each) => each.kind !== "sometimes" && !isRecovery(each)),
+      safety: properties.filter(
+        (each): each is SafetyProperty<State> => each.kind !== "sometimes" && !isRecovery(each),
+      ),
       recoveries,
       witnesses: properties.filter(
         (each): each is Sometimes<State> =>
@@ -275,8 +280,8 @@ export class Simulator<State> {
     }
     totals.runs++;
     // A run that ends at an exception which only the simulator sees has not looked at the rest.
-    const sampled = this.ignoresExceptions ? [] : [...settings.safety, ...settings.recoveries];
-    for (const { name } of sampled) totals.sampledRuns.set(name, (totals.sampledRuns.get(name) ?? 0) + 1);
+    const examined = this.ignoresExceptions ? [] : [...settings.safety, ...settings.recoveries];
+    for (const { name } of examined) totals.runsByProperty.set(name, (totals.runsByProperty.get(name) ?? 0) + 1);
     this.runs++;
     this.steps += steps;
     this.carefulSteps += Math.min(steps, settings.carefulSteps);
