@@ -17,13 +17,15 @@ import {
 } from "synod";
 import "synod/vitest";
 import { describe, expect, test } from "vitest";
-import { explainHowToAccept } from "../../src/modelling/define/accepted-warnings.ts";
+import {
+  explainHowToAccept,
+  listLabelledWarnings,
+  triageWarnings,
+} from "../../src/modelling/define/accepted-warnings.ts";
 import { mergeShardResults } from "../../src/random/simulate/results/conclusion.ts";
-import { buildSimulationLedger } from "../../src/random/simulate/results/ledger.ts";
-import { createSearchLedger } from "../../src/search/analysis/search-ledger.ts";
 import { findMutantFailure } from "../../src/tools/mutants/routine-check.ts";
-import type { Ledger } from "../../src/verdict/ledger.ts";
-import { computeJobVerdict, listUnacceptedWarnings } from "../../src/verdict/verdict.ts";
+import { findFalsePasses } from "../../src/verdict/false-passes.ts";
+import { createLedger, type Ledger } from "../../src/verdict/ledger.ts";
 import { LONG, modelWith, type State, type Store } from "./vacuity.fixture.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: some properties read fields that do not exist
@@ -36,8 +38,8 @@ const never = (isBad: (self: Loose) => unknown, about = {}) =>
   rule((self) => (isBad(self) ? violation("bad") : undefined), about);
 
 const labelsIn = (ledgers: readonly Ledger[]) =>
-  computeJobVerdict({ models: [ledgers], extent: "whole", strict: true })
-    .falsePasses.flatMap(listUnacceptedWarnings)
+  findFalsePasses(ledgers)
+    .flatMap(({ warning, ledger }) => listLabelledWarnings(triageWarnings([warning], ledger.acceptWarnings)))
     .map((each) => each.replace(/^.* \[(?=[a-z-]+:)/, "["));
 
 /** Returns the labels of the warnings of the whole job. */
@@ -45,8 +47,8 @@ async function labelsOfJob(model: Model, options: Parameters<typeof check>[1] = 
   const ledgers: Ledger[] = [];
   for (const { name, runs } of model.configurations) {
     const configured = model.configured(name);
-    if (runs === undefined) ledgers.push(createSearchLedger(await check(configured, options)));
-    else ledgers.push(buildSimulationLedger(await simulate(configured, { seed: 1 })));
+    if (runs === undefined) ledgers.push(createLedger(await check(configured, options)));
+    else ledgers.push(createLedger(await simulate(configured, { seed: 1 })));
   }
   return labelsIn(ledgers);
 }
@@ -80,8 +82,8 @@ describe("a field that has members in one state of another configuration", () =>
 
   test("is not exercised by a seeded bug", async () => {
     const model = modelWith(inRare, { others: [{ ...LONG, full: true }] });
-    const small = createSearchLedger(await check(model.configured("")));
-    const long = createSearchLedger(await check(model.configured("long")));
+    const small = createLedger(await check(model.configured("")));
+    const long = createLedger(await check(model.configured("long")));
     expect(labelsIn([small, long])).toEqual([]);
     expect(labelsIn([small, { ...long, hasSeededBug: true }])).toEqual(["[empty-field: p: nodes.store[].rare]"]);
   });
@@ -90,10 +92,10 @@ describe("a field that has members in one state of another configuration", () =>
     const model = modelWith(inRare, { others: [RUNS] });
     const shard = (part: number, depth: number) =>
       simulate(model.configured("long"), { seed: 1, runs: 257, strategy: "paced", depth, shard: { part, of: 2 } });
-    const small = createSearchLedger(await check(model.configured("")));
+    const small = createLedger(await check(model.configured("")));
     const first = await shard(1, 5);
-    expect(labelsIn([small, buildSimulationLedger(mergeShardResults([first, await shard(2, 5)]))])).toHaveLength(1);
-    expect(labelsIn([small, buildSimulationLedger(mergeShardResults([first, await shard(2, 50)]))])).toEqual([]);
+    expect(labelsIn([small, createLedger(mergeShardResults([first, await shard(2, 5)]))])).toHaveLength(1);
+    expect(labelsIn([small, createLedger(mergeShardResults([first, await shard(2, 50)]))])).toEqual([]);
   });
 });
 

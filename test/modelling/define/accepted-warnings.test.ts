@@ -13,7 +13,7 @@ import {
   violation,
 } from "synod";
 import { describe, expect, test } from "vitest";
-import { ACCEPTABLE_WARNINGS, UNACCEPTABLE_WARNINGS } from "../../../src/base/warning.ts";
+import { ACCEPTABLE_WARNINGS, WARNING_NAMES } from "../../../src/base/warning.ts";
 import { schedules } from "../../../src/testing/fast-check.ts";
 import "../../../src/testing/vitest.ts";
 import { notices } from "../../fixtures/accepted-warning.ts";
@@ -98,12 +98,23 @@ test.each([
   await expect(check(build())).rejects.toMatchObject(error);
 });
 
-test("the reference lists every name, and marks those that cannot be accepted", () => {
-  const page = readFileSync(new URL("../../../docs/reference/errors.md", import.meta.url), "utf8");
-  const namesAfter = (start: string) => {
-    const list = page.split("\n\n").find((paragraph) => paragraph.startsWith(start)) ?? "";
-    return [...list.matchAll(/`([a-z-]+)`/g)].map(([, name]) => name).sort();
-  };
-  expect(namesAfter("These can be accepted:")).toEqual(ACCEPTABLE_WARNINGS.toSorted());
-  expect(namesAfter("These cannot be accepted:")).toEqual(UNACCEPTABLE_WARNINGS.toSorted());
+/** Turns the lists of base/warning.ts into the tables of the manual. */
+function renderWarningTables() {
+  const source = readFileSync(new URL("../../../src/base/warning.ts", import.meta.url), "utf8");
+  const lists = source.matchAll(/\/\*\* (.+) \*\/\nconst [A-Z]+ = [[{]\n((?: {2}.+\n)+)/g);
+  return [...lists].map(([, introduction, entries = ""]) => {
+    const rows = [...entries.matchAll(/((?: {2}\/\/ .+\n)+) {2}"([a-z-]+)"(?:: "(\w+)")?/g)].map(
+      ([, comment = "", name, kind]) =>
+        `| \`${name}\` | ${comment.replaceAll(/\s+\/\/ /g, " ").trim()}${kind ? ` (\`${kind}\`)` : ""} |`,
+    );
+    return [introduction, "", "| Name | Meaning |", "|---|---|", ...rows].join("\n");
+  });
+}
+
+test("the manual says what each warning means; `vitest -u` rewrites its tables", async () => {
+  const path = "../../../docs/reference/errors.md";
+  const page = readFileSync(new URL(path, import.meta.url), "utf8");
+  const tables = renderWarningTables().join("\n\n");
+  expect(WARNING_NAMES.filter((name) => !tables.includes(`| \`${name}\` |`))).toEqual([]);
+  await expect(page.replace(/(?<=### Names of warnings\n\n).*?(?=\n\n###)/s, () => tables)).toMatchFileSnapshot(path);
 });
