@@ -10,6 +10,7 @@
 import { tryOrUndefined } from "../base/try-or-undefined.ts";
 import { stripConfiguration } from "../modelling/define/configuration.ts";
 import { type Checkable, listAddedNames } from "../modelling/define/model.ts";
+import { ModelError } from "../modelling/trace/exception.ts";
 import type { Trace } from "../modelling/trace/trace-file.ts";
 import type { ModelJob } from "./job.ts";
 import { hasRuns, type JobItem, type ModelEntry } from "./job-item.ts";
@@ -19,6 +20,7 @@ import { buildDrawingModelForTrace } from "./saved/drawn-traces.ts";
 import type { SavedFailure } from "./saved/load.ts";
 import { findModelFiles, type ModelFiles } from "./saved/origin.ts";
 import { agreesWith, buildForTrace, completeParameters, matchesModel } from "./saved/parameters.ts";
+import { replayMatching } from "./saved/replay.ts";
 import {
   type ModelSelection,
   type OwnerlessFailure,
@@ -68,15 +70,31 @@ export function planReplays(
     const ownConfiguration = configurations.find(
       ({ name }) => failure.trace.loweredFrom && name === failure.trace.model,
     );
-    const owner = models.find(isOwner) ?? ownConfiguration?.entry;
+    const responsible = models.find(isOwner) ?? ownConfiguration?.entry;
+    // A command that selects other configurations of the model must not pass beside a failure that is known.
+    const isOfSoundModel = ({ entry, outline }: JobItem) => entry && isOwner(entry) && outline?.expect === undefined;
+    const bystander = request.selects === "asserted model" ? undefined : items.find(isOfSoundModel)?.entry;
+    const owner = responsible ?? bystander;
     const isAlreadyPlanned = replays.some((each) => each.replays?.path === failure.path);
     const replay = owner && !isAlreadyPlanned ? planOwnReplay(owner, failure, configurations, request) : undefined;
-    if (replay === undefined) return failure;
+    if (replay === undefined || (responsible === undefined && !stillFails(replay))) return failure;
     replays.push(replay);
     return { ...failure, isReplayedApart: true };
   });
   const wanted = ownerless.filter(({ trace }) => isSelected(trace, options.properties));
   return { saved, replays: [...replays, ...wanted.map(planWithoutModel)], ofOtherFiles };
+}
+
+/** Returns whether the saved failure of a job item still fails or throws, other than by a planted bug. */
+function stillFails({ build, replays }: JobItem): boolean {
+  if (replays === undefined || "outcome" in replays || replays.isOfOtherFile) return false;
+  try {
+    const model = build();
+    return model.expect === undefined && replayMatching(model, [replays]).some(({ outcome }) => outcome === "fails");
+  } catch (thrown) {
+    // Any other error, such as a rejected parameter, is left to a check of the whole model.
+    return thrown instanceof ModelError;
+  }
 }
 
 /** Returns each model of the job once, in the form that `resolveOwners` needs. Its files are looked up lazily. */

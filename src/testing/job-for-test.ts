@@ -79,11 +79,13 @@ export async function checkForTest(
 
 /**
  * Loads the saved failures that apply to the configuration of an assertion, and attaches their replays to it.
- * Unreadable traces are skipped, since `synod check` reports them.
+ * Throws if one of them cannot be read, since it may still fail.
  */
 export function planAssertion(item: JobItem, fullModel: Checkable, options: JobOptions, test?: RunningTest) {
   const folder = process.cwd();
-  const all = loadSavedFailures(folder, listProjectFiles(fullModel, test), () => {});
+  const all = loadSavedFailures(folder, listProjectFiles(fullModel, test), (thrown) => {
+    throw thrown;
+  });
   const request = { folder, options, selects: "asserted model" } as const;
   const { saved, replays } = planReplays({ items: [item], models: [] }, all, request);
   // A bare system has no `definedAt`. No saved trace can belong to it, so it gets no replays.

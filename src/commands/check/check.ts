@@ -6,6 +6,7 @@
 
 import { createWarning } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
+import { warnAboutUncheckedModels } from "../../job/job.ts";
 import { hasRuns } from "../../job/job-item.ts";
 import { requireNoWarnings } from "../../modelling/define/accepted-warnings.ts";
 import type { CommandOptions } from "../shared/cli/options.ts";
@@ -29,10 +30,11 @@ export function checkCommand(terminal: Terminal, options: CommandOptions): Promi
 async function checkOnce(terminal: Terminal, options: CommandOptions, onSelected: SelectionListener): Promise<number> {
   const { folder } = terminal;
   const { shard, weightsFile } = options;
-  const { items: configurations, models, skipped } = await selectJob(folder, options, "check");
+  const job = await selectJob(folder, options, "check");
+  const { items: configurations, skipped } = job;
   if (!configurations.some(hasRuns)) warnAboutRunOptions(terminal, options);
   // A replay is a job item that replays saved failures. `unreadable` reports the traces that could not be loaded.
-  const { saved, replays, unreadable } = loadReplays({ items: configurations, models }, folder, options, "check");
+  const { saved, replays, unreadable } = loadReplays(job, folder, options, "check");
   const all = [...configurations, ...replays];
   const names = all.map(({ name }) => name);
   const shardIndices = shard && assignToShard(names, readShardWeights(folder, weightsFile), shard);
@@ -52,7 +54,7 @@ async function checkOnce(terminal: Terminal, options: CommandOptions, onSelected
     return new CheckSource(terminal, request, items, displays);
   }
   const skips = describeSkips(skipped, "check", terminal, options);
-  const warnings = findUnlistedModels(folder, options);
+  const warnings = [...findUnlistedModels(folder, options), ...warnAboutUncheckedModels(job)];
   return await runSession({
     command: "check",
     terminal,

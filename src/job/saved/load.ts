@@ -1,8 +1,9 @@
 /** Reads the *saved failures* of a project: the traces that it keeps in `traces/` as regression tests. */
 
-import { type Dirent, readdirSync } from "node:fs";
+import { type Dirent, lstatSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
-import { readSourceText } from "../../base/rewrite/source-files.ts";
+import { createReadError } from "../../base/read-text.ts";
+import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import { SynodError } from "../../errors.ts";
 import { readTrace, type Trace } from "../../modelling/trace/trace-file.ts";
 import { findTraceHomes, rebaseTrace, SAVED_FOLDER, type TraceHome } from "./folders.ts";
@@ -27,7 +28,7 @@ type OnError = (failure: unknown) => void;
 
 /**
  * Reads the saved failures of the projects to which the working folder and the `files` of some models belong. Calls
- * `onError` for each file that is not a valid trace.
+ * `onError` for each folder that cannot be read, and each file that is not a valid trace.
  */
 export function loadSavedFailures(workingFolder: string, files: readonly string[], onError: OnError): SavedFailure[] {
   return loadTraces(workingFolder, files, onError).filter(({ trace }) => !isDeparture(trace));
@@ -44,11 +45,16 @@ function loadTraces(workingFolder: string, files: readonly string[], onError: On
 
 function loadFromHome(home: TraceHome, workingFolder: string, onError: OnError): SavedFailure[] {
   const folder = relative(workingFolder, join(home.folder, SAVED_FOLDER));
-  // Where Synod does not save traces itself, another tool may keep its own.
-  const isTrace = (name: string) =>
-    (home.isExpected && dirname(name) === ".") ||
-    readSourceText(resolve(workingFolder, folder, name)).includes('"formatVersion"');
-  const names = listJsonFiles(resolve(workingFolder, folder)).filter(isTrace);
+  const root = resolve(workingFolder, folder);
+  const entry = tryOrUndefined(() => lstatSync(root));
+  // Where Synod does not save traces itself, another tool may keep its own, or a file of that name.
+  if (entry === undefined || (entry.isFile() && !home.isExpected)) return [];
+  function mayBeTrace(name: string): boolean {
+    if (home.isExpected && dirname(name) === ".") return true;
+    // An unreadable file may be a trace, so `readTrace` has to report it.
+    return tryOrUndefined(() => readFileSync(join(root, name)).includes('"formatVersion"')) ?? true;
+  }
+  const names = listJsonFiles(root, onError).filter(mayBeTrace);
   if (names.length > MAX_TRACES) {
     const problem = `${folder} has more than ${MAX_TRACES} traces: only the first ${MAX_TRACES} are replayed`;
     onError(new SynodError("tooLarge", problem));
@@ -65,16 +71,17 @@ function loadFromHome(home: TraceHome, workingFolder: string, onError: OnError):
 }
 
 /** Returns the JSON files of a folder, and then those of its subfolders. It follows no link to a folder. */
-function listJsonFiles(folder: string): string[] {
+function listJsonFiles(folder: string, onError: OnError): string[] {
   let entries: Dirent[];
   try {
     entries = readdirSync(folder, { withFileTypes: true });
-  } catch {
-    // The folder does not exist.
+  } catch (failure) {
+    onError(createReadError(folder, failure));
     return [];
   }
   const subfolders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
   const files = entries.filter((entry) => !entry.isDirectory() && entry.name.endsWith(".json")).map(({ name }) => name);
-  const listBelow = (subfolder: string) => listJsonFiles(join(folder, subfolder)).map((name) => join(subfolder, name));
+  const listBelow = (subfolder: string) =>
+    listJsonFiles(join(folder, subfolder), onError).map((name) => join(subfolder, name));
   return [...files.sort(), ...subfolders.sort().flatMap(listBelow)];
 }

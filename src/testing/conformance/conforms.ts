@@ -147,9 +147,9 @@ class ConformanceTest {
   private async testSavedTraces(): Promise<void> {
     const { name, model } = this.role;
     const warn = (sentence: string) => emitWarnings([createWarning("unreplayable-departure", [], sentence)]);
-    const savedTraces = loadDepartures(process.cwd(), listProjectFiles(model), (thrown) =>
-      warn(summariseError(thrown)),
-    );
+    const savedTraces = loadDepartures(process.cwd(), listProjectFiles(model), (thrown) => {
+      throw thrown;
+    });
     for (const { path, trace } of savedTraces) {
       // Skips a trace of another role only if that role still exists. After a rename, no other test would run it.
       const isOfOtherRole =

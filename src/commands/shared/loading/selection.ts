@@ -39,6 +39,7 @@ import { readTrace, type Trace } from "../../../modelling/trace/trace-file.ts";
 import { type ModelArgument, parseModelArgument } from "../cli/model-argument.ts";
 import type { CommandOptions } from "../cli/options.ts";
 import { applyAdditions, createNothingAddedError, findUnexportedWarnings, loadAdditions } from "./additions.ts";
+import { hasModels } from "./manifest.ts";
 import { getModelByName, loadModels } from "./models.ts";
 import { findFileMismatch, requireTraceModel } from "./trace-model.ts";
 
@@ -120,6 +121,11 @@ export async function selectJob(folder: string, options: CommandOptions, purpose
   const { words, properties } = options;
   if (options.near !== undefined)
     return { items: await selectNearItems(folder, options, options.near), skipped: [], models: [] };
+  // A pass of the bundled models would say nothing about the project.
+  if (words.length === 0 && !hasModels(folder))
+    throw new SynodError("noModels", "this project has no models", {
+      hint: "Run `npx synod init` to create one, or name a file or a bundled model; `synod list` lists those.",
+    });
   const named = await loadEntries(folder, options);
   // The settings are `--set` and `--draw`.
   if (words.length === 0 && hasSettings(options) && named.length > 1) throw createModelNeededError(options, named);
