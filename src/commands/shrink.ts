@@ -7,7 +7,7 @@
 import { basename, join, resolve } from "node:path";
 import { formatCount, formatSeconds, pluralise } from "../base/numbers.ts";
 import { recordCurrentModel } from "../base/thread-status.ts";
-import { check } from "../check/check.ts";
+import { checkWithin } from "../check/check.ts";
 import { summariseError } from "../errors.ts";
 import { formatSetFlags } from "../job/job-item.ts";
 import { buildDrawingModelForTrace, findTraceConfiguration } from "../job/saved/drawn-traces.ts";
@@ -249,7 +249,7 @@ async function requireFailureGone(
     // The trace cannot be replayed to its end, so search the model for another violation of its property.
     recordCurrentModel(trace.model, limits.time ?? CONFIRMATION_LIMITS.time);
     const model = { ...subject.model, properties: [subject.property] };
-    const { properties } = await check(model, { ...CONFIRMATION_LIMITS, ...limits, signal });
+    const { properties } = await checkWithin(model, { ...CONFIRMATION_LIMITS, ...limits, signal });
     if (properties[0]?.status !== "held") throw thrown;
   }
 }

@@ -6,7 +6,6 @@
 
 import { SynodError } from "../errors.ts";
 import { includeInSearch, skipSimulateOnly } from "../modelling/define/applicability.ts";
-import { stripConfiguration } from "../modelling/define/configuration.ts";
 import type { PropertyMetadata } from "../modelling/define/evidence.ts";
 import type { Checkable } from "../modelling/define/model.ts";
 import { suggestName } from "../modelling/define/names.ts";
@@ -44,21 +43,8 @@ export function narrowJobItems(items: readonly JobItem[], names: readonly string
         suggestName(unknown, known),
     });
   const selected = items.filter((_, at) => namesByItem[at]?.some((name) => names.includes(name)));
-  return selected.map((each) => {
-    const isDropped = (other: JobItem) =>
-      !selected.includes(other) && stripConfiguration(other.name) === stripConfiguration(each.name);
-    // The model's `partOfJob` records which of its other configurations were left out only because they have none of
-    // the named properties. verdict/vacuity.ts counts those as covered when it asks whether the whole job has run.
-    const irrelevant = items
-      .filter(isDropped)
-      .flatMap((other) => models[items.indexOf(other)]?.partOfJob?.configuration ?? []);
-    const build = () => {
-      const model = narrowModel(each.build(), names);
-      return model.partOfJob === undefined ? model : { ...model, partOfJob: { ...model.partOfJob, irrelevant } };
-    };
-    // `whole` builds the model with all properties, for the replays, whose traces may violate any of them.
-    return { ...each, build, whole: each.build };
-  });
+  // `whole` builds the model with all properties, for the replays, whose traces may violate any of them.
+  return selected.map((each) => ({ ...each, build: () => narrowModel(each.build(), names), whole: each.build }));
 }
 
 /**

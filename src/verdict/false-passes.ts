@@ -12,7 +12,7 @@ import { SynodError } from "../errors.ts";
 import type { JobPart } from "../modelling/define/job-part.ts";
 import { describeSkipReason } from "../modelling/define/unchecked.ts";
 import { type FalsePass, isExamined, type Ledger, type LedgerEntry, type SkipEntry, UNEXERCISED } from "./ledger.ts";
-import { findVacuities, getTentativeWarnings } from "./vacuity.ts";
+import { findVacuities, getTentativeWarnings, hasExercisedProperty } from "./vacuity.ts";
 
 /**
  * Warns about the properties that the simulator has stopped checking. Another configuration cannot make up for that,
@@ -62,9 +62,12 @@ function findUncheckedProperties(ledgers: readonly Ledger[]): FalsePass[] {
     const [mostRelevant] = group.toSorted((a, b) => getRank(b) - getRank(a));
     if (mostRelevant === undefined || sound.some((ledger) => hasChecked(ledger, mostRelevant.record))) return [];
     const isLeftOut = group.some((each) => isLeftOutByUser(each, ledgers));
+    const reason = getSkipReason(mostRelevant);
     // "not-drawn" means that the property applies only to some values of the drawn parameters, and no run had them.
     // These very runs should have checked it, so it is reported whatever else the user has left out.
-    if (isLeftOut && getSkipReason(mostRelevant) !== "not-drawn") return [];
+    // No selection exempts a job that is left with nothing that could have failed, unless it has asked for a witness.
+    const mayBeLeftOut = reason === "not-selected" || (reason !== "not-drawn" && hasExercisedProperty(sound));
+    if (isLeftOut && mayBeLeftOut) return [];
     const isCertain = !isLeftOut && group.every((each) => isCertainlyUnchecked(each, ledgers));
     return [createFalsePass(mostRelevant, isCertain)];
   });

@@ -23,7 +23,7 @@ import {
   type SeenFacts,
   type TentativeWarning,
 } from "../modelling/define/tentative-warnings.ts";
-import type { FalsePass, Ledger, LedgerEntry, VerdictBasis } from "./ledger.ts";
+import { type FalsePass, isExamined, type Ledger, type LedgerEntry, type VerdictBasis } from "./ledger.ts";
 
 /** Returns whether the model has another configuration, which might exercise what this one does not. */
 export const hasAlternatives = (part: JobPart | undefined): boolean => part?.hasAlternatives === true;
@@ -114,14 +114,18 @@ export function isExercisedBy(ledgers: readonly Ledger[], record: LedgerEntry): 
 
 const collectSeenFacts = (ledgers: readonly Ledger[]): SeenFacts[] => ledgers.flatMap(({ seen = [] }) => seen);
 
-/**
- * Returns whether the user has left out a configuration that a plain `synod check` would run. Those that have none of
- * the selected properties (`irrelevant`) do not count.
- */
-function lacksConfigurations({ part }: Ledger, ledgers: readonly Ledger[]): boolean {
-  const { job = { search: [], runs: [] }, irrelevant = [] } = part ?? {};
-  const covered = [...irrelevant, ...ledgers.map((each) => each.part?.configuration)];
-  return [...job.search, ...job.runs].some((name) => !covered.includes(name));
+/** Returns whether these configurations, taken together, have checked some property in a way that could have failed. */
+export function hasExercisedProperty(ledgers: readonly Ledger[]): boolean {
+  const properties = ledgers.flatMap(({ records }) => records).filter(({ of }) => of === "property");
+  return properties.some((record) => isExamined(record) || isExercisedBy(ledgers, record));
+}
+
+/** Returns whether some facts, with those of a ledger, cancel all of its tentative warnings that it has not accepted. */
+export function isSettledBy(facts: readonly SeenFacts[], { records, seen = [], acceptWarnings }: Ledger): boolean {
+  const open = records
+    .flatMap(getTentativeWarnings)
+    .flatMap((tentative) => listWarnings(tentative, listMissingFacts(tentative, [...seen, ...facts]), acceptWarnings));
+  return triageWarnings(open, acceptWarnings).warnings.length === 0;
 }
 
 /** Returns a false pass for each tentative warning that no configuration of the job has cancelled. */
@@ -129,18 +133,13 @@ export function findVacuities(ledgers: readonly Ledger[]): FalsePass[] {
   const sound = ledgers.filter(({ hasSeededBug }) => !hasSeededBug);
   // A planted bug says nothing about the protocol. Its own warnings matter only if nothing else was selected.
   const counted = sound.length === 0 ? ledgers : sound;
-  const seen = collectSeenFacts(counted);
-  const falsePasses = counted.flatMap((ledger) => {
-    const isWholeJob = sound.length === 0 || !lacksConfigurations(ledger, sound);
-    return ledger.records.flatMap(getTentativeWarnings).flatMap((tentative) => {
-      // If the user has left out a configuration, that one might have seen the facts. Then only the names that look
-      // misspelt (`isUnlikely`) are reported.
-      const open = listMissingFacts(tentative, seen).filter(({ isUnlikely }) => isWholeJob || isUnlikely);
-      return listWarnings(tentative, open, ledger.acceptWarnings).map((text) =>
-        createFalsePass(ledger, tentative, text),
-      );
-    });
-  });
+  const seen = [...collectSeenFacts(counted), ...counted.flatMap(({ seenElsewhere = [] }) => seenElsewhere)];
+  const falsePasses = counted.flatMap((ledger) =>
+    ledger.records.flatMap(getTentativeWarnings).flatMap((tentative) => {
+      const texts = listWarnings(tentative, listMissingFacts(tentative, seen), ledger.acceptWarnings);
+      return texts.map((text) => createFalsePass(ledger, tentative, text));
+    }),
+  );
   // A plain warning is reported only once. A fatal one is kept for every ledger, since it makes each result vacuous.
   const isFirst = (falsePass: FalsePass) =>
     falsePass === falsePasses.find((each) => each.warning === falsePass.warning);
@@ -150,7 +149,7 @@ export function findVacuities(ledgers: readonly Ledger[]): FalsePass[] {
 function createFalsePass(ledger: Ledger, { name, isFatal }: TentativeWarning, text: string): FalsePass {
   if (!isFatal) return { ledger, warning: text, isTentative: true };
   const hint =
-    "Correct the property, or add a configuration that exercises it; the option `where` can limit it to those. " +
+    "Correct the property, or add or select a configuration that exercises it; the option `where` can limit it to those. " +
     "One that is marked `full` counts only with --full.";
   const error = new SynodError("undecided", `in every configuration that was checked, ${parseWarning(text).message}`, {
     hint,

@@ -1,4 +1,4 @@
-// If a project has no models, the CLI says so first, because the results that follow are not about the project.
+// If a project has no models, the CLI refuses to check the bundled ones instead, which say nothing about it.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -18,15 +18,17 @@ async function beginningOf(...args: string[]): Promise<string> {
   return (await run(folder, args, { signal: AbortSignal.abort("SIGINT") })).stdout;
 }
 
-const FIRST = /^This project has no models yet: run `npx synod init` to create one\.\nUsing the \d+ conf.*\n\n/;
-
 test.each(["check", "check --quiet --shard 1/2", "simulate"])(
-  "`synod %s` first reports that the project has no models and explains how to add one",
-  async (command) => expect(await beginningOf(...command.split(" "))).toMatch(FIRST),
+  "`synod %s` reports that the project has no models and explains how to add one",
+  async (command) => {
+    const { code, stderr } = await run(folder, command.split(" "), { signal: AbortSignal.timeout(5000) });
+    expect(stderr).toMatch(/SYN005: this project has no models\n.*`npx synod init`/);
+    expect(code).toBe(2);
+  },
 );
 
-test("omits the notice for machine-readable output, explicitly named models and projects with models", async () => {
-  expect(JSON.parse(await beginningOf("check", "--reporter", "json"))).toMatchObject({ command: "check" });
+test("checks explicitly named models, and projects with models", async () => {
+  expect((await run(folder, ["check", "consensus"])).code).toBe(0);
   expect(await beginningOf("check", lock)).toMatch(/^INTERRUPTED {2}3 not checked /);
   writeFileSync(join(folder, "package.json"), JSON.stringify({ synod: { models: lock } }));
   expect(await beginningOf("check")).toMatch(/^INTERRUPTED {2}3 not checked /);

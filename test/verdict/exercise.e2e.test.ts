@@ -87,7 +87,7 @@ function outcomeInVitest(name: string): string {
   const own = results.filter(({ ancestorTitles }) => ancestorTitles.includes(name));
   const message = own.flatMap(({ failureMessages }) => failureMessages).join("\n");
   if (own.length > 0 && own.every(({ status }) => status === "passed")) return "passes";
-  if (/tested\S* is vacuous/.test(message)) return "vacuous";
+  if (/tested\S* is vacuous|vacuous: no state satisfies tested/.test(message)) return "vacuous";
   return /SYN007/.test(message) && SUBJECT.test(message) ? "refused" : message;
 }
 

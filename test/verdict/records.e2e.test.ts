@@ -113,7 +113,7 @@ test("an added property that applies nowhere is refused, although a namesake is 
   expect([code, stderr]).toEqual([2, expect.stringContaining("nothing has checked gc-safety")]);
 });
 
-test("--property leaves out the configurations without the property, but is still the whole job", async () => {
+test("a property that no configuration triggers is vacuous with --property, and in a named configuration", async () => {
   expect((await checking("untriggered", " --property late")).code).toBe(3);
-  expect((await checking("untriggered", "/")).code).toBe(0);
+  expect((await checking("untriggered", "/")).code).toBe(3);
 });

@@ -176,8 +176,8 @@ export function exerciseCases(): ExerciseCase[] {
 }
 
 export function expectedOfExercise({ subject, exercisedBy, route }: ExerciseCase): Expected {
-  if (OF_ONE_CONFIGURATION.some((each) => each === route)) return "passes, and names it";
-  if (exercisedBy === "target") return "passes";
+  if (exercisedBy === "target")
+    return OF_ONE_CONFIGURATION.some((each) => each === route) ? "passes, and names it" : "passes";
   // A check in which no property has a member has examined nothing.
   return route === "--property" && subject.endsWith("Each") ? "vacuous" : SUBJECTS[subject].otherwise;
 }

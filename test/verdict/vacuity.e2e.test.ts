@@ -17,9 +17,11 @@ import {
 } from "synod";
 import "synod/vitest";
 import { describe, expect, test } from "vitest";
+import { checkWithin } from "../../src/check/check.ts";
 import { explainHowToAccept } from "../../src/modelling/define/accepted-warnings.ts";
 import { mergeShardResults } from "../../src/random/simulate/results/conclusion.ts";
 import { buildSimulationLedger } from "../../src/random/simulate/results/ledger.ts";
+import { simulateInTurns } from "../../src/random/simulate/simulate.ts";
 import { createSearchLedger } from "../../src/search/analysis/search-ledger.ts";
 import { findMutantFailure } from "../../src/tools/mutants/routine-check.ts";
 import type { Ledger } from "../../src/verdict/ledger.ts";
@@ -45,8 +47,8 @@ async function labelsOfJob(model: Model, options: Parameters<typeof check>[1] = 
   const ledgers: Ledger[] = [];
   for (const { name, runs } of model.configurations) {
     const configured = model.configured(name);
-    if (runs === undefined) ledgers.push(createSearchLedger(await check(configured, options)));
-    else ledgers.push(buildSimulationLedger(await simulate(configured, { seed: 1 })));
+    if (runs === undefined) ledgers.push(createSearchLedger(await checkWithin(configured, options)));
+    else ledgers.push(buildSimulationLedger(await simulateInTurns(configured, { seed: 1 })));
   }
   return labelsIn(ledgers);
 }
@@ -54,6 +56,7 @@ async function labelsOfJob(model: Model, options: Parameters<typeof check>[1] = 
 const ALONE = { others: [] };
 const RUNS = { ...LONG, runs: 4 };
 const inRare = never(({ rare, writes }) => rare.some((each) => each > writes));
+const exercised = { ...never(({ writes }) => writes < 0), name: "other" };
 const inBoth = never(({ rare, log, writes }) =>
   [...log.map(({ term }) => term), ...rare].some((each) => each > writes),
 );
@@ -80,8 +83,8 @@ describe("a field that has members in one state of another configuration", () =>
 
   test("is not exercised by a seeded bug", async () => {
     const model = modelWith(inRare, { others: [{ ...LONG, full: true }] });
-    const small = createSearchLedger(await check(model.configured("")));
-    const long = createSearchLedger(await check(model.configured("long")));
+    const small = createSearchLedger(await checkWithin(model.configured(""), {}));
+    const long = createSearchLedger(await checkWithin(model.configured("long"), {}));
     expect(labelsIn([small, long])).toEqual([]);
     expect(labelsIn([small, { ...long, hasSeededBug: true }])).toEqual(["[empty-field: p: nodes.store[].rare]"]);
   });
@@ -90,7 +93,7 @@ describe("a field that has members in one state of another configuration", () =>
     const model = modelWith(inRare, { others: [RUNS] });
     const shard = (part: number, depth: number) =>
       simulate(model.configured("long"), { seed: 1, runs: 257, strategy: "paced", depth, shard: { part, of: 2 } });
-    const small = createSearchLedger(await check(model.configured("")));
+    const small = createSearchLedger(await checkWithin(model.configured(""), {}));
     const first = await shard(1, 5);
     expect(labelsIn([small, buildSimulationLedger(mergeShardResults([first, await shard(2, 5)]))])).toHaveLength(1);
     expect(labelsIn([small, buildSimulationLedger(mergeShardResults([first, await shard(2, 50)]))])).toEqual([]);
@@ -173,14 +176,19 @@ describe("a check of one configuration among several", () => {
   test.for([
     ["a misspelt field", never(({ eror }) => eror !== undefined), {}, "undefined-field"],
     ["a field of other objects", never(({ term }) => term !== undefined), {}, "undefined-field"],
-    ["a misspelt durable field", inRare, { durable: ["writes", "probblems"] }, "unknown-durable-field"],
+    [
+      "a misspelt durable field",
+      inRare,
+      { durable: ["writes", "probblems"], more: [exercised] },
+      "unknown-durable-field",
+    ],
   ] as const)("fails on %s", async ([, property, options, name]) => {
     await expect(check(modelWith(property, options).configured(""), { strict: true })).rejects.toThrow(name);
   });
 
-  test("passes with a durable field that a handler can create", async () => {
-    const model = modelWith(inRare, { durable: ["writes", "error"] });
-    expect((await check(model.configured(""), { strict: true })).verdict).toBe("held");
+  test("fails with a durable field that a handler could create, but does in no configuration", async () => {
+    const model = modelWith(inRare, { durable: ["writes", "error"], more: [exercised] });
+    await expect(check(model.configured(""), { strict: true })).rejects.toThrow("unknown-durable-field");
     expect(await labelsOfJob(model)).toEqual(["[unknown-durable-field: store: error]"]);
   });
 });
@@ -221,7 +229,10 @@ test("a mutant that no longer triggers a property is caught, although its config
     (state) => own(state).writes > 9,
     (state) => own(state).writes === 60,
   );
-  const [untriggered, triggered] = [await check(modelWith(late)()), await check(modelWith(late).configured("long"))];
+  const [untriggered, triggered] = [
+    await checkWithin(modelWith(late)(), {}),
+    await checkWithin(modelWith(late).configured("long"), {}),
+  ];
   expect(untriggered.verdict).toBe("held");
   expect(findMutantFailure(untriggered, triggered, {} as never)).toMatchObject({ kind: "vacuous", by: "p" });
   expect(findMutantFailure(untriggered, untriggered, {} as never)).toBeUndefined();
@@ -229,8 +240,9 @@ test("a mutant that no longer triggers a property is caught, although its config
 
 describe("no other configuration can exercise a property", () => {
   test("of a model that is called with values of its own", async () => {
-    await expect(check(modelWith(inRare)({ writes: 3 }), { strict: true })).rejects.toThrow("empty-field");
-    expect((await check(modelWith(inRare)(), { strict: true })).verdict).toBe("held");
+    const model = modelWith(inRare, { more: [exercised] });
+    await expect(check(model({ writes: 3 }), { strict: true })).rejects.toThrow("empty-field");
+    expect((await check(model(), { strict: true })).verdict).toBe("held");
   });
 
   test("that only an assertion has", async () => {

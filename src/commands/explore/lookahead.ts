@@ -8,7 +8,7 @@
 import { performance } from "node:perf_hooks";
 import { setImmediate } from "node:timers";
 import { pluralise } from "../../base/numbers.ts";
-import { check } from "../../check/check.ts";
+import { checkWithin } from "../../check/check.ts";
 import { SynodError } from "../../errors.ts";
 import { includeInSearch, skipSimulateOnly } from "../../modelling/define/applicability.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
@@ -196,7 +196,7 @@ export async function findNearestMatch<State>(
     ? createPropertyTarget(whole.system, property)
     : createConditionTarget(whole, text);
   const model = { ...target, name, parameters, system: startSystemAt(system, from) };
-  const { properties, distinct, inconclusive } = await check(includeInSearch([text], model), {
+  const { properties, distinct, inconclusive } = await checkWithin(includeInSearch([text], model), {
     ...ON_DEMAND_LIMITS,
     signal,
   });

@@ -36,6 +36,19 @@ export function listExercisedElsewhere(
   return actions.filter((action) => listed.includes(action) && !ownActions.includes(action));
 }
 
+/** Returns the actions that a build declares idle, without those that its configuration must exercise. */
+export function listIdleActions(
+  { idle = [], system }: { readonly idle?: readonly string[]; readonly system: System<unknown> },
+  ownActions: readonly string[],
+): string[] {
+  return idle.flatMap((name) => {
+    // A name also stands for the kinds of its action, which follow it in parentheses.
+    const meant = system.actions.filter((action) => action === name || action.startsWith(`${name} (`));
+    const remaining = meant.filter((action) => !ownActions.includes(action));
+    return remaining.length === meant.length ? name : remaining;
+  });
+}
+
 interface ExercisedModel {
   readonly name: string;
   readonly system: System<unknown>;

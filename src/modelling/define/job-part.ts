@@ -26,8 +26,6 @@ export interface JobPart {
    * belongs to no job, and never has this flag.
    */
   readonly hasAlternatives?: true;
-  /** The configurations that were left out only because they have none of the selected properties. */
-  readonly irrelevant?: readonly string[];
 }
 
 /** Describes the configuration `current`, which is undefined for a direct call of the model. */

@@ -81,6 +81,7 @@ const BUILT: Fields = {
     "expect",
     "skipped",
     "partOfJob",
+    "family",
     "exempted",
     "usesExercises",
     "exercises",

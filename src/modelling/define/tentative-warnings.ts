@@ -39,11 +39,6 @@ export interface MissingFact {
   readonly missing?: string;
   /** Set if the source code shows that the name is misspelt, so that no configuration can settle the warning. */
   readonly isMisspelt?: true;
-  /**
-   * Set if the source code only suggests a misspelling. A fact that was seen still settles the warning, but the mere
-   * existence of an unchecked configuration does not.
-   */
-  readonly isUnlikely?: true;
 }
 
 /** A warning that stands unless another configuration sees the facts that it `lacks`. */

@@ -112,9 +112,8 @@ export function findMisreadFields<State>(
     const isUnseen = isAbsent(each);
     const isMisspelt = neverFound.includes(each) && source.isImpossible(each, isUnseen);
     if (!isUnseen && !isMisspelt) return [];
-    const isUnlikely = source.isUnlikely(each);
     const facts = [FACTS.exists(field), FACTS.forbidden(field)];
-    return [{ field, lack: { facts, ...(isMisspelt && { isMisspelt }), ...(isUnlikely && { isUnlikely }) } }];
+    return [{ field, lack: { facts, ...(isMisspelt && { isMisspelt }) } }];
   });
   const warn = (some: Readonly<typeof absent>) =>
     formatFieldWarning(

@@ -26,14 +26,7 @@ export function findViewMistakes<State>(
   const isUnlikely = seemsUndefined && isAlwaysUndefined({ ...checked, listSeenValues: undefined }, viewed, []);
   if (isUnlikely || (seemsUndefined && hasSeenAll)) {
     const text = createWarning("undefined-view", [name], `the view of property ${name} returns undefined`);
-    return [
-      {
-        of: "property",
-        name,
-        warning: text,
-        lacks: [{ facts: [FACTS.exists("")], ...(isUnlikely && { isUnlikely }) }],
-      },
-    ];
+    return [{ of: "property", name, warning: text, lacks: [{ facts: [FACTS.exists("")] }] }];
   }
   return misspelt.flatMap(([field, meant]): TentativeWarning[] => {
     const isMisspelt = source.hasInstead(field, meant);

@@ -13,7 +13,7 @@ import { SEED } from "../../check/random-runs.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { isEvaluable, isRecovery } from "../../modelling/define/property.ts";
 import type { SimulationResult } from "../../random/simulate/results/result.ts";
-import { simulate } from "../../random/simulate/simulate.ts";
+import { simulateInTurns } from "../../random/simulate/simulate.ts";
 import { SECOND } from "../../search/engine/costs.ts";
 import { throttleCheck } from "../../search/engine/limits.ts";
 import {
@@ -162,7 +162,7 @@ export class DeclaredRuns {
       limits.onProgress();
       listener?.();
     };
-    return simulate(model, { ...limits, onProgress, seed: SEED, runs: this.target.runs });
+    return simulateInTurns(model, { ...limits, onProgress, seed: SEED, runs: this.target.runs });
   }
 
   /** Runs chunks with the unchanged model until the given number of them have been measured. */
@@ -201,7 +201,7 @@ export class DeclaredRuns {
     // Keep only the properties of single states and steps. `recovers` is dropped too, because its fault-free runs would
     // multiply the recorded steps.
     const run = (model: Checkable) =>
-      simulate(
+      simulateInTurns(
         { ...model, properties: model.properties.filter(isEvaluable).filter((each) => !isRecovery(each)) },
         options,
       );

@@ -10,11 +10,11 @@
  * A mutant that fails, but for which no command is found that the unchanged model passes, is undecided.
  */
 
-import { check } from "../../check/check.ts";
+import { checkWithin } from "../../check/check.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { sameValue } from "../../modelling/values/value.ts";
 import type { SimulationResult } from "../../random/simulate/results/result.ts";
-import { simulate } from "../../random/simulate/simulate.ts";
+import { simulateInTurns } from "../../random/simulate/simulate.ts";
 import { type CheckResult, isUnfinished } from "../../search/analysis/result.ts";
 import { type CommandLimits, CpuBudget } from "./budget.ts";
 import { type CandidateConfiguration, listCandidates } from "./candidates.ts";
@@ -225,5 +225,7 @@ function runUnaudited(
 ): Promise<CheckResult | SimulationResult> {
   const stages = model.stages?.map((stage) => ({ ...stage, system: stage.system.fresh("trusting") }));
   const trusting = { ...model, system: model.system.fresh("trusting"), ...(stages && { stages }) };
-  return "seed" in method ? simulate(trusting, { ...method, ...limits }) : check(trusting, { ...method, ...limits });
+  return "seed" in method
+    ? simulateInTurns(trusting, { ...method, ...limits })
+    : checkWithin(trusting, { ...method, ...limits });
 }

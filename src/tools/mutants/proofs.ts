@@ -4,11 +4,11 @@
  * unchanged model and to fail with the mutant, with exactly the options that the report prints.
  */
 
-import { check } from "../../check/check.ts";
+import { checkWithin } from "../../check/check.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { canonicalText } from "../../modelling/values/value.ts";
 import type { SimulationResult } from "../../random/simulate/results/result.ts";
-import { simulate } from "../../random/simulate/simulate.ts";
+import { simulateInTurns } from "../../random/simulate/simulate.ts";
 import type { CheckResult } from "../../search/analysis/result.ts";
 import { type CommandLimits, CpuBudget } from "./budget.ts";
 import type { CandidateConfiguration } from "./candidates.ts";
@@ -82,5 +82,5 @@ function runCommand(
   model: Checkable,
   { limits }: CpuBudget,
 ): Promise<CheckResult | SimulationResult> {
-  return random === undefined ? check(model, limits) : simulate(model, { ...random, ...limits });
+  return random === undefined ? checkWithin(model, limits) : simulateInTurns(model, { ...random, ...limits });
 }

@@ -9,12 +9,12 @@
  */
 
 import { formatCount } from "../../base/numbers.ts";
-import { check } from "../../check/check.ts";
+import { checkWithin } from "../../check/check.ts";
 import type { CheckOptions } from "../../check/options.ts";
 import { type Checkable, requireProperty } from "../../modelling/define/model.ts";
 import { evaluateAtEnd, replay } from "../../modelling/trace/replay.ts";
 import type { SimulationResult } from "../../random/simulate/results/result.ts";
-import { simulate } from "../../random/simulate/simulate.ts";
+import { simulateInTurns } from "../../random/simulate/simulate.ts";
 import { type CheckResult, isUnfinished } from "../../search/analysis/result.ts";
 import type { CpuBudget } from "./budget.ts";
 import { describeStepDifference } from "./difference.ts";
@@ -76,7 +76,7 @@ export async function runRoutineCheck(
   ): Promise<MutantFailure | "passed" | "unfinished"> {
     const isSound = baseline.model.expect === undefined;
     const outcome = await mutant.run(baseline.target, searchBudget, (model) =>
-      check(isSound ? facts.watch(model) : model, { ...limits, ...searchBudget.limits }),
+      checkWithin(isSound ? facts.watch(model) : model, { ...limits, ...searchBudget.limits }),
     );
     if (outcome.failure !== undefined) return outcome.failure;
     const { result } = outcome;
@@ -133,7 +133,7 @@ async function findFailureAtRandom(mutant: SourceMutant, { target, model }: Base
   if (model.expect !== undefined || model.stages !== undefined) return undefined;
   const outcome = await mutant.run(target, budget, (changed) => {
     const properties = changed.properties.filter(({ kind }) => kind === "always" || kind === "step");
-    return simulate({ ...changed, properties }, { seed: 1, runs: 32, depth: 100, ...budget.limits });
+    return simulateInTurns({ ...changed, properties }, { seed: 1, runs: 32, depth: 100, ...budget.limits });
   });
   return outcome.result === undefined ? outcome.failure : mutant.recordViolation(outcome.result);
 }

@@ -4,7 +4,7 @@
  * (recording.ts). So this searches for a violation of the invariant that those values never occur.
  */
 
-import { check } from "../../check/check.ts";
+import { checkWithin } from "../../check/check.ts";
 import { pickParameterFields } from "../../modelling/define/instances.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { always, violation } from "../../modelling/define/property.ts";
@@ -33,7 +33,7 @@ export async function findRunToCall(
     fresh: (...options) => addArrivalView(each.fresh(...options)),
   });
   const arrives = always<() => boolean>("arrives", (isThere) => (isThere() ? violation("arrived") : undefined));
-  const result = await check(
+  const result = await checkWithin(
     { name, ...pickParameterFields(model), system: addArrivalView(system), properties: [arrives] },
     budget.limits,
   );

@@ -5,7 +5,7 @@
  * fails late, the model lacks a property about the earlier steps.
  */
 
-import { check } from "../../../check/check.ts";
+import { checkWithin } from "../../../check/check.ts";
 import type { CheckOptions } from "../../../check/options.ts";
 import { SEED } from "../../../check/random-runs.ts";
 import { type Checkable, listAddedProperties, type Model } from "../../../modelling/define/model.ts";
@@ -13,7 +13,7 @@ import { shrink } from "../../../random/shrink/index.ts";
 import { ShrinkDeadline } from "../../../random/shrink/shrink.ts";
 import type { SimulationResult } from "../../../random/simulate/results/result.ts";
 import { RandomRunner, ROUND_LENGTH } from "../../../random/simulate/runner.ts";
-import { DEFAULT_RUNS, simulate } from "../../../random/simulate/simulate.ts";
+import { DEFAULT_RUNS, simulateInTurns } from "../../../random/simulate/simulate.ts";
 import { PORTFOLIO } from "../../../random/simulate/strategies.ts";
 import { resolveSchedule } from "../../../random/walk/resolve-schedule.ts";
 import { type CheckResult, listSampled } from "../../../search/analysis/result.ts";
@@ -127,7 +127,7 @@ async function computeTrialRow(
   const until = listViolableNames(added);
   const result =
     expected === undefined
-      ? await check(added, { ...(until.length > 0 && { until }), ...effort.ofSound, ...limits() })
+      ? await checkWithin(added, { ...(until.length > 0 && { until }), ...effort.ofSound, ...limits() })
       : await searchMutant(mutant, model, [...until, expected], effort.maxStates, limits);
   const rowResult = { ...toRowResult(toMatrixRow(mutant, result), result), trial: buildTrial(model, words, result) };
   const hasFinding = (status: string) => rowResult.trial.findings.some((each) => each.status === status);
@@ -146,7 +146,7 @@ async function computeSimulatedRow(
   limits: () => ReturnType<typeof toCheckLimits>,
 ): Promise<MatrixRowResult> {
   const { onProgress: _, ...options } = limits();
-  const result = await simulate(model, { ...options, seed: SEED, runs: mutant.runs ?? DEFAULT_RUNS });
+  const result = await simulateInTurns(model, { ...options, seed: SEED, runs: mutant.runs ?? DEFAULT_RUNS });
   const kills: Kill[] = [];
   for (const { counterexample } of result.failures) {
     const shrunk = await shrink(model, counterexample, { ...options, time: limits().time });
@@ -181,10 +181,10 @@ async function searchMutant(
   maxStates: number | undefined,
   limits: () => ReturnType<typeof toCheckLimits>,
 ): Promise<CheckResult> {
-  const result = await check(model, { until, ...(maxStates !== undefined && { maxStates }), ...limits() });
+  const result = await checkWithin(model, { until, ...(maxStates !== undefined && { maxStates }), ...limits() });
   const { verdict, isComplete } = toMatrixRow(mutant, result);
   const needsFullSearch = verdict === "survives" && !isComplete && !limits().signal.aborted;
-  return needsFullSearch ? await check(model, limits()) : result;
+  return needsFullSearch ? await checkWithin(model, limits()) : result;
 }
 
 function toRowResult(row: MatrixRow, result: CheckResult): MatrixRowResult {

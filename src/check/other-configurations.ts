@@ -1,0 +1,145 @@
+/**
+ * A configuration may leave it to the others of its model to exercise a property (verdict/vacuity.ts) or an action
+ * (`exercises`). If those are not checked with it, this file takes a short *look* at them instead of trusting them. A
+ * look is limited by its work, and not by time, so its result is the same on every machine. What it does not see counts
+ * as not exercised.
+ */
+
+import { isInBundledModel } from "../base/site.ts";
+import { createWarning } from "../base/warning.ts";
+import { SynodError } from "../errors.ts";
+import { addResultWarnings } from "../modelling/define/accepted-warnings.ts";
+import { restoreBuild } from "../modelling/define/builds.ts";
+import type { Configuration } from "../modelling/define/configuration.ts";
+import { isRoutine } from "../modelling/define/exercises.ts";
+import type { Checkable } from "../modelling/define/model.ts";
+import type { SeenFacts } from "../modelling/define/tentative-warnings.ts";
+import { buildSimulationLedger } from "../random/simulate/results/ledger.ts";
+import type { SimulationResult } from "../random/simulate/results/result.ts";
+import { simulateInTurns } from "../random/simulate/simulate.ts";
+import type { CheckResult } from "../search/analysis/result.ts";
+import { createSearchLedger } from "../search/analysis/search-ledger.ts";
+import { hasExercisedProperty, isSettledBy } from "../verdict/vacuity.ts";
+import { checkWithin } from "./check.ts";
+import { NEAR_WORK } from "./near.ts";
+import { SEED } from "./random-runs.ts";
+
+type EngineResult = CheckResult | SimulationResult;
+
+/**
+ * The efforts of a look, cheapest first, since a few runs show nearly everything. Configurations that are only for
+ * simulation are large, so they come late.
+ */
+const EFFORTS = [
+  { simulateOnly: false, runs: 2 },
+  { simulateOnly: false, runs: 16 },
+  { simulateOnly: true, runs: 2 },
+  { simulateOnly: false, maxStates: 20_000 },
+  { simulateOnly: false, runs: 256 },
+  { simulateOnly: true, runs: 256 },
+];
+
+interface Surroundings {
+  /** The configurations that the job checks anyway. */
+  readonly selected?: readonly (string | undefined)[] | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * Completes a passing result with the facts that the unselected configurations show, and with a warning for each action
+ * that it leaves to them in vain.
+ */
+export async function consultOtherConfigurations<Result extends EngineResult>(
+  model: Checkable,
+  result: Result,
+  { selected = [], signal }: Surroundings,
+): Promise<Result> {
+  const { family, partOfJob, exempted = [] } = model;
+  const ledger = "rounds" in result ? buildSimulationLedger(result) : createSearchLedger(result);
+  const mayPass = ledger.outcome === "passed" || ledger.outcome === "left to merge";
+  if (family === undefined || !mayPass || ledger.hasSeededBug) return result;
+  const routine = family.model.configurations.filter(isRoutine);
+  const unselected = routine.filter(({ name }) => !selected.includes(name));
+
+  const seenElsewhere: SeenFacts[] = [];
+  const names = ledger.records.filter(({ status }) => status !== "skipped").map(({ name }) => name);
+  // A check that has exercised none of its properties has shown nothing, whatever the other configurations do.
+  const others = hasExercisedProperty([ledger]) ? unselected : [];
+  await lookAt(others, signal, {
+    isWanted: ({ name }) => name !== partOfJob?.configuration && !isSettledBy(seenElsewhere, ledger),
+    build({ name, set, draw }) {
+      // The user's settings describe the protocol in question, but each configuration keeps its own bounds.
+      const settings = Object.entries(family.overrides).filter(([key]) => !Object.hasOwn({ ...set, ...draw }, key));
+      return keepProperties(family.model.configured(name, Object.fromEntries(settings)), names);
+    },
+    record: ({ basis }) => seenElsewhere.push(...(basis?.seen ?? [])),
+  });
+
+  // Settings lift `exercises`, since they may turn an action off on purpose. So even a selected configuration must then
+  // show the action, and it does so without the settings.
+  const owners = partOfJob?.hasSettings ? routine : unselected;
+  const covered = routine.filter((each) => !owners.includes(each)).flatMap(listExercises);
+  const known = new Set([...covered, ...listEnabled(result)]);
+  // A user cannot edit a bundled model, and Synod's own CI checks the configurations that exercise its actions.
+  const isOpen = (action: string) =>
+    exempted.includes(action) && !known.has(action) && !isInBundledModel(model.definedAt);
+  await lookAt(owners, signal, {
+    isWanted: (each) => listExercises(each).some(isOpen),
+    build: ({ name }) => keepProperties(family.model.configured(name), []),
+    record(found) {
+      for (const action of listEnabled(found)) known.add(action);
+    },
+  });
+  restoreBuild(model.system);
+
+  const warnings = [...new Set(owners.flatMap(listExercises))].filter(isOpen).map((action) => {
+    const problem = `${action} was not enabled in a short look at the configurations that list it under \`exercises\``;
+    return createWarning("never-enabled", [action], `${problem}; check the whole model, without --set`);
+  });
+  // Avoid spreading, which would call the slow `definedAt` getter.
+  if (seenElsewhere.length > 0) Object.assign(result, { basis: { ...result.basis, seenElsewhere } });
+  return addResultWarnings(result, warnings, model.acceptWarnings);
+}
+
+const listExercises = ({ exercises = [] }: Configuration): readonly string[] => exercises;
+
+function listEnabled(result: EngineResult): readonly string[] {
+  if (!("rounds" in result)) return result.enabled ?? [];
+  return result.rounds.actions.filter(({ round }) => round !== undefined).map(({ name }) => name);
+}
+
+interface Look {
+  /** Returns whether a configuration may show something that is still missing. */
+  isWanted(configuration: Configuration): boolean;
+  build(configuration: Configuration): Checkable;
+  record(result: EngineResult): void;
+}
+
+async function lookAt(configurations: readonly Configuration[], signal: AbortSignal | undefined, look: Look) {
+  const stop = signal && { signal };
+  for (const { simulateOnly, runs, maxStates } of EFFORTS)
+    for (const each of configurations) {
+      if (Boolean(each.simulateOnly) !== simulateOnly || !look.isWanted(each)) continue;
+      try {
+        const model = look.build(each);
+        const found =
+          maxStates === undefined
+            ? simulateInTurns(model, { ...stop, runs, seed: SEED }, { work: NEAR_WORK.quick })
+            : checkWithin(model, { ...stop, maxStates, statistics: false });
+        look.record(await found);
+      } catch (thrown) {
+        // A configuration that cannot be checked shows nothing. Its error is reported when it is selected.
+        if (!(thrown instanceof SynodError)) throw thrown;
+      }
+    }
+}
+
+/** Drops the other properties, which would cost time, and whose violation would end a look. */
+function keepProperties(model: Checkable, names: readonly string[]): Checkable {
+  const { properties, draws } = model;
+  return {
+    ...model,
+    properties: properties.filter(({ name }) => names.includes(name)),
+    ...(draws && { draws: { ...draws, build: (values) => keepProperties(draws.build(values), names) } }),
+  };
+}
