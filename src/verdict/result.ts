@@ -190,6 +190,8 @@ export interface VerdictBasis {
   /** The tentative warnings of this configuration, and the facts that it has seen (vacuity.ts). */
   readonly doubts?: readonly TentativeWarning[] | undefined;
   readonly seen?: readonly SeenFacts[] | undefined;
+  /** The facts of the configurations that are not in the job (check/other-configurations.ts). */
+  readonly seenElsewhere?: readonly SeenFacts[] | undefined;
 }
 
 /** `CheckResult` and `SimulationResult` add to this how far the search or the runs have got. */
