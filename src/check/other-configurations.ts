@@ -17,7 +17,7 @@ import type { SeenFacts } from "../modelling/define/tentative-warnings.ts";
 import type { SimulationResult } from "../random/simulate/results/result.ts";
 import { simulateInTurns } from "../random/simulate/simulate.ts";
 import type { CheckResult } from "../search/analysis/result.ts";
-import { createLedger } from "../verdict/ledger.ts";
+import { createLedger, isLeftToMerge } from "../verdict/ledger.ts";
 import { hasExercisedProperty, isSettledBy } from "../verdict/vacuity.ts";
 import { checkWithin } from "./check.ts";
 import { NEAR_WORK } from "./near.ts";
@@ -55,7 +55,7 @@ export async function consultOtherConfigurations<Result extends EngineResult>(
 ): Promise<Result> {
   const { family, partOfJob, exempted = [] } = model;
   const ledger = createLedger(result);
-  const mayPass = ledger.outcome === "passed" || ledger.outcome === "left to merge";
+  const mayPass = ledger.outcome === "passed" || isLeftToMerge(result);
   if (family === undefined || !mayPass || ledger.hasSeededBug) return result;
   const routine = family.model.configurations.filter(isRoutine);
   const unselected = routine.filter(({ name }) => !selected.includes(name));
