@@ -303,7 +303,8 @@ export class SimulatedRun<State> {
     return this.evaluateAs(property, () => {
       if (property.kind === "always") return property.check(after) !== undefined;
       const { past, present } = this.changes;
-      if (isExemptStep(property, { isFault: createFaultTest(this.live.system, past, present) })) {
+      const isCrash = this.live.stepKind === undefined;
+      if (isCrash && isExemptStep(property, { isFault: createFaultTest(this.live.system, past, present) })) {
         this.changes.forget(property);
         return false;
       }
