@@ -47,7 +47,7 @@ function hasAnyResult<Call, Result>(history: RecordedHistory<Call, Result>): boo
  * Returns a linearization of the history, or undefined if there is none. Operations without a result are included only
  * where necessary. Throws SYN025 if a limit is reached first (`judgeHistory` returns "unknown" in that case).
  *
- * Unlike `judgeHistory`, it accepts a history without results unless you pass `{ minResults: 1 }`.
+ * It also throws for an array of operations without any result, unless you pass `{ minResults: 0 }`.
  */
 export function findOrder<State, Call, Result>(
   history: RecordedHistory<Call, Result>,
@@ -62,7 +62,7 @@ export function findOrder<State, Call, Result>(
  * Returns the first operation that cannot be linearized, or undefined if the history is linearizable. Throws SYN025 if
  * a limit is reached first.
  *
- * Unlike `judgeHistory`, it accepts a history without results unless you pass `{ minResults: 1 }`.
+ * It also throws for an array of operations without any result, unless you pass `{ minResults: 0 }`.
  */
 export function explain<State, Call, Result>(
   history: RecordedHistory<Call, Result>,

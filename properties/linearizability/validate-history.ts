@@ -43,7 +43,9 @@ function validateTimed<Call, Result>(history: readonly TimedOperation<Call, Resu
     });
   }
   const possible = history.filter((operation) => !isRefused(operation));
-  const misnamedWarnings = findMisnamedResults(possible, hasResult, TIMED_FIELDS);
+  // `refused: false` says that the outcome is unknown, so the other fields may describe a timeout.
+  const unmarked = possible.filter((operation) => hasResult(operation) || operation.refused !== false);
+  const misnamedWarnings = findMisnamedResults(unmarked, hasResult, TIMED_FIELDS);
   const hasBareReturn = possible.some((operation) => Number.isFinite(operation.returnedAt) && !hasResult(operation));
   return misnamedWarnings.length === 0 && hasBareReturn ? [BARE_RETURN_WARNING] : misnamedWarnings;
 }
@@ -80,7 +82,8 @@ function findMisnamedResults<Each extends object>(
     throw new SynodError("badDefinition", "no operation of the history has the field result", {
       hint: `Is it in ${suspects.join(" or ")}?`,
     });
-  const advice = fields === TIMED_FIELDS ? "; record refused: true if they certainly had none" : "";
+  const advice =
+    fields === TIMED_FIELDS ? "; record refused: true if they certainly had none, or else refused: false" : "";
   return suspects.map(
     (name) =>
       `operations of the history with ${name} have no result, so they may have had an effect${advice} [missing-result]`,

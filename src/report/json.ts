@@ -56,7 +56,9 @@ export function formatJsonDocument(contents: object): string {
   return `${JSON.stringify({ reportVersion: REPORT_VERSION, tool: TOOL, ...contents }, replaceWithTags, 2)}\n`;
 }
 
-/** Copies the fields that the schema documents. JSON cannot represent NaN, the value of a figure that was not measured. */
+/**
+ * Copies the fields that the schema documents. JSON cannot represent NaN, the value of a figure that was not measured.
+ */
 function pickFields<From extends object>(from: From, names: readonly (keyof From)[]): object {
   return Object.fromEntries(names.flatMap((name) => (Number.isNaN(from[name]) ? [] : [[name, from[name]]])));
 }

@@ -46,7 +46,7 @@ import { reproduceViolation } from "../search/analysis/counterexample.ts";
 import { requireNoDoubt } from "../verdict/doubts.ts";
 import type { Counterexample } from "../verdict/result.ts";
 import { PREDICATE, saveFollowUp } from "./follow-up.ts";
-import type { RunSource } from "./run-sources.ts";
+import type { RunSource, RunSourcePool } from "./run-sources.ts";
 
 /** A run of a model. fast-check prints it as a readable trace. */
 export interface Run<State> {
@@ -138,6 +138,13 @@ export class GeneratedRun<State> {
     const candidate = { ...(failure?.schedule ?? schedule), loop: failure?.loop, violated: failure?.property };
     const scheduled = hasFurtherRuns ? schedule : undefined;
     return new GeneratedRun(source, candidate, { originalLength: candidate.steps.length, scheduled });
+  }
+
+  static fromCounterexample<State>(pool: RunSourcePool<State>, found: Counterexample): GeneratedRun<State> {
+    const { initial, steps, loop, property, parameters = pool.model.parameters } = found;
+    const source = pool.getForValues(parameters);
+    const violated = source.model.properties.find(({ name }) => name === property);
+    return new GeneratedRun(source, { initial, steps, loop, violated }, { originalLength: steps.length });
   }
 
   private constructor(source: RunSource<State>, candidate: ShrinkCandidate<State>, origin: GeneratedRunOrigin<State>) {

@@ -1,16 +1,17 @@
 /**
  * fast-check does not tell an arbitrary which value is its last, and a test may have only a few. So `schedules` gets
- * its verdict on the model, apart from violations, from a short simulation before the first value.
+ * its verdict on the model from a short simulation before the first value.
  */
 
 import { SynodError } from "../errors.ts";
 import { listLabelledWarnings } from "../modelling/define/accepted-warnings.ts";
 import { type Checkable, NO_PROPERTIES } from "../modelling/define/model.ts";
-import { ThrownAfter } from "../modelling/trace/exception.ts";
+import { ModelError } from "../modelling/trace/exception.ts";
 import { simulateSync } from "../random/simulate/simulate.ts";
 import { describeInconclusive } from "../report/inconclusive.ts";
 import { SECOND } from "../search/engine/costs.ts";
 import { requireNoDoubt } from "../verdict/doubts.ts";
+import type { Counterexample } from "../verdict/result.ts";
 import { concludeResult } from "../verdict/verdict.ts";
 
 /** fast-check's default number of values. */
@@ -23,28 +24,29 @@ interface PreliminaryOptions {
   readonly depth?: number;
 }
 
-/**
- * Throws if random runs of the model could pass without having checked it, and otherwise returns the advice on it. A
- * violation or an exception is left for the values of the test to find.
- */
-export function makePreliminaryRuns(model: Checkable, { strict, depth }: PreliminaryOptions): string[] {
+interface PreliminaryOutcome {
+  readonly advice: readonly string[];
+  /** A run that the test must not miss, now that it is known. */
+  readonly failure?: Counterexample | ModelError | undefined;
+}
+
+/** Throws if random runs of the model could pass without having checked it. */
+export function makePreliminaryRuns(model: Checkable, { strict, depth }: PreliminaryOptions): PreliminaryOutcome {
   // The test passes even if no run reaches a witness, and a predicate of one's own needs no property.
   const { expect: _, ...unplanted } = model;
   const properties = model.properties.filter(({ kind }) => kind !== "sometimes");
   const acceptWarnings = { ...model.acceptWarnings, "no-properties": NO_PROPERTIES };
   const subject = { ...unplanted, properties, acceptWarnings };
-  const simulate = (work: number) => {
-    try {
-      return concludeResult(simulateSync(subject, { seed: 1, runs: RUNS, depth }, work));
-    } catch (thrown) {
-      if (thrown instanceof ThrownAfter) return undefined;
-      throw thrown;
-    }
-  };
-  const quick = simulate(WORK.quick);
-  const result = quick?.verdict === "inconclusive" && quick.runs < RUNS ? simulate(WORK.thorough) : quick;
-  if (result === undefined || result.verdict === "violated") return [];
-  const advice = requireNoDoubt(listLabelledWarnings(result), strict);
-  if (result.asExpected) return advice;
-  throw new SynodError("undecided", `${model.name}: ${describeInconclusive(result)}`);
+  const simulate = (work: number) => concludeResult(simulateSync(subject, { seed: 1, runs: RUNS, depth }, work));
+  try {
+    const quick = simulate(WORK.quick);
+    const result = quick.verdict === "inconclusive" && quick.runs < RUNS ? simulate(WORK.thorough) : quick;
+    if (result.verdict === "violated") return { advice: [], failure: result.failures[0]?.counterexample };
+    const advice = requireNoDoubt(listLabelledWarnings(result), strict);
+    if (result.asExpected) return { advice };
+    throw new SynodError("undecided", `${model.name}: ${describeInconclusive(result)}`);
+  } catch (thrown) {
+    if (thrown instanceof ModelError) return { advice: [], failure: thrown };
+    throw thrown;
+  }
 }

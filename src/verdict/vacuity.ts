@@ -121,7 +121,9 @@ export function hasExercisedProperty(ledgers: readonly Ledger[]): boolean {
   return properties.some((record) => isExamined(record) || isExercisedBy(ledgers, record));
 }
 
-/** Returns whether some facts, with those of a ledger, cancel all of its tentative warnings that it has not accepted. */
+/**
+ * Returns whether some facts, with those of a ledger, cancel all of its tentative warnings that it has not accepted.
+ */
 export function isSettledBy(facts: readonly SeenFacts[], { records, seen = [], acceptWarnings }: Ledger): boolean {
   const open = records
     .flatMap(getTentativeWarnings)

@@ -1,4 +1,5 @@
 // A search that has examined less than it seems to have does not pass.
+
 import {
   actorSystem,
   always,
@@ -21,6 +22,7 @@ import {
   update,
   violation,
 } from "synod";
+import { IN_DOUBT } from "../support/doubts.ts";
 import "synod/vitest";
 import { describe, expect, test } from "vitest";
 import { FILE_LAYOUT } from "../../src/report/parts/layout.ts";
@@ -62,19 +64,41 @@ describe("an ordinary mistake causes a warning", () => {
       always("p", (state) => (Number(untyped(state).count) > 2 ? violation("") : undefined)),
     ],
     ["reads pending, which is undefined", counter, endsOnlyWhen("p", (state) => !untyped(state).pending)],
-    [
-      "property p gets only one state",
-      counter,
-      always("p", (_, after?: Counter) => (after ? violation("") : undefined)),
-    ],
     ["returns a string, which counts as true", counter, endsOnlyWhen("p", ({ n }) => (n === 4 || "stuck") as boolean)],
-    ["action add can change nothing, which hides a deadlock from p", clamped, endsOnlyWhen("p", ({ n }) => n === 4)],
-    ["returns undefined, which erases the value", erasing, always("p", ({ n }) => (n > 2 ? violation("") : undefined))],
   ])("%s", (warning, system, property) => {
     test.each(ENGINES)("in a search (%s)", async (engine) => {
       expect((await check(modelOf(system, property), { engine })).warnings).toContainEqual(
         expect.stringContaining(warning),
       );
+    });
+  });
+
+  test.each(ENGINES)("or an error, if no correct model has it (%s)", async (engine) => {
+    const ofTwo = always<Counter>("p", (_, after?: Counter) => (after ? violation("") : undefined));
+    await expect(check(modelOf(counter, ofTwo), { engine })).rejects.toThrow("property p gets only one state");
+    const small = always<Counter>("p", ({ n }) => (n > 2 ? violation("") : undefined));
+    await expect(check(modelOf(erasing, small), { engine })).rejects.toThrow("which erases the value");
+  });
+
+  describe.each([
+    ["writes the old value", clamped],
+    ["writes a component that it does not read", counting(() => ({ n: 3 }), [])],
+    ["has an update without effect", counting(() => ({ n: update<number>(["add"], (n) => Math.min(n + 1, 3)) }), [])],
+  ])("but an action that %s hides no deadlock", (_, system) => {
+    const endsAt = (last: number) =>
+      modelOf(
+        system,
+        endsOnlyWhen<Counter>("p", ({ n }) => n === last),
+      );
+
+    test.each(ENGINES)("from a search (%s)", async (engine) => {
+      expect((await check(endsAt(4), { engine })).verdict).toBe("violated");
+      expect((await check(endsAt(3), { engine })).verdict).toBe("held");
+    });
+
+    test("from random runs", async () => {
+      expect((await simulate(endsAt(4), RUNS)).verdict).toBe("violated");
+      expect((await simulate(endsAt(3), RUNS)).verdict).toBe("no-failure");
     });
   });
 
@@ -148,7 +172,9 @@ describe("a bound on a timer", () => {
   });
 
   test.each(ENGINES)("may stop time if the model accepts that, and the pass says so (%s)", async (engine) => {
-    const result = await check({ ...retrying({ upTo: ["retries"] }), idle: ["lease: ends"] }, { engine });
+    const acceptWarnings = { "constant-field: lasts": "time stops before the lease ends" };
+    const model = { ...retrying({ upTo: ["retries"] }), idle: ["lease: ends"], acceptWarnings };
+    const result = await check(model, { engine });
     expect(result.verdict).toBe("held");
     expect(textOf(result)).toContain("covers runs only until time stops at the bound retries");
   });
@@ -167,7 +193,7 @@ describe("a bound on a timer", () => {
   });
 
   test("causes a warning in a simulation", async () => {
-    expect((await simulate(retrying({}), RUNS)).warnings).toEqual([expect.stringContaining("retries")]);
+    expect((await simulate(retrying({}), RUNS)).warnings).toContainEqual(expect.stringContaining("retries"));
   });
 });
 
@@ -199,7 +225,7 @@ describe("endsOnlyWhen", () => {
     [
       "a timer that only syncs",
       { durable: ["isReady"], unsynced: "prefix", timers: { flush: { after: 100, ...syncs } } },
-      { time: {} },
+      { time: {}, faults: { restart: 0 } },
     ],
   ])("behind %s", (_, idle, more) => {
     test.each(ENGINES)("finds a deadlock, and accepts a proper end (%s)", async (engine) => {
@@ -274,14 +300,16 @@ describe("a refinement", () => {
       refines("counts", specification, ({ n }: Counter) => ({ n, isLost: false }), about),
     );
 
-  test.each(ENGINES)("says that it covers safety only, and warns of a constant variable (%s)", async (engine) => {
+  test.each(ENGINES)("is in doubt if a variable is constant (%s)", async (engine) => {
     const result = await check(refining(), { engine });
-    expect(textOf(result)).toContain("✓ counts safety only");
+    expect(result).toMatchObject(IN_DOUBT);
     expect(result.warnings).toEqual([expect.stringContaining("the mapping of counts never changes isLost")]);
   });
 
-  test("does not warn of a variable that is declared constant", async () => {
-    expect((await check(refining({ constant: ["isLost"] }))).warnings).toEqual([]);
+  test("passes if the variable is declared constant, and says that it covers safety only", async () => {
+    const result = await check(refining({ constant: ["isLost"] }));
+    expect(result.warnings).toEqual([]);
+    expect(textOf(result)).toContain("✓ counts safety only");
   });
 });
 
@@ -293,11 +321,11 @@ describe("strict mode", () => {
     );
   const refused = expect.objectContaining({ code: "SYN007", message: expect.stringContaining("unknown field note") });
 
-  test("turns a pass with a warning into an error", async () => {
-    expect(await check(commented(3))).toMatchObject({ verdict: "held", warnings: [expect.any(String)] });
+  test("turns a warning into an error", async () => {
+    expect(await check(commented(3))).toMatchObject({ ...IN_DOUBT, warnings: [expect.any(String)] });
     await expect(check(commented(3), { strict: true })).rejects.toThrow(refused);
     await expect(simulate(commented(3), { ...RUNS, strict: true })).rejects.toThrow(refused);
-    await expect(expect(commented(3)).toHold([], { strict: true })).rejects.toThrow("SYN007");
+    await expect(expect(commented(3)).toHold([], { strict: true })).rejects.toThrow("unknown field note");
   });
 
   test("does not hide a violation", async () => {

@@ -1,4 +1,5 @@
 // A violation that is certainly discarded makes a check vacuous. One that may have been excused causes a warning.
+
 import fc from "fast-check";
 import {
   always,
@@ -14,6 +15,7 @@ import {
   violation,
 } from "synod";
 import { describe, expect, test } from "vitest";
+import { IN_DOUBT } from "../support/doubts.ts";
 import { modelOf } from "../support/model-of.ts";
 import { textOf } from "./result-text.ts";
 
@@ -71,8 +73,7 @@ describe.each<[string, Property<Counter>]>([
   });
 
   test("fails even a short test of schedules", () => {
-    const runs = schedules(modelOf(counter, property));
-    expect(() => fc.sample(runs, { seed: 1, numRuns: 5 })).toThrow("small is vacuous");
+    expect(() => fc.sample(schedules(modelOf(counter, property)), { seed: 1, numRuns: 5 })).toThrow("small is vacuous");
   });
 
   test("makes a simulation vacuous", async () => {
@@ -91,11 +92,12 @@ test("a check is vacuous if only an earlier stage discards a violation", async (
   expect((await check(model.configured(""))).inconclusive).toMatchObject({ kind: "vacuous", witnesses: ["small"] });
 });
 
-async function expectPassWith(invariant: (state: Counter) => unknown, ...texts: string[]): Promise<void> {
+async function expectWarnings(invariant: (state: Counter) => unknown, ...texts: string[]): Promise<void> {
   const model = modelOf(counter, small(invariant));
   const warnings = texts.map((text) => expect.stringContaining(text));
-  for (const engine of ENGINES) expect(await check(model, { engine })).toMatchObject({ verdict: "held", warnings });
-  expect(await simulate(model, RUNS)).toMatchObject({ verdict: "no-failure", warnings });
+  const expected = { ...(texts.length > 0 ? IN_DOUBT : { asExpected: true }), warnings };
+  for (const engine of ENGINES) expect(await check(model, { engine })).toMatchObject(expected);
+  expect(await simulate(model, RUNS)).toMatchObject(expected);
 }
 
 const ensure = (isFine: boolean, evidence: Finding) => (isFine ? undefined : evidence);
@@ -147,13 +149,13 @@ test.each<[string, (state: Counter) => unknown]>([
       return n > 3 ? found[0] : undefined;
     },
   ],
-])("a violation causes only a warning if it is %s", (_, invariant) =>
-  expectPassWith(invariant, "property small creates a violation that it does not return"),
+])("a violation causes a warning if it is %s", (_, invariant) =>
+  expectWarnings(invariant, "property small creates a violation that it does not return"),
 );
 
 test("a violation that is made once is harmless", () => {
   let known: Finding;
-  return expectPassWith(({ n }) => {
+  return expectWarnings(({ n }) => {
     known ??= violation("too large");
     return n > 3 ? known : undefined;
   });
@@ -161,11 +163,11 @@ test("a violation that is made once is harmless", () => {
 
 test("a constant that is returned to forEach causes a warning", () => {
   const TOO_LARGE = violation("too large");
-  return expectPassWith(({ n }) => [n].forEach((each) => (each > 1 ? TOO_LARGE : undefined)), "a value to forEach");
+  return expectWarnings(({ n }) => [n].forEach((each) => (each > 1 ? TOO_LARGE : undefined)), "a value to forEach");
 });
 
 test("the usual callbacks of forEach cause none", () =>
-  expectPassWith(({ n }) => {
+  expectWarnings(({ n }) => {
     const seen: Record<number, boolean> = {};
     const all = new Set<number>();
     [n].forEach((each) => seen[each] || all.add(each));

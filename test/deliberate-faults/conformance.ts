@@ -35,10 +35,10 @@ export const conformanceFaults: readonly CaughtByTest[] = [
     name: "nil slice",
   },
   {
-    what: "a send after stop gives no warning",
+    what: "a send after stop passes",
     file: "src/testing/conformance/in-process.ts",
-    right: 'phase === "stopped"',
-    wrong: "false",
+    right: 'phase !== "stopped"',
+    wrong: "true",
     test: "test/testing/conformance/hosts.test.ts",
     name: "a send after",
   },

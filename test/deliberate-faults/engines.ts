@@ -94,8 +94,8 @@ export const engineFaults: readonly CaughtByTest[] = [
   {
     what: "--strict failed on a warning only with the text reporter",
     file: "src/commands/shared/session/session.ts",
-    right: "options.strict && answer.result.asExpected",
-    wrong: "options.strict && options.isText && answer.result.asExpected",
+    right: "isWhole: false, strict: options.strict",
+    wrong: "isWhole: false, strict: options.strict && options.isText",
     test: "test/commands/same-exit-code.full.test.ts",
     name: "a small check with the flaw",
   },

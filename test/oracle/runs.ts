@@ -13,7 +13,7 @@ export interface Bounded<State, View> extends Machine<State, View> {
 interface Place<View> {
   readonly isInitial: boolean;
   readonly view: View;
-  /** Whether the state has no steps at all, not even stuttering steps. */
+  /** Whether the state has no steps but stuttering ones. */
   readonly isEnd: boolean;
   readonly happenings: readonly Arrow[];
 }
@@ -33,7 +33,7 @@ export function graphOf<State, View>(machine: Bounded<State, View>, maxStates: n
     if (worlds.size > maxStates) return undefined;
     const all = machine.happenings(world);
     const happenings = all.flatMap((each) => arrowOf(machine, text, each, worlds));
-    const isEnd = all.every(({ to }) => to === undefined);
+    const isEnd = all.every(({ to }) => to === undefined || machine.textOf(to) === text);
     const isInitial = machine.initial.some((each) => machine.textOf(each) === text);
     graph.set(text, { isInitial, view: machine.view(world, () => {}), isEnd, happenings });
   }

@@ -29,7 +29,7 @@ function agreesWithBruteForce<State, Call, Result>(
     fc.property(operations, fc.nat(5), fc.nat(5), fc.boolean(), (happened, liar, other, isHonest) => {
       const truth = recorded(object, happened);
       const history = isHonest ? truth : withLie(truth, liar, other);
-      const order = findOrder(history, object);
+      const order = findOrder(history, object, { minResults: 0 });
       const expected = isExplained(object, history);
       expect(order !== undefined).toBe(expected);
       const { verdict } = judgeHistory(history, object, { steps: liar });
@@ -126,7 +126,7 @@ test("both history formats give the same verdict", () => {
         }
       }
       const order = findOrder(history, register(""));
-      expect(order === undefined).toBe(findOrder(operations, register("")) === undefined);
+      expect(order === undefined).toBe(findOrder(operations, register(""), { minResults: 0 }) === undefined);
       if (order !== undefined) explained++;
     }),
     { numRuns: 500, seed: 1 },

@@ -118,8 +118,7 @@ describe("timestamped histories", () => {
   const at = (invokedAt: number, returnedAt: number, call: RegisterCall, result?: RegisterResult): Timed => ({
     call,
     invokedAt,
-    returnedAt,
-    ...(result !== undefined && { result }),
+    ...(result !== undefined && { result, returnedAt }),
   });
   const found = (...history: Timed[]) => findOrder(history, register(""));
 
@@ -243,8 +242,8 @@ describe("undefined as a result", () => {
     expect(findOrder([missed, { ...putA, invokedAt: 4, returnedAt: 5 }], cell)).toHaveLength(2);
   });
 
-  test("the outcome is unknown only if the result field or the return is missing", () => {
-    expect(findOrder([putA, { call: "get", invokedAt: 2, returnedAt: 3 }], cell)).toEqual([putA]);
+  test("the outcome is unknown if the return is missing, and there is no verdict if only the result field is", () => {
+    expect(() => findOrder([putA, { call: "get", invokedAt: 2, returnedAt: 3 }], cell)).toThrow("have a result");
     expect(findOrder([putA, { call: "get", result: undefined, invokedAt: 2 }], cell)).toEqual([putA]);
   });
 

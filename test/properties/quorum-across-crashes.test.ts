@@ -67,7 +67,9 @@ describe.each(["explicit", "diagrams"] as const)("with the %s engine", (engine) 
       observers,
     });
     const { verdict, warnings } = await check({ name: "append", parameters: {}, system, properties }, { engine });
-    return verdict === "held" && warnings.some((each) => each.includes("survived a crash")) ? "in doubt" : verdict;
+    return verdict === "inconclusive" && warnings.some((each) => each.includes("survived a crash"))
+      ? "in doubt"
+      : verdict;
   }
 
   test.each<[Follower, string, string]>([

@@ -580,7 +580,7 @@ test.each<[string, Step[], StateMachineOptions?]>([
   ],
 ])("what may go unchecked gets a warning: %s", async (warning, script, options) => {
   const { verdict, warnings } = await check(playing(script, options));
-  expect({ verdict, warnings }).toEqual({ verdict: "held", warnings: [expect.stringContaining(warning)] });
+  expect({ verdict, warnings }).toEqual({ verdict: "inconclusive", warnings: [expect.stringContaining(warning)] });
 });
 
 test("late decisions hold in a model whose runs never end", async () => {

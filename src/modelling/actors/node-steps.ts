@@ -400,7 +400,8 @@ export class NodeSteps {
     const { reaction, updates, timers } = response;
     const { local, reached, requests } = reaction;
     // Warn of messages and records that a bound discards. A change of state alone is usual, as in counting before the
-    // test. The bounds of sequential code are exempt, since that code finds out only afterwards that it has reached one.
+    // test. The bounds of sequential code are exempt, since that code finds out only afterwards that it has reached
+    // one.
     const bound = reached.find((each) => this.node.definition.sequential?.bounds?.[each] === undefined);
     if (bound !== undefined && updates.length > 0 && action !== null)
       this.shared.findings.warnings.add(

@@ -8,6 +8,7 @@
  */
 
 import { createWarning } from "../../base/warning.ts";
+import type { Message } from "../define/event.ts";
 import { findNearestName, formatDidYouMean } from "../define/names.ts";
 import type { Inbox } from "../define/network.ts";
 import type { SeenValuesLookup } from "../define/system.ts";
@@ -16,7 +17,6 @@ import { isBytes } from "../values/bytes.ts";
 import { collectFieldNames, sameValue, toShortText } from "../values/value.ts";
 import type { ActorNode, ObserverInstance } from "./actors.ts";
 
-type Message = Inbox[number]["message"];
 type ActorNodes = readonly ActorNode[];
 type ObserverInstances = readonly ObserverInstance[];
 type ReceivedEvent = ObserverInstance["received"][number];

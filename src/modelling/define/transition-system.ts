@@ -24,7 +24,6 @@ import {
   isKind,
   requireKind,
   requireValue,
-  sameValue,
   type Value,
 } from "../values/value.ts";
 import { requireArguments, warnAboutExtraArgument } from "./arguments.ts";
@@ -42,7 +41,7 @@ import { type Fields, validateFields } from "./fields.ts";
 import { type Fair, type Fairness, toFairness } from "./liveness.ts";
 import { findDuplicateName, findNearestName, suggestName } from "./names.ts";
 import { areSameEffects, toDisplayedEffects } from "./same-effects.ts";
-import type { Effect, Group, ModelBound, System } from "./system.ts";
+import type { Effect, Group, ModelBound, System, Update } from "./system.ts";
 
 /** A change to a component that the action does not read. It is a function of the old value, identified by a key. */
 export interface BlindUpdate<T> {
@@ -177,15 +176,13 @@ function compileSystem<State extends object>(
   for (const state of states)
     for (const [name, value] of Object.entries(state)) requireValue(value, createRootPath(name));
   const audit = new ComponentAudit(mode, states, deferred);
-  /** The actions that have been enabled although they changed nothing. The groups fill it as they run. */
-  const stuttering = new Set<string>();
   const { bounds, constrain } = compileConstraints(constraints, names, audit);
   return {
     components: names.map((name) => ({ name })),
     initial: states.map((state) => names.map((name) => (state as Record<string, Value>)[name])),
-    groups: buildGroups(actions, names, audit, stuttering).map(constrain),
+    groups: buildGroups(actions, names, audit).map(constrain),
     skippedAudits: audit.skipped,
-    stuttering: () => stuttering,
+    mayStutter: true,
     actions: [...new Set(actions.map(({ name }) => name))],
     bounds,
     ...collectFairness(actions),
@@ -236,12 +233,11 @@ function toActionEvent<State>({ name, args = {} }: Action<State>): Event {
 
 const formatActionTitle = ({ name }: { readonly name: string }) => `action ${name}`;
 
-/** Groups the actions by the components that they read. Adds to `stuttering` each action that changes nothing. */
+/** Groups the actions by the components that they read. */
 function buildGroups<State>(
   actions: readonly Action<State>[],
   components: readonly string[],
   audit: ComponentAudit,
-  stuttering: Set<string>,
 ): Group[] {
   const byReads = new Map<string, { readonly reads: readonly number[]; readonly members: Action<State>[] }>();
   for (const each of actions) {
@@ -258,10 +254,6 @@ function buildGroups<State>(
         // A plain loop, because the overhead of `flatMap` exceeds the cost of running a small action.
         const effects: Effect[] = [];
         for (const { computeEffects } of wanted) for (const effect of computeEffects(values)) effects.push(effect);
-        const isUnchanged = ([component, value]: Effect["writes"][number]) =>
-          sameValue(value, values[reads.indexOf(component)]);
-        for (const { action, writes, updates } of effects)
-          if (action !== null && updates.length === 0 && writes.every(isUnchanged)) stuttering.add(action);
         return effects;
       },
     };
@@ -350,7 +342,7 @@ function toEffect<State>(
 ) {
   const title = formatActionTitle(action);
   const writes: [number, Value][] = [];
-  const updates: [number, { key: Value; apply: (old: Value) => Value }][] = [];
+  const updates: [number, Update][] = [];
   for (const [name, value] of Object.entries(change)) {
     const component = components.indexOf(name);
     if (component < 0) throw createUnknownComponentError(title, name, components);
@@ -360,14 +352,14 @@ function toEffect<State>(
         throw new SynodError("badDefinition", `${title} reads ${name}, so it must write a value, not an update`);
       const what = `${title}, updating ${name},`;
       const apply = (old: Value) => applyBlindUpdate(what, name, value, old, audit);
-      updates.push([component, { key: ["update", ...value.blind], apply }]);
+      updates.push([component, { key: ["update", ...value.blind], apply, mayBeNoop: true }]);
       continue;
     }
     requireValue(value, createRootPath(name));
     // Byte arrays are stored as snapshots, whose content is remembered so that a later mutation is noticed.
     const stored = toSnapshotBytes(value);
     if (isRead) writes.push([component, stored]);
-    else updates.push([component, { key: ["becomes", stored], apply: () => stored }]);
+    else updates.push([component, { key: ["becomes", stored], apply: () => stored, mayBeNoop: true }]);
   }
   return { event, action: action.name, writes, updates };
 }
@@ -387,7 +379,7 @@ function applyBlindUpdate(
       const updated = callUserCode(what, () => blindUpdate.apply(watchBytes(old)), audit);
       if (updated === undefined && old !== undefined) {
         const sentence = `${what} returns undefined, which erases the value; return the new value, or null`;
-        audit.warnings.add(createWarning("erased-value", [what], sentence));
+        audit.warnings.add(createWarning("erased-value", [name], sentence));
       }
       return updated;
     },

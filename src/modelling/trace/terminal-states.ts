@@ -1,9 +1,9 @@
 /**
  * Decides whether a state is terminal, for deadlock checks. It works on plain values, without the engine.
  *
- * Having no enabled step is not the only way to be terminal. A timer that does nothing still restarts its clock, and a
- * needless sync still marks writes as synced. Steps that change only such bookkeeping are called idle. They can go on
- * forever, and must not hide a deadlock.
+ * Having no enabled step is not the only way to be terminal. An action may change nothing, a timer that does nothing
+ * still restarts its clock, and a needless sync still marks writes as synced. Steps that change at most such
+ * bookkeeping are called idle. They can go on forever, and must not hide a deadlock.
  */
 
 import { type Component, type Effect, listCutOffs, type System, type Update } from "../define/system.ts";
@@ -14,7 +14,8 @@ import { applyEffect, type StateVector } from "./interpret.ts";
 /** Returns whether a component holds only clocks or sync marks. */
 export const isBookkeeping = ({ internal }: Component): boolean => internal === "zone" || internal === "disk";
 
-export const hasIdleSteps = ({ components }: System<unknown>): boolean => components.some(isBookkeeping);
+export const hasIdleSteps = ({ components, mayStutter }: System<unknown>): boolean =>
+  mayStutter ?? components.some(isBookkeeping);
 
 /**
  * Returns whether an effect may change nothing but bookkeeping. `valueAt` returns the value of a component, or
@@ -47,8 +48,8 @@ export class TerminalStateDetector {
   }
 
   /**
-   * Returns whether a state has no step or, in a system with time or disks, can never take any but idle ones. If a
-   * bound of the model cuts off a step after some idle steps, only the state in which it does so is terminal.
+   * Returns whether a state can never take any but idle steps. If a bound of the model cuts off a step after some
+   * idle steps, only the state in which it does so is terminal.
    */
   isTerminal(start: StateVector): boolean {
     const { system, nonTerminal, terminal } = this;

@@ -7,11 +7,9 @@
  * as "this field exists". A *view* is the function with which a property selects what it reads from the state.
  */
 
-import { createWarning } from "../../base/warning.ts";
 import type { MemberSpan } from "../../modelling/define/evaluate.ts";
 import {
   getViewedProperty,
-  isEnding,
   isEvaluable,
   isLiveness,
   isRecovery,
@@ -81,7 +79,6 @@ export function inspectProperties<State>(sampled: readonly SampledProperty<State
     ...dedupeWarnings(readWarnings),
     ...new Set(properties.flatMap(({ noticed = [] }) => [...noticed])),
     ...properties.filter((property) => "goal" in property).flatMap(warnAboutIneffectiveGoal),
-    ...properties.filter(isEnding).flatMap(({ name }) => warnAboutHiddenDeadlocks(name, checked.system)),
   ];
   return { suspects, seen };
 }
@@ -179,21 +176,4 @@ function listSideConditions<State>(property: Property<State>) {
 function useGoalAsCheck(viewed: ViewedProperty): ViewedProperty {
   const { recovery } = viewed.property;
   return recovery ? { ...viewed, property: { check: (view) => recovery.goal(view, recovery.down(view)) } } : viewed;
-}
-
-/**
- * Warns about the actions that can hide a deadlock from a terminal-state property. As in TLA+, an action that changes
- * nothing is still a step, so no state in which it is enabled is terminal.
- */
-function warnAboutHiddenDeadlocks(property: string, { stuttering }: System<unknown>): string[] {
-  const advice = "return undefined if it has nothing to do";
-  return [...(stuttering?.() ?? [])]
-    .sort()
-    .map((action) =>
-      createWarning(
-        "hidden-deadlock",
-        [action, property],
-        `action ${action} can change nothing, which hides a deadlock from ${property}; ${advice}`,
-      ),
-    );
 }

@@ -84,8 +84,9 @@ export function examineSearch<State>(
 const SETTLED_BY_RUNS = ["constant-field", "constant-mapping", "constant-observer", "empty-field", "no-members"];
 
 /**
- * Returns tentative warnings about what a sample of random runs has left unexercised. It treats the sample as a complete
- * search, and leaves it to the facts of the other states to cancel them. `system` is the one that has made the runs.
+ * Returns tentative warnings about what a sample of random runs has left unexercised. It treats the sample as a
+ * complete search, and leaves it to the facts of the other states to cancel them. `system` is the one that has made the
+ * runs.
  */
 export function examineSample<State>(sample: Omit<FinishedSearch<State>, "hasSeenAll">, system: System<State>) {
   const { space, evaluator } = sample;

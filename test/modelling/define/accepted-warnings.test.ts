@@ -76,13 +76,14 @@ test("derived models and matchers keep what is accepted", async () => {
     await expect(model).toHold([], STRICT);
     await expect(model).toHaveStates(2, STRICT);
   }
-  await expect(expect(notices({ accepts: false })).toHold([], STRICT)).rejects.toThrow("SYN007");
+  await expect(expect(notices({ accepts: false })).toHold()).rejects.toThrow("[unhandled-message:");
 });
 
 test("schedules accepts a model's own warnings", () => {
   const model = { ...notices(), warnings: ["odd [sic]", "small [custom: size]"] };
-  expect(() => schedules({ ...model, acceptWarnings: { "custom: size": "fine" } }, STRICT)).toThrow("odd [sic]");
-  expect(() => schedules({ ...model, acceptWarnings: { custom: "fine" } }, STRICT)).not.toThrow();
+  const accepting = (label: string) => ({ ...model, acceptWarnings: { ...model.acceptWarnings, [label]: "fine" } });
+  expect(() => schedules(accepting("custom: size"))).toThrow("odd [sic]");
+  expect(() => schedules(accepting("custom"))).not.toThrow();
 });
 
 test.each([

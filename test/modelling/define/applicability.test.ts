@@ -26,6 +26,11 @@ const countIn = ({ nodes }: State) => nodes.counter[0]?.count ?? 0;
 const below = (limit: number, options = {}) =>
   always<State>("below", (state) => (countIn(state) < limit ? undefined : violation("too high")), options);
 
+/** Applies everywhere, since a check that is left without any property does not pass. */
+const natural = always<State>("natural", (state) => (countIn(state) < 0 ? violation("negative") : undefined), {
+  independentOf: "adding",
+});
+
 const RUNS = { name: "drawn", about: "runs", runs: 20, draw: { most: [4, 5] } };
 
 const ONE = { name: "one", about: "" };
@@ -47,7 +52,7 @@ function countingIn(configurations: object[]) {
       });
       return {
         system: actorSystem({ nodes: { counter: [counter] }, network: bag({ noop: "consume" }) }),
-        properties: [sometimes<State>("counts", (state) => countIn(state) > 0)],
+        properties: [sometimes<State>("counts", (state) => countIn(state) > 0), natural],
         cannotProgress: most === 1 ? "it stops at 1" : undefined,
         idealises: most === 2 ? "adding" : undefined,
       };
@@ -205,8 +210,8 @@ test("each of the properties that share a name needs a configuration", async () 
 
 test("a search that leaves every property to the runs gets a warning", async () => {
   const model = counting(RUNS).withProperties(below(1, { simulateOnly: true }))();
-  const { warnings } = await check({ ...model, properties: model.properties.slice(1) });
-  expect(warnings).toEqual([expect.stringContaining("no properties")]);
+  const { warnings } = await check({ ...model, properties: model.properties.filter(({ name }) => name === "below") });
+  expect(warnings).toContainEqual(expect.stringContaining("no properties"));
 });
 
 test("a property that reads a missing observer is told of `where`", async () => {

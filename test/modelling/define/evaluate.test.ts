@@ -22,6 +22,7 @@ import {
   violation,
 } from "synod";
 import { describe, expect, test } from "vitest";
+import { IN_DOUBT } from "../../support/doubts.ts";
 import { evaluateAtEnd, replay } from "../../support/steps.ts";
 
 interface Counter {
@@ -99,7 +100,8 @@ test.each(["check", "simulate"] as const)(
     });
     const small = always<Counter>("small", ({ n }) => (n < 1 ? undefined : violation(`n is ${n}`)));
     const asks = always<Counter>("asks", (state) => (small.check(state) && state.n > 99 ? violation("no") : undefined));
-    for (const property of [inAdvance, asks]) expect(await verdictOn(property)).toBe("held");
+    expect(await verdictOn(inAdvance)).toBe("inconclusive");
+    expect(await verdictOn(asks)).toBe("held");
   },
 );
 
@@ -111,7 +113,7 @@ test("an invariant that collects violations gets a warning if it returns none of
     });
   expect(await check(modelOf(counter, collects(2)))).toMatchObject({ verdict: "violated", warnings: [] });
   expect(await check(modelOf(counter, collects(3)))).toMatchObject({
-    verdict: "held",
+    ...IN_DOUBT,
     warnings: [expect.stringContaining("creates a violation that it does not return")],
   });
 });
@@ -264,7 +266,8 @@ describe("a property cannot mutate shared state", () => {
         ),
       ],
     );
-    const model = { ...modelOf(system, pings, ...lists), idle: ["server: ping"] };
+    const acceptWarnings = { "constant-observer": "only the other tests need it" };
+    const model = { ...modelOf(system, pings, ...lists), idle: ["server: ping"], acceptWarnings };
     expect((await check(model)).verdict).toBe("held");
   });
 });

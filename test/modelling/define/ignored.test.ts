@@ -67,9 +67,13 @@ describe.each([
     ["sync", ["log"]],
     ["resetTimer", ["tick", 100]],
     ["choose", [[1], [2]]],
-  ])("of %s causes a warning", async (name, args) => {
-    const { warnings } = await examine(modelThatCalls(name, args));
-    expect(warnings).toContainEqual(expect.stringContaining(`calls ${name} with an argument too many`));
+  ])("of %s does not pass", async (name, args) => {
+    // A search that stops at a limit is no pass anyway, and so keeps it as a warning.
+    const problems = await examine(modelThatCalls(name, args)).then(
+      ({ warnings, asExpected }) => (asExpected ? [] : warnings),
+      ({ message }) => [message],
+    );
+    expect(problems).toContainEqual(expect.stringContaining(`calls ${name} with an argument too many`));
   });
 });
 
@@ -82,7 +86,7 @@ test("a second extension, or a second array of properties, is an error", () => {
   expect(() => extendNode(idle, {}, {})).toThrow(refused("extendNode(extendNode("));
 });
 
-test("a second argument of a node, a system or a model causes a warning, unless it is an index", async () => {
+test("a second argument of a node, a system or a model is an error, unless it is an index", async () => {
   const build = () => ({ system: transitionSystem(constant), properties: [fine] });
   const models = (extra: unknown) => [
     modelOf(actorSystem(actors, extra), fine),
@@ -91,7 +95,7 @@ test("a second argument of a node, a system or a model causes a warning, unless 
     defineModel({ name: "model", about: "", build }, extra)(),
   ];
   for (const model of models({ faults: { loss: 1 } }))
-    expect(await warningsOf(model)).toEqual([expect.stringContaining("has an argument too many")]);
+    await expect(check(model)).rejects.toThrow("has an argument too many");
   for (const model of models(0)) expect(await warningsOf(model)).toEqual([]);
 });
 

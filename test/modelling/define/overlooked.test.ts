@@ -12,6 +12,7 @@ import {
   violation,
 } from "synod";
 import { describe, expect, test } from "vitest";
+import { IN_DOUBT } from "../../support/doubts.ts";
 
 interface Local {
   n: number;
@@ -53,7 +54,7 @@ describe("an unhandled message", () => {
     expect(await warningsOn([node, node])).toEqual(["node receives vote, but has no handler for it"]);
     const misnamed = { ...node, on: { vot: () => undefined } } as Node;
     expect(await resultOf(systemOf([misnamed, misnamed]), { idle: ["node: vot"] })).toMatchObject({
-      verdict: "held",
+      ...IN_DOUBT,
       warnings: ["node receives vote, but has no handler for it (did you mean vot?)"],
     });
   });
@@ -137,7 +138,7 @@ test("warns if a property reads a field that no node ever has", async () => {
   expect(warnings).toEqual([]);
   const misspelt = await check({ name: "node", parameters: {}, system, properties: [below("m")] });
   expect(misspelt).toMatchObject({
-    verdict: "held",
+    ...IN_DOUBT,
     warnings: expect.arrayContaining(["a property reads m, which no node ever has (did you mean n?)"]),
   });
   const other = await check({ name: "node", parameters: {}, system, properties: [below("optional")] });

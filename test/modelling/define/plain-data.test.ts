@@ -172,9 +172,9 @@ test("an undefined field in a transition system is an error even if the value eq
 test.each<[string, Handler]>([
   ["log[-1]", (self) => (self.log[self.log.length - 1] = 1)],
   ["match.a", (self) => (self.match.a = 1)],
-])("warns about an assignment to %s, which a draft would lose", async (name, handler) => {
-  const { warnings } = await runInTurn(() => ({ log: [], match: new Map() }), handler);
-  expect(warnings).toEqual([expect.stringContaining(`leaves the property ${name}`)]);
+])("rejects an assignment to %s, which a draft would lose", async (name, handler) => {
+  const checked = runInTurn(() => ({ log: [], match: new Map() }), handler);
+  await expect(checked).rejects.toMatchObject(errorWith("SYN012", `leaves the property ${name}`));
 });
 
 describe("an aliased object", () => {
@@ -283,8 +283,8 @@ test.each<[string, () => object]>([
   ],
   ["the property log.first", () => ({ log: Object.assign([], { first: 1 }) })],
   ["the property Symbol(id)", () => ({ [Symbol("id")]: 1 })],
-])("warns about %s, which a state cannot store", async (text, initial) => {
-  expect((await runInTurn(initial, nothing)).warnings).toEqual([expect.stringContaining(text)]);
+])("rejects %s, which a state cannot store", async (text, initial) => {
+  await expect(runInTurn(initial, nothing)).rejects.toMatchObject(errorWith("SYN012", text));
 });
 
 describe("iteration order", () => {

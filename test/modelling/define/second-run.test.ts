@@ -3,6 +3,7 @@
 
 import { actorSystem, always, bag, check, defineNode, transitionSystem, update, violation } from "synod";
 import { expect, test, vi } from "vitest";
+import { IN_DOUBT } from "../../support/doubts.ts";
 
 interface Written {
   readonly what: unknown;
@@ -90,7 +91,7 @@ test("actions and their updates must not depend on the date", async () => {
   });
 });
 
-test("functions may log and measure time, and each line is printed once", async () => {
+test("functions that log the time cause only a warning, and each line is printed once", async () => {
   const printed = vi.spyOn(console, "log").mockImplementation(() => {});
   let longest = 0;
   const logs = (what: string) => () => {
@@ -99,7 +100,7 @@ test("functions may log and measure time, and each line is printed once", async 
     longest = Math.max(longest, performance.now() - startedAt);
   };
   const writing = { handler: logs("handler"), observer: logs("observer"), property: logs("property") };
-  expect(await written(writing)).toMatchObject({ verdict: "held" });
+  expect(await written(writing)).toMatchObject(IN_DOUBT);
   const lines = printed.mock.calls.map(([line]) => String(line));
   printed.mockRestore();
   expect(lines.map((line) => line.split(" ")[1])).toEqual(["property", "handler", "observer"]);

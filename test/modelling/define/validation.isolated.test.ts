@@ -1,6 +1,6 @@
 // Definitions and options are not type-checked at runtime. A mistake in them must not produce a verdict that covers
 // less than the user requested.
-import * as fc from "fast-check";
+
 import {
   actorSystem,
   always,
@@ -22,6 +22,7 @@ import {
   violation,
 } from "synod";
 import { schedules } from "synod/fast-check";
+import { IN_DOUBT } from "../../support/doubts.ts";
 import "synod/vitest";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { mergeShardResults } from "../../../src/random/simulate/results/conclusion.ts";
@@ -171,17 +172,17 @@ describe("possibly harmless mistakes", () => {
     ]);
   });
 
-  test("warns about a misspelled limit, since ignoring it only widens the search", async () => {
+  test("warns about a misspelled limit", async () => {
     expect(await check(checkable(), untyped({ maxState: 1 }))).toMatchObject({
-      verdict: "held",
+      ...IN_DOUBT,
       warnings: [expect.stringContaining("unknown field maxState, which is ignored (did you mean maxStates?)")],
     });
   });
 
-  test("warns about a budget that applies to no node and about a system without nodes", async () => {
+  test("warns about a budget that applies to no node, and rejects a system without nodes", async () => {
     const unused = servers({ faults: { restart: { times: 1, only: [] } } });
     expect(await warningsOn(unused)).toEqual(["the restart budget has no effect: `only` is empty"]);
-    expect(await warningsOn(servers({ nodes: {} }))).toEqual(["the actor system has no nodes"]);
+    await expect(warningsOn(servers({ nodes: {} }))).rejects.toThrow("the actor system has no nodes");
   });
 
   test("does not warn about a part that is conditionally omitted", async () => {
@@ -192,11 +193,8 @@ describe("possibly harmless mistakes", () => {
     const emitted = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
     model({ configurations: [] });
     model({ configurations: [] });
-    await expect(checkable([fine], counter({ invariants: [] }))).toHold();
     expect(emitted.mock.calls.map(([text]) => text)).toEqual([
       "model counter has no configurations, so `synod check` skips it [no-configurations: counter]",
-      "counter: transition system has the unknown field invariants, which is ignored " +
-        "[unknown-field: transition system: invariants]",
     ]);
   });
 });
@@ -210,14 +208,14 @@ describe("properties over arrays that are always empty", () => {
 
   test("make a check vacuous if there are no other properties", async () => {
     expect((await check(checkable([empty]))).inconclusive).toMatchObject({ kind: "vacuous", witnesses: ["empty"] });
-    expect((await check(checkable([empty, fine]))).verdict).toBe("held");
+    expect(await check(checkable([empty, fine]))).toMatchObject(IN_DOUBT);
   });
 
   test("make a simulation vacuous if there are no other properties", async () => {
     const alone = await simulate(checkable([empty]), { seed: 1, runs: 5 });
     expect(alone.inconclusive).toMatchObject({ kind: "vacuous", witnesses: ["empty"] });
     const mixed = await simulate(checkable([empty, fine]), { seed: 1, runs: 5 });
-    expect(mixed.verdict).toBe("no-failure");
+    expect(mixed).toMatchObject(IN_DOUBT);
     expect(mixed.properties.map(({ isEmpty }) => isEmpty)).toEqual([true, undefined]);
   });
 
@@ -233,10 +231,8 @@ describe("properties over arrays that are always empty", () => {
     expect(mergeShardResults([first, { ...second, properties }]).verdict).toBe("no-failure");
   });
 
-  test("cause a warning in schedules", () => {
-    const emitted = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
-    fc.sample(schedules(checkable([empty, fine])), { seed: 1, numRuns: 100 });
-    expect(emitted.mock.calls).toEqual([[expect.stringContaining("empty is vacuous"), "SynodWarning"]]);
+  test("fail schedules", () => {
+    expect(() => schedules(checkable([empty, fine]))).toThrow("property empty never has a member to check");
   });
 
   test("fail both toHold and not.toViolate", async () => {

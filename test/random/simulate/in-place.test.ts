@@ -1,7 +1,9 @@
 // Habits that the search tolerates must mean the same in random runs, whose simulator gives reducers mutable copies.
+
 import { actorSystem, always, bag, type Checkable, check, defineNode, simulate, violation } from "synod";
 import { expect, test } from "vitest";
 import { RandomRunner, ROUND_LENGTH } from "../../../src/random/simulate/runner.ts";
+import { IN_DOUBT } from "../../support/doubts.ts";
 
 /** A model of equal nodes, whose only property is that none of them is bad. */
 function modelOf(definition: object, { nodes = 1, ...options }: Record<string, unknown> = {}): Checkable {
@@ -57,9 +59,10 @@ test("a handler that runs within a step cannot change a constant that the step h
       },
     },
   });
-  expect((await simulate(model, { seed: 1, runs: 20 })).verdict).toBe("no-failure");
+  const doubted = { ...IN_DOUBT, warnings: expect.arrayContaining([expect.stringContaining("a constant object")]) };
+  expect(await simulate(model, { seed: 1, runs: 20 })).toMatchObject(doubted);
   expect(none).toEqual([]);
-  expect((await check(model)).verdict).toBe("held");
+  expect(await check(model)).toMatchObject(doubted);
 });
 
 /** Returns the states that the second round visits, on a runner that may have played some of the first. */

@@ -13,6 +13,7 @@ import {
   violation,
 } from "synod";
 import { describe, expect, test } from "vitest";
+import { IN_DOUBT } from "../../support/doubts.ts";
 import { explored, fast } from "./fast.ts";
 
 type Counters = Readonly<Record<`c${0 | 1 | 2}`, number>>;
@@ -134,7 +135,7 @@ describe("an array whose length changes", () => {
       stepEach<Log, number>("nobody-stays", none, (_, entry) => small(entry)),
     ];
     const result = await check({ name: "log", parameters: {}, system: log(0), properties });
-    expect(result.verdict).toBe("held");
+    expect(result).toMatchObject(IN_DOUBT);
     const empty = result.properties.filter(({ isEmpty }) => isEmpty).map(({ name }) => name);
     expect(empty).toEqual(["nobody", "nobody-stays"]);
   });

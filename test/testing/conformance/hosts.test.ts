@@ -108,7 +108,7 @@ describe("a pass", () => {
     expect(process.emitWarning).not.toHaveBeenCalled();
   });
 
-  test("warns of a send after `stop`", async () => {
+  test("is withheld for a send after `stop`", async () => {
     let stopped: Platform<Message> | undefined;
     class Late extends Candidate {
       stop() {
@@ -116,8 +116,7 @@ describe("a pass", () => {
         stopped = this.platform;
       }
     }
-    expect(await summaryOf(Late)).toContain("candidate 0 sends after `stop`");
-    expect(process.emitWarning).toHaveBeenCalledOnce();
+    await expect(summaryOf(Late)).rejects.toThrow("candidate 0 sends after `stop`");
   });
 
   test("only mentions a send during `stop`", async () => {

@@ -39,7 +39,9 @@ export interface ClockSource extends SourceSlot {
   readonly later?: (time: any, milliseconds: number) => unknown;
   /** Reads a finer clock that moves along with this one. */
   readonly sample?: () => unknown;
-  /** Set if the function formats a time, and reads the clock only if it is given none. A getter returns the function. */
+  /**
+   * Set if the function formats a time, and reads the clock only if it is given none. A getter returns the function.
+   */
   readonly isFormatter?: boolean;
 }
 

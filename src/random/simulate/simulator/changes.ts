@@ -10,7 +10,7 @@ import type { StateVector } from "../../../modelling/trace/interpret.ts";
 import type { LiveSystem } from "./live-system.ts";
 
 /** A component, or the messages in flight of one type. */
-type StatePart = number | string;
+type ChangedPart = number | string;
 
 export class ChangeTracker<State> {
   /** Readers of the states before and after the latest step. */
@@ -21,11 +21,11 @@ export class ChangeTracker<State> {
   readonly after: State;
   private readonly live: LiveSystem<State>;
   private values: StateVector;
-  private changed: StatePart[] = [];
-  private changedEarlier: StatePart[] = [];
-  private readonly readsByProperty = new Map<EvaluableProperty<State>, Set<StatePart>>();
+  private changed: ChangedPart[] = [];
+  private changedEarlier: ChangedPart[] = [];
+  private readonly readsByProperty = new Map<EvaluableProperty<State>, Set<ChangedPart>>();
   /** The reads of the property that is being evaluated. */
-  private reads = new Set<StatePart>();
+  private reads = new Set<ChangedPart>();
 
   constructor(live: LiveSystem<State>) {
     this.live = live;
@@ -55,7 +55,7 @@ export class ChangeTracker<State> {
   /** Returns whether a property's result may have changed. If so, evaluate it next, on `before` and `after`. */
   beginIfAffected(property: EvaluableProperty<State>): boolean {
     const reads = this.readsByProperty.get(property);
-    const isRead = (part: StatePart) => reads!.has(part);
+    const isRead = (part: ChangedPart) => reads!.has(part);
     // The earlier step has changed the state that a step property now sees as `before`.
     const isAffected =
       reads === undefined ||
