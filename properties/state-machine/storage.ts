@@ -7,7 +7,7 @@
  *
  * If a node does not record its log again after a crash, Synod looks for each entry's id in the node's state. The entry
  * counts as kept if the id occurs as often as before the crash, and as lost if the id is gone and nothing else has
- * survived. If a quorum depends on any other case, you get the warning `unrecorded-log`, which fails `--strict`.
+ * survived. If a quorum depends on any other case, you get the warning `unrecorded-log`, and no verdict.
  */
 import { type Crash, sameValue } from "synod";
 import { type AnyFact, type Breach, formatContent, parseFact, toIds } from "./facts.ts";

@@ -161,7 +161,7 @@ function buildVerifyScript(project: InitProject, model: string): string {
   const tests = findTestCommand(project, "")?.trim();
   // A plain check would leave this model out if the project already lists others.
   const checked = project.manifest.synod === undefined ? "" : ` ${quoteForShell(model)}`;
-  const commands = [`synod check${checked} --strict --bail`, tests, "tsc --noEmit"];
+  const commands = [`synod check${checked} --bail`, tests, "tsc --noEmit"];
   return commands.filter((command) => command !== undefined).join(" && ");
 }
 

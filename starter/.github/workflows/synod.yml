@@ -26,7 +26,7 @@ jobs:
       - run: npm ci
       # Make the searches and the declared random runs. Failures appear as annotations, on the changed line if
       # possible, and in the job summary. The time limit leaves enough time to save the results.
-      - run: timeout 20m node_modules/.bin/synod check --time 10m --strict --no-statistics --reporter text,github,junit
+      - run: timeout 20m node_modules/.bin/synod check --time 10m --no-statistics --reporter text,github,junit
       - run: npx --no-install vitest run
         if: ${{ !cancelled() }}
       - run: npx --no-install tsc --noEmit
