@@ -143,3 +143,5 @@ export { formatLaneName } from "../src/modelling/trace/lanes.ts";
 export { toPrivateBytes, toSnapshotBytes } from "../src/modelling/values/purity/private-bytes.ts";
 /** @internal */
 export { resolveThreadFile } from "../src/threads/thread.ts";
+/** @internal */
+export { listDoubts } from "../src/verdict/doubts.ts";

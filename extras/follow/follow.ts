@@ -1,6 +1,7 @@
 /** Trace validation: checks that another system's log is a run of the model and satisfies its safety properties. */
 
-import { pluralise, requireKind, sum } from "../internal.ts";
+import type { Checkable } from "synod";
+import { listDoubts, pluralise, requireKind, sum } from "../internal.ts";
 import { type Conclusion, conclude, type Violating } from "./conclusion.ts";
 import { errorAt, type LogDefinition, modelFor, validateDefinition } from "./definition.ts";
 import { type FollowOptions, Limits } from "./limits.ts";
@@ -41,7 +42,7 @@ export function followLogs<State, Line>(
   limits: Limits,
   name = "the log",
 ): Followed {
-  const warnings = validateDefinition(definition);
+  const ofDefinition = validateDefinition(definition);
   const { model, change } = modelOf(definition, logs, name);
   const steps = new Steps(model, definition);
   const lines = new Lines(definition, model.system, logs);
@@ -52,15 +53,22 @@ export function followLogs<State, Line>(
   const { point, violating, warning, ...conclusion } = isReordered ? despiteReordering(found) : found;
   const skipped = skippedByLog(subject, point);
   const unexplained = unexplainedAt(subject, point);
+  const advice = warning === undefined ? [] : [warning];
   if (change !== undefined)
-    warnings.push(`model ${change} lines in its array, which has no effect: the log is validated in its written order`);
-  if (warning !== undefined) warnings.push(warning);
-  const unchecked = unexplained === undefined ? [...unusedLogs(lines, skipped), ...lines.unspecified()] : [];
-  warnings.push(...unchecked);
-  if (conclusion.verdict === "explained") warnings.push(...properties.warnings());
+    advice.unshift(
+      `model ${change} lines in its array, which has no effect: the log is validated in its written order`,
+    );
+  const suspects = [...ofDefinition, ...listModelWarnings(model)];
+  if (unexplained === undefined) suspects.push(...unusedLogs(lines, skipped), ...lines.unspecified());
+  if (conclusion.verdict === "explained") {
+    advice.push(...properties.warnAboutEmptyLists());
+    suspects.push(...properties.warnAboutWithheldViolations());
+  }
   lines.repeatSamples(point.trail.values, () => limits.exceeded() !== undefined);
   const impurity = lines.impurity();
-  if (impurity !== undefined && impurity !== conclusion.reason) warnings.push(impurity);
+  if (impurity !== undefined && impurity !== conclusion.reason) suspects.push(impurity);
+  const [doubt] = conclusion.verdict === "explained" ? listDoubts(suspects, model.acceptWarnings) : [];
+  const warnings = [...advice, ...suspects];
   const evaluate = (trail: Trail) => {
     try {
       properties.violationAt(steps.system, trail);
@@ -71,7 +79,7 @@ export function followLogs<State, Line>(
   return {
     model,
     ...conclusion,
-    ...(conclusion.verdict === "explained" && unchecked.length > 0 && { verdict: "gave up", reason: unchecked[0] }),
+    ...(doubt && { verdict: "gave up", reason: doubt.message }),
     explained: point.passed - sum(point.skipped) - (point.blank?.count ?? 0),
     about: lines.total - sum(skipped),
     skipped: sum(skipped),
@@ -132,4 +140,10 @@ function skippedByLog<State, Line>({ lines, limits }: Subject<State, Line>, poin
     }
     return skipped;
   });
+}
+
+/** Returns the model's warnings that need no search, apart from those that it accepts. */
+function listModelWarnings({ system, warnings = [], acceptWarnings }: Checkable): string[] {
+  const all = [...warnings, ...(system.oversights ?? []), ...(system.deferred?.warnings ?? [])];
+  return all.filter((each) => listDoubts([each], acceptWarnings).length > 0);
 }

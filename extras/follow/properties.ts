@@ -5,6 +5,7 @@ import {
   type Checkable,
   createFaultFreeTally,
   createStepViews,
+  createWarning,
   type Evidence,
   evaluateSpan,
   getEvidenceCount,
@@ -53,15 +54,23 @@ export class Properties<State> {
     return undefined;
   }
 
-  /** Returns a warning for each property that is probably vacuous. */
-  warnings(): string[] {
-    return this.tallies.flatMap(({ property: { name }, evaluations, withheld, isEmpty, isViolated }) => {
-      if (evaluations === 0 || isViolated) return [];
-      if (isEmpty) return [`property ${name} is vacuous: its list was always empty`];
-      // As in `check`, a property that creates evidence in every state may just be building it in advance.
-      const lacksReturn = withheld > 0 && withheld < evaluations;
-      return lacksReturn ? [`property ${name} calls violation(…), but never returns the result`] : [];
-    });
+  /** That is only advice, since a correct system need not exercise every property in one log. */
+  warnAboutEmptyLists(): string[] {
+    return this.tallies
+      .filter(({ evaluations, isEmpty, isViolated }) => evaluations > 0 && isEmpty && !isViolated)
+      .map(({ property }) => `property ${property.name} is vacuous: its list was always empty`);
+  }
+
+  warnAboutWithheldViolations(): string[] {
+    return this.tallies
+      .filter(({ withheld, isViolated }) => withheld > 0 && !isViolated)
+      .map(({ property: { name } }) =>
+        createWarning(
+          "unreturned-violation",
+          [name],
+          `property ${name} calls violation(…), but never returns the result`,
+        ),
+      );
   }
 }
 

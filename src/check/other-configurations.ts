@@ -6,6 +6,7 @@
  */
 
 import { isInBundledModel } from "../base/site.ts";
+import { tryOrUndefined } from "../base/try-or-undefined.ts";
 import { createWarning } from "../base/warning.ts";
 import { SynodError } from "../errors.ts";
 import { addResultWarnings } from "../modelling/define/accepted-warnings.ts";
@@ -15,7 +16,7 @@ import { isRoutine } from "../modelling/define/exercises.ts";
 import type { Checkable } from "../modelling/define/model.ts";
 import type { SeenFacts } from "../modelling/define/tentative-warnings.ts";
 import type { SimulationResult } from "../random/simulate/results/result.ts";
-import { simulateInTurns } from "../random/simulate/simulate.ts";
+import { simulateInTurns, simulateSync } from "../random/simulate/simulate.ts";
 import type { CheckResult } from "../search/analysis/result.ts";
 import { createLedger, isLeftToMerge } from "../verdict/ledger.ts";
 import { hasExercisedProperty, isSettledBy } from "../verdict/vacuity.ts";
@@ -44,6 +45,9 @@ interface Surroundings {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** Yields each model to examine and the effort for it, and receives the result, if there is one. */
+type Consultation<Result> = Generator<readonly [Checkable, (typeof EFFORTS)[number]], Result, EngineResult | undefined>;
+
 /**
  * Completes a passing result with the facts that the unselected configurations show, and with a warning for each action
  * that it leaves to them in vain.
@@ -53,6 +57,38 @@ export async function consultOtherConfigurations<Result extends EngineResult>(
   result: Result,
   { selected = [], signal }: Surroundings,
 ): Promise<Result> {
+  const stop = signal && { signal };
+  const looks = consult(model, result, selected);
+  let next = looks.next();
+  while (!next.done) {
+    const [other, { runs, maxStates }] = next.value;
+    const found =
+      maxStates === undefined
+        ? simulateInTurns(other, { ...stop, runs, seed: SEED }, { work: NEAR_WORK.quick })
+        : checkWithin(other, { ...stop, maxStates, statistics: false });
+    next = await found.then(looks.next.bind(looks), looks.throw.bind(looks));
+  }
+  return next.value;
+}
+
+/** Does the same with random runs alone, since a search cannot be synchronous. */
+export function consultOtherConfigurationsSync(model: Checkable, result: SimulationResult): SimulationResult {
+  const looks = consult(model, result, []);
+  let next = looks.next();
+  while (!next.done) {
+    const [other, { runs }] = next.value;
+    next = looks.next(
+      runs === undefined ? undefined : tryOrUndefined(() => simulateSync(other, { runs, seed: SEED }, NEAR_WORK.quick)),
+    );
+  }
+  return next.value;
+}
+
+function* consult<Result extends EngineResult>(
+  model: Checkable,
+  result: Result,
+  selected: readonly (string | undefined)[],
+): Consultation<Result> {
   const { family, partOfJob, exempted = [] } = model;
   const ledger = createLedger(result);
   const mayPass = ledger.outcome === "passed" || isLeftToMerge(result);
@@ -64,7 +100,7 @@ export async function consultOtherConfigurations<Result extends EngineResult>(
   const names = ledger.records.filter(({ status }) => status !== "skipped").map(({ name }) => name);
   // A check that has exercised none of its properties has shown nothing, whatever the other configurations do.
   const others = hasExercisedProperty([ledger]) ? unselected : [];
-  await lookAt(others, signal, {
+  yield* lookAt(others, {
     isWanted: ({ name }) => name !== partOfJob?.configuration && !isSettledBy(seenElsewhere, ledger),
     build({ name, set, draw }) {
       // The user's settings describe the protocol in question, but each configuration keeps its own bounds.
@@ -82,7 +118,7 @@ export async function consultOtherConfigurations<Result extends EngineResult>(
   // A user cannot edit a bundled model, and Synod's own CI checks the configurations that exercise its actions.
   const isOpen = (action: string) =>
     exempted.includes(action) && !known.has(action) && !isInBundledModel(model.definedAt);
-  await lookAt(owners, signal, {
+  yield* lookAt(owners, {
     isWanted: (each) => listExercises(each).some(isOpen),
     build: ({ name }) => keepProperties(family.model.configured(name), []),
     record(found) {
@@ -114,18 +150,13 @@ interface Look {
   record(result: EngineResult): void;
 }
 
-async function lookAt(configurations: readonly Configuration[], signal: AbortSignal | undefined, look: Look) {
-  const stop = signal && { signal };
-  for (const { simulateOnly, runs, maxStates } of EFFORTS)
+function* lookAt(configurations: readonly Configuration[], look: Look): Consultation<void> {
+  for (const effort of EFFORTS)
     for (const each of configurations) {
-      if (Boolean(each.simulateOnly) !== simulateOnly || !look.isWanted(each)) continue;
+      if (Boolean(each.simulateOnly) !== effort.simulateOnly || !look.isWanted(each)) continue;
       try {
-        const model = look.build(each);
-        const found =
-          maxStates === undefined
-            ? simulateInTurns(model, { ...stop, runs, seed: SEED }, { work: NEAR_WORK.quick })
-            : checkWithin(model, { ...stop, maxStates, statistics: false });
-        look.record(await found);
+        const found = yield [look.build(each), effort];
+        if (found !== undefined) look.record(found);
       } catch (thrown) {
         // A configuration that cannot be checked shows nothing. Its error is reported when it is selected.
         if (!(thrown instanceof SynodError)) throw thrown;

@@ -3,6 +3,7 @@
  * its verdict on the model from a short simulation before the first value.
  */
 
+import { consultOtherConfigurationsSync } from "../check/other-configurations.ts";
 import { SynodError } from "../errors.ts";
 import { listLabelledWarnings } from "../modelling/define/accepted-warnings.ts";
 import { type Checkable, NO_PROPERTIES } from "../modelling/define/model.ts";
@@ -37,7 +38,10 @@ export function makePreliminaryRuns(model: Checkable, { strict, depth }: Prelimi
   const properties = model.properties.filter(({ kind }) => kind !== "sometimes");
   const acceptWarnings = { ...model.acceptWarnings, "no-properties": NO_PROPERTIES };
   const subject = { ...unplanted, properties, acceptWarnings };
-  const simulate = (work: number) => concludeResult(simulateSync(subject, { seed: 1, runs: RUNS, depth }, work));
+  const simulate = (work: number) =>
+    concludeResult(
+      consultOtherConfigurationsSync(subject, simulateSync(subject, { seed: 1, runs: RUNS, depth }, work)),
+    );
   try {
     const quick = simulate(WORK.quick);
     const result = quick.verdict === "inconclusive" && quick.runs < RUNS ? simulate(WORK.thorough) : quick;

@@ -34,6 +34,11 @@ function createError(kind: "strict" | "undecided", reason: string, namedWarnings
   return new SynodError(kind, first, { hint: [reason, advice, more].flat().join(" ") });
 }
 
+/** Returns the warnings that keep a check from passing. */
+export function listDoubts(warnings: readonly string[], acceptances?: WarningAcceptances): NamedWarning[] {
+  return (triageWarnings(warnings, acceptances).namedWarnings ?? []).filter((each) => !isAdvice(each));
+}
+
 /** Applies the rule where there is no result: throws SYN025 for a doubt. Returns the advice that remains. */
 export function requireNoDoubt(
   warnings: readonly string[],
@@ -41,7 +46,7 @@ export function requireNoDoubt(
   acceptances?: WarningAcceptances,
 ): string[] {
   const { namedWarnings = [] } = triageWarnings(warnings, acceptances);
-  const doubts = namedWarnings.filter((each) => !isAdvice(each));
+  const doubts = listDoubts(warnings, acceptances);
   const error =
     findError(namedWarnings, strict) ??
     createError("undecided", "There is no verdict, since this could hide a violation.", doubts);

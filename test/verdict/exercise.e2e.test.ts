@@ -31,18 +31,18 @@ export default defineModel(definitionOf("${name}", ${shape}, ${variations}));`,
 }
 
 const SUBJECT = /tested|rung/;
-const QUICK = ["--strict", "--workers", "1"];
+const QUICK = ["--workers", "1"];
 
 const IN_VITEST = {
-  testModel: (model) => `testModel(${model}, { strict: true })`,
-  toHold: (model) => `test("toHold", () => expect(${model}.configured("")).toHold([], { strict: true }))`,
+  testModel: (model) => `testModel(${model})`,
+  toHold: (model) => `test("toHold", () => expect(${model}.configured("")).toHold())`,
 } satisfies Partial<Record<ExerciseCase["route"], (model: string) => string>>;
 
 /** The last command gives the verdict. */
 const COMMAND_LINES: Record<Exclude<ExerciseCase["route"], keyof typeof IN_VITEST>, (name: string) => string[][]> = {
   check: () => [["check", ...QUICK]],
   diagrams: () => [["check", ...QUICK, "--engine", "diagrams"]],
-  "two workers": () => [["check", "--strict", "--workers", "2"]],
+  "two workers": () => [["check", "--workers", "2"]],
   "--with": () => [["check", ...QUICK, "--with", "added.ts"]],
   "--property": () => [["check", ...QUICK, "--property", "tested"]],
   "--full": () => [["check", ...QUICK, "--full"]],

@@ -1,4 +1,4 @@
-/** Takes generated models through every route to a verdict, always in strict mode. */
+/** Takes generated models through every route to a verdict, with the default settings. */
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -20,6 +20,9 @@ async function outcomeOf(folder: string, args: readonly string[]): Promise<strin
   const { code, stdout, text } = await run(folder, [...args, "--reporter", "json"]);
   const { models, simulations = [], error } = JSON.parse(stdout);
   if (code === 2) return error.message.includes(TESTED) ? "refused" : text;
+  const doubts = [...models, ...simulations].flatMap(({ namedWarnings = [] }) => namedWarnings);
+  if (code === 3 && doubts.some(({ name }) => name === "deferred-work")) return "in doubt";
+  if (code === 3 && doubts.some(({ message }) => message.includes(`nothing has checked ${TESTED}`))) return "refused";
   if (code !== 0) return BY_EXIT_CODE[code] ?? text;
   const target = [...models, ...simulations].find(({ name }) => name.endsWith("/target")) ?? {};
   const names = (list: { name: string }[] = []) => list.some(({ name }) => name === TESTED);
@@ -27,7 +30,7 @@ async function outcomeOf(folder: string, args: readonly string[]): Promise<strin
   return names(target.properties) || names(target.witnesses) ? "passes" : text;
 }
 
-const QUICK = ["--strict", "--workers", "1"];
+const QUICK = ["--workers", "1"];
 const withoutShrinking = ({ method }: Case) => (method === "search" ? [] : ["--shrink-time", "0"]);
 
 function check(each: Placed, ...args: readonly string[]): Promise<string> {
@@ -37,9 +40,9 @@ function check(each: Placed, ...args: readonly string[]): Promise<string> {
 const needsSavedFailure = (each: Case) => ELSEWHERE.includes(each.route) && expectedOf(each) === "violated";
 
 const IN_VITEST = {
-  testModel: (model) => `testModel(${model}, { strict: true })`,
-  "the root of a monorepo": (model, each) => `testModel(${model}, { strict: true, full: ${!needsSavedFailure(each)} })`,
-  toHold: (model) => `test("toHold", () => expect(${model}.configured("target")).toHold([], { strict: true }))`,
+  testModel: (model) => `testModel(${model})`,
+  "the root of a monorepo": (model, each) => `testModel(${model}, { full: ${!needsSavedFailure(each)} })`,
+  toHold: (model) => `test("toHold", () => expect(${model}.configured("target")).toHold())`,
 } satisfies Partial<Record<Route, (model: string, each: Case) => string>>;
 
 const isInVitest = (route: Route): route is keyof typeof IN_VITEST => route in IN_VITEST;
@@ -53,7 +56,7 @@ const COMMAND_LINES: Record<Exclude<Route, keyof typeof IN_VITEST>, (each: Place
     return check(each, ...selection, "--set", "variant=true");
   },
   "--with": (each) => check(each, `${each.name}/target`, "--with", "added.ts"),
-  "two workers": (each) => outcomeOf(each.folder, ["check", "--strict", "--workers", "2", ...withoutShrinking(each)]),
+  "two workers": (each) => outcomeOf(each.folder, ["check", "--workers", "2", ...withoutShrinking(each)]),
   simulate: ({ folder }) =>
     outcomeOf(folder, ["simulate", ...QUICK, "--seed", "1", "--runs", "4", "--shrink-time", "0"]),
   async shards(each) {
@@ -110,7 +113,8 @@ function outcomeAmong(results: readonly TestResult[]): string {
   const message = results.flatMap(({ failureMessages }) => failureMessages).join("\n");
   if (results.some(({ status }) => status === "passed") && results.every(({ status }) => status !== "failed"))
     return "passes";
-  if (/SYN00[67].*tested/.test(message)) return "refused";
+  if (/SYN006.*tested|nothing has checked tested/.test(message)) return "refused";
+  if (message.includes("[deferred-work:")) return "in doubt";
   if (/✗ tested/.test(message)) return "violated";
   return /\? tested +never happened/.test(message) ? "vacuous" : message;
 }

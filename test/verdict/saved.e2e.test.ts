@@ -1,4 +1,4 @@
-// Whatever has happened since a failure was saved, every route gives the same strict verdict on it.
+// Whatever has happened since a failure was saved, every route gives the same verdict on it.
 import { cpSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -40,23 +40,23 @@ afterAll(() => project.remove());
 project.install();
 
 const synod = (folder: string, line: string) => run(join(project.folder, folder), line.split(" "));
-const STRICT = "--strict --workers 1";
+const QUICK = "--workers 1";
 
 const COMMANDS: Readonly<Record<string, (each: Case) => ReturnType<typeof run>>> = {
-  check: ({ folder }) => synod(folder, `check ${STRICT}`),
-  "the model's name": ({ folder, version }) => synod(folder, `check ${version.name} ${STRICT}`),
-  "the model's file": ({ folder, file }) => synod(folder, `check ${file} ${STRICT}`),
-  simulate: ({ folder }) => synod(folder, `simulate --seed 1 --runs 8 ${STRICT}`),
+  check: ({ folder }) => synod(folder, `check ${QUICK}`),
+  "the model's name": ({ folder, version }) => synod(folder, `check ${version.name} ${QUICK}`),
+  "the model's file": ({ folder, file }) => synod(folder, `check ${file} ${QUICK}`),
+  simulate: ({ folder }) => synod(folder, `simulate --seed 1 --runs 8 ${QUICK}`),
   async shards({ folder }) {
-    for (const part of [1, 2]) await synod(folder, `check ${STRICT} --shard ${part}/2`);
+    for (const part of [1, 2]) await synod(folder, `check ${QUICK} --shard ${part}/2`);
     return await synod(folder, "merge reports/shard-1-of-2.json reports/shard-2-of-2.json");
   },
 };
 
 const IN_VITEST: Readonly<Record<string, (model: string) => string>> = {
-  testModel: (model) => `testModel(${model}, { strict: true })`,
+  testModel: (model) => `testModel(${model})`,
   // The model is the one that has saved the trace. Its single run hardly moves, and so cannot find the bug itself.
-  toHold: (model) => `test("toHold", () => expect(withOneStep(${model})).toHold([], { strict: true }), 60_000)`,
+  toHold: (model) => `test("toHold", () => expect(withOneStep(${model})).toHold(), 60_000)`,
 };
 
 const KINDS = ["invariant", "liveness"] as const;

@@ -2,6 +2,7 @@
 import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { actorSystem, always, bag, check, defineModel, defineNode, integer, simulate, violation } from "synod";
+import { schedules } from "synod/fast-check";
 import "synod/vitest";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { IN_REPOSITORY, temporaryFolder } from "../support/folder.ts";
@@ -75,6 +76,12 @@ describe("a property that a named configuration does not exercise", () => {
     expect(await checkSmall({ properties: [bounded, ringsOnce], ringsAt: 5 })).toContain("constant-field");
   });
 
+  test("gets the same verdict from schedules", () => {
+    const properties = [bounded, ringsOnce];
+    expect(() => schedules(defineCounter({ properties }).configured("small"))).not.toThrow();
+    expect(() => schedules(defineCounter({ properties, ringsAt: 5 }).configured("small"))).toThrow("constant-field");
+  });
+
   test("cannot be the only one", async () => {
     expect(await checkSmall({ properties: [ringsOnce] })).toEqual(["constant-field"]);
   });
@@ -110,6 +117,8 @@ test("a selected model of which nothing is checked gets a warning", async () => 
   );
   expect((await run(folder, ["check"])).text).toMatch(/\[unchecked-model:\s+big\]/);
   expect((await run(folder, ["simulate", "--runs", "2", "--seed", "1"])).text).toMatch(/\[unchecked-model:\s+big\]/);
+  await run(folder, ["check", "--shard", "1/1"]);
+  expect((await run(folder, ["merge", "reports/shard-1-of-1.json"])).code).toBe(3);
   expect((await run(folder, ["check", "--full"])).text).not.toContain("unchecked-model");
   expect((await run(folder, ["check", "steps"])).text).not.toContain("unchecked-model");
 });

@@ -51,6 +51,7 @@ const DIMENSIONS = {
 
 function isPossible({ kind, option, defect, method }: Case): boolean {
   if (kind === "possible" && option.startsWith("simulateOnly")) return false;
+  if (defect === "in a real timer") return option === "none" && kind !== "possible";
   // A run that leaves out the optional step reaches the witness.
   if (defect === "in an optional step of a long run") return kind !== "sometimes";
   // One draw that reaches a witness is enough.
@@ -67,6 +68,8 @@ export type Expected =
   /** The defect is found: a violation, or a witness that is not reached. */
   | "violated"
   | "vacuous"
+  /** The defect cannot be found, and there is no verdict. */
+  | "in doubt"
   /** It passes, and `target` has checked the property. */
   | "passes"
   /** It passes, and the report says that `target` has skipped the property. */
@@ -98,6 +101,7 @@ function isChecked({ kind, option, method, route }: Case, configuration: Configu
 
 export function expectedOf(each: Case): Expected {
   const { kind, option, defect, method, route } = each;
+  if (defect === "in a real timer") return "in doubt";
   if (isChecked(each, "target")) {
     if (defect.startsWith("none")) return "passes";
     return kind === "sometimes" ? "vacuous" : "violated";

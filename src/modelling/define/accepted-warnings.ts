@@ -88,7 +88,7 @@ export const hasDeferredWorkWarning = ({ namedWarnings = [] }: ResultWarnings): 
   namedWarnings.some(isDeferredWork);
 
 /** Returns whether a warning is about a call that any step may make, and so any run may be the first to find. */
-export const isAboutCall = (named: NamedWarning): boolean => isDeferredWork(named) || named.name === "clock-or-random";
+const isAboutCall = (named: NamedWarning): boolean => isDeferredWork(named) || named.name === "clock-or-random";
 
 /**
  * Moves the warnings about deferred work, clocks and random numbers to the front, since they may be the cause of the

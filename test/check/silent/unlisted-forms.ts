@@ -9,6 +9,8 @@ export interface Form {
   readonly listed?: string;
   /** Statements at the end of invariants.ts. */
   readonly list?: string;
+  /** Statements at the end of rules.ts, which exports the property `rule`. */
+  readonly rules?: string;
   /** The text of model.test.ts. */
   readonly test?: string;
 }
@@ -31,6 +33,11 @@ export const UNLISTED: Readonly<Record<string, Form>> = {
   "a view": { before: `export const all = over((state) => state, [${P}]);` },
   "an object": { before: `const group = { p: ${P} };\nexport { group };` },
   "a default export": { list: `export default ${P};` },
+  "a file that supplies a listed property": {
+    before: 'import { rule } from "./rules.ts";',
+    listed: "rule",
+    rules: `export const p = ${P};`,
+  },
   alwaysEach: { before: 'export const p = alwaysEach("p", (state) => [state], isSmall);' },
 };
 
@@ -73,7 +80,7 @@ const isSmall = ({ n }: State) => assert(n < 9);`;
 
 /** Creates a project, and returns its folder. */
 export function writeProject(root: string, form: Form, type = "module"): string {
-  const { before = "", after = "", listed = "", list = "", test } = form;
+  const { before = "", after = "", listed = "", list = "", rules = "", test } = form;
   const folder = mkdtempSync(join(root, "project-"));
   const model = `${COMMON}
 import { invariants } from "./invariants.ts";
@@ -100,6 +107,7 @@ ${after}`;
   symlinkSync(join(import.meta.dirname, "../../.."), join(folder, "node_modules/synod"));
   writeFileSync(join(folder, "model.ts"), model);
   writeFileSync(join(folder, "invariants.ts"), invariants);
+  writeFileSync(join(folder, "rules.ts"), `${COMMON}\nexport const rule = always("rule", isSmall);\n${rules}`);
   if (test !== undefined) writeFileSync(join(folder, "model.test.ts"), test);
   return folder;
 }

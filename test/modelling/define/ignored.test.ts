@@ -95,7 +95,7 @@ test("a second argument of a node, a system or a model is an error, unless it is
     defineModel({ name: "model", about: "", build }, extra)(),
   ];
   for (const model of models({ faults: { loss: 1 } }))
-    await expect(check(model)).rejects.toThrow("has an argument too many");
+    await expect(warningsOf(model)).rejects.toThrow("has an argument too many");
   for (const model of models(0)) expect(await warningsOf(model)).toEqual([]);
 });
 

@@ -8,11 +8,12 @@
  * still settle.
  */
 
+import { groupBy } from "../../../base/group-by.ts";
 import type { LimitKind } from "../../../base/long-work.ts";
 import { sum } from "../../../base/numbers.ts";
 import { attachDefinedAt } from "../../../base/site.ts";
-import { formatWarningLabel, type NamedWarning, parseWarning } from "../../../base/warning.ts";
-import { addResultWarnings, isAboutCall, type ResultWarnings } from "../../../modelling/define/accepted-warnings.ts";
+import { formatWarningLabel, getWarningKey, type NamedWarning, parseWarning } from "../../../base/warning.ts";
+import { addResultWarnings, type ResultWarnings } from "../../../modelling/define/accepted-warnings.ts";
 import type { DrawsResult } from "../../../modelling/define/draws.ts";
 import { NEVER_WAITED } from "../../../modelling/define/fault-free-tally.ts";
 import { pickParameterFields } from "../../../modelling/define/instances.ts";
@@ -328,30 +329,19 @@ function refutesLongWait(part: SimulationResult, warning: NamedWarning): boolean
   );
 }
 
-/**
- * Merges the warnings of shards. As without shards, they come from the first round. Later rounds add only the warnings
- * of their drawn parameters, those about simulated runs that did not replay, and those about single calls.
- */
+/** Merges the warnings of shards. Each stands unless the runs of some shard refute it. */
 function mergeShardWarnings(parts: readonly SimulationResult[], refuted: readonly string[]): ResultWarnings {
-  const first: ResultWarnings = parts.find(({ shard }) => shard.part === 1) ?? { warnings: [] };
   const mergeLists = <Named extends NamedWarning>(
     getList: (warned: ResultWarnings) => readonly Named[] | undefined,
   ) => {
-    const list = [...(getList(first) ?? [])];
-    for (const each of parts.flatMap((part) => getList(part) ?? [])) {
-      const countsInAnyShard = parts[0]?.draws !== undefined || each.name === "unconfirmed-run" || isAboutCall(each);
-      if (!countsInAnyShard) continue;
-      const isListed = list.some((known) => formatWarningLabel(known) === formatWarningLabel(each));
-      if (!isListed) list.push(each);
-    }
-    const remaining = list.filter(
-      (each) => !isRefuted(each, refuted) && !parts.some((part) => refutesLongWait(part, each)),
-    );
+    const all = parts.toSorted((a, b) => a.shard.part - b.shard.part).flatMap((part) => getList(part) ?? []);
+    const remaining = groupBy(all, getWarningKey)
+      .flatMap((group) => group.slice(0, 1))
+      .filter((each) => !isRefuted(each, refuted) && !parts.some((part) => refutesLongWait(part, each)));
     return remaining.length > 0 ? remaining : undefined;
   };
   const namedWarnings = mergeLists((warned) => warned.namedWarnings);
-  // The texts follow the named warnings. If the first shard has no named ones, its plain texts are used as they are.
-  const warnings = namedWarnings?.map(({ message }) => message) ?? (first.namedWarnings ? [] : first.warnings);
+  const warnings = (namedWarnings ?? []).map(({ message }) => message);
   return { warnings, namedWarnings, acceptedWarnings: mergeLists((warned) => warned.acceptedWarnings) };
 }
 
