@@ -36,7 +36,7 @@ jobs:
           restore-keys: synod-traces-
       # Stop before the deadline: a job that GitHub kills saves no results.
       - run: >-
-          timeout 50m node_modules/.bin/synod check --time 20m --strict --no-statistics --save
+          timeout 50m node_modules/.bin/synod check --time 20m --no-statistics --save
           --shard ${{ matrix.shard }}/${{ strategy.job-total }} --costs costs.json
       # Upload the results even if the check failed or timed out.
       # Keep reports/traces/: only the shard that finds a failure writes its HTML page.

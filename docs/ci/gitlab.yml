@@ -23,7 +23,7 @@ check:
   script:
     # Stop before the deadline: a job that GitLab kills saves no results.
     - >-
-      timeout 50m node_modules/.bin/synod check --time 20m --strict --no-statistics --save
+      timeout 50m node_modules/.bin/synod check --time 20m --no-statistics --save
       --shard $CI_NODE_INDEX/$CI_NODE_TOTAL --costs costs.json
   cache:
     - key:

@@ -37,7 +37,7 @@ spec:
             # A pod that starts late meets the Job's deadline before its own timeout. Only the container's first process
             # then gets SIGTERM, so Synod needs `exec` to save its results.
             - >-
-              exec timeout 50m node_modules/.bin/synod check --time 20m --strict --no-statistics
+              exec timeout 50m node_modules/.bin/synod check --time 20m --no-statistics
               --shard "$((JOB_COMPLETION_INDEX + 1))/4" --costs costs.json --workers 2 --out "/results/$JOB"
           env:
             - name: JOB
