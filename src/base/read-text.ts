@@ -1,5 +1,5 @@
 /** Reads text files, including Windows-style files that have a byte order mark or are encoded in UTF-16. */
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { SynodError, summariseError } from "../errors.ts";
 
 /** Returns the contents of a text file. Throws SYN024 if it cannot be read or decoded. */
@@ -11,6 +11,9 @@ export function readTextFile(path: string): string {
     throw createReadError(path, failure);
   }
 }
+
+/** Like `readTextFile`, but a missing file counts as empty. */
+export const readTextIfExists = (path: string): string => (existsSync(path) ? readTextFile(path) : "");
 
 /** Parses a JSON file, or text already read from it. Throws SYN024 on failure. */
 export function readJsonFile(path: string, text = readTextFile(path)): unknown {

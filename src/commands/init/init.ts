@@ -8,11 +8,12 @@
 
 import { existsSync, lstatSync, mkdirSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { readTextFile } from "../../base/read-text.ts";
+import { readTextIfExists } from "../../base/read-text.ts";
 import { quoteForShell } from "../../base/shell.ts";
+import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import { SynodError, summariseError } from "../../errors.ts";
 import { writeAtomically } from "../../modelling/trace/trace-file.ts";
-import { toPrintable, wrapText } from "../../report/parts/layout.ts";
+import { compact, toPrintable, wrapText } from "../../report/parts/layout.ts";
 import { EXIT } from "../shared/cli/exit.ts";
 import type { CommandOptions } from "../shared/cli/options.ts";
 import type { Terminal } from "../shared/cli/terminal.ts";
@@ -66,8 +67,8 @@ export async function initCommand(terminal: Terminal, options: CommandOptions): 
     ...chooseToolVersions(project),
     ...(hasMatchers(runner) && starter.testTools),
   };
-  const scripts = { test: DEFAULT_TEST_SCRIPTS[runner.name], verify: buildVerifyScript(project, models) };
-  const manifest = completeManifest(text, project.manifest, { isModule, ...scripts, models, tools });
+  const verify = buildVerifyScript(project, models);
+  const manifest = completeManifest(project, { test: DEFAULT_TEST_SCRIPTS[runner.name], verify, models, tools });
   // Without the slash, the rule would also hide existing code in a directory such as src/reports.
   const gitignore = planGitignoreChange(join(folder, GITIGNORE), project.hasCode ? "/reports/" : "reports/");
   writeAll(folder, files, gitignore, () => {
@@ -78,13 +79,13 @@ export async function initCommand(terminal: Terminal, options: CommandOptions): 
   const otherPaths = files
     .map(({ path }) => path)
     .filter((path) => path !== placement.test && dirname(path) !== placement.directory);
-  const created = [`${placement.directory}/`, ...otherPaths, ...(project.isNew ? ["package.json"] : [])];
-  const changes = [
+  const created = compact(`${placement.directory}/`, ...otherPaths, project.isNew && "package.json");
+  const changes = compact(
     `Created ${created.join(", ")}`,
-    ...(project.isNew || manifest.added.length === 0 ? [] : [`package.json gains ${manifest.added.join(", ")}`]),
+    !project.isNew && manifest.added.length > 0 && `package.json gains ${manifest.added.join(", ")}`,
     ...manifest.kept.map((entry) => `package.json keeps ${entry}`),
-    ...(gitignore === undefined ? [] : [`${GITIGNORE} ${gitignore.about}`]),
-  ];
+    gitignore && `${GITIGNORE} ${gitignore.about}`,
+  );
   const highlights = [
     ...Object.entries(starter.highlights).map(([names, about]) => [`${placement.directory}/${names}`, about]),
     [placement.test, `${starter.test.about} as a ${runner.name} test`],
@@ -92,7 +93,7 @@ export async function initCommand(terminal: Terminal, options: CommandOptions): 
   const install = [`${manager.name} install`, "install the missing dependencies"];
   const canUseVerifyScript = findScript(project.manifest, "verify") === undefined && runner.isInScript;
   const commands = [
-    ...(manifest.addedDependencies.length > 0 ? [install] : []),
+    ...(manifest.needsInstall ? [install] : []),
     [`${manager.exec} synod check${manifest.hasOtherModels ? ` ${models}` : ""}`, starter.checkDescription],
     canUseVerifyScript
       ? [`${manager.name} run verify`, "what CI runs: the check, the tests and tsc"]
@@ -105,7 +106,7 @@ export async function initCommand(terminal: Terminal, options: CommandOptions): 
     [starter.describeNextStep(placement.model), NEW_MODELS_HINT].flatMap(wrap),
     files.some(({ path }) => path === WORKFLOW)
       ? []
-      : [`${WORKFLOW} is unchanged, so add these commands to it: ${scripts.verify}`],
+      : [`${WORKFLOW} is unchanged, so add these commands to it: ${verify}`],
     formatTarballAdvice(synodSpecifier, project),
     listRemarks(project, placement),
   ].filter((lines) => lines.length > 0);
@@ -121,10 +122,9 @@ function alignRows(rows: readonly (readonly string[])[]): string[] {
 }
 
 function buildStarterFiles(starter: Starter, placement: StarterPlacement, project: InitProject): NewFile[] {
-  const { manager, runner, isModule } = project;
-  const test = hasMatchers(runner)
+  const test = hasMatchers(project.runner)
     ? renderMatcherTest(starter, placement)
-    : renderCommandTest(starter, placement, runner, getStrictExec(manager), isModule);
+    : renderCommandTest(starter, placement, project);
   return [
     ...starter.files.map((name) => ({
       path: `${placement.directory}/${basename(name)}`,
@@ -143,8 +143,7 @@ function buildMissingConfigFiles(project: InitProject): NewFile[] {
   const text = renderWorkflow(folder, repositoryRoot, manager, findTestCommand(project, getStrictExec(manager)));
   const workflow = { path: WORKFLOW, text };
   // An earlier version of Synod may have written it, and the user may have edited it.
-  const hasWorkflow =
-    existsSync(join(folder, WORKFLOW)) && /\bsynod check\b/.test(readTextFile(join(folder, WORKFLOW)));
+  const hasWorkflow = /\bsynod check\b/.test(readTextIfExists(join(folder, WORKFLOW)));
   return [...(existsSync(join(folder, TSCONFIG)) ? [] : [tsconfig]), ...(hasWorkflow ? [] : [workflow])];
 }
 
@@ -161,8 +160,7 @@ function buildVerifyScript(project: InitProject, model: string): string {
   const tests = findTestCommand(project, "")?.trim();
   // A plain check would leave this model out if the project already lists others.
   const checked = project.manifest.synod === undefined ? "" : ` ${quoteForShell(model)}`;
-  const commands = [`synod check${checked} --strict --bail`, tests, "tsc --noEmit"];
-  return commands.filter((command) => command !== undefined).join(" && ");
+  return compact(`synod check${checked} --strict --bail`, tests, "tsc --noEmit").join(" && ");
 }
 
 /** Returns the version ranges of TypeScript and the test runner. The packages of a workspace should agree on them. */
@@ -178,15 +176,8 @@ function chooseToolVersions({ workspace, manager, runner }: InitProject): Record
 
 /** Throws SYN032 if any of the paths already exists, even as a dangling symlink. */
 function requireNoneExists(folder: string, files: readonly NewFile[]): void {
-  const exists = (path: string) => {
-    try {
-      return lstatSync(join(folder, path), { throwIfNoEntry: false }) !== undefined;
-    } catch {
-      // The write will fail later and report the error.
-      return false;
-    }
-  };
-  const names = files.map(({ path }) => path).filter(exists);
+  // If a path cannot be examined, the write will fail later and report the error.
+  const names = files.map(({ path }) => path).filter((path) => tryOrUndefined(() => lstatSync(join(folder, path))));
   if (names.length === 0) return;
   throw new SynodError("alreadyThere", `init will not overwrite ${names.join(", ")}`, {
     hint: "Nothing was written. Move these files, or run synod init in another folder.",

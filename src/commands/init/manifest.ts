@@ -23,7 +23,7 @@ export function createManifestText(folder: string): string {
 }
 
 /** Throws SYN024 if the text is not a valid package.json. */
-export function parseManifest(path: string, text: string): PackageJson {
+export function parseManifest(path: string, text?: string): PackageJson {
   const createInvalidError = (name: string) =>
     new SynodError("cannotRead", `cannot read ${path}: ${name} is not an object`);
   const manifest = readJsonFile(path, text);
@@ -50,8 +50,15 @@ export function findDependencyRange(manifest: PackageJson, name: string): string
   );
 }
 
-interface ManifestAdditions {
+export interface ProjectManifest {
+  /** The text of the package.json. */
+  readonly text: string;
+  readonly manifest: PackageJson;
+  /** Whether the project uses ES modules, or will once `synod init` has finished. */
   readonly isModule: boolean;
+}
+
+interface ManifestAdditions {
   readonly test: string;
   /** Runs every step of the workflow. */
   readonly verify: string;
@@ -65,14 +72,16 @@ interface ManifestUpdate {
   readonly added: readonly string[];
   /** The entries that kept a different value. */
   readonly kept: readonly string[];
-  readonly addedDependencies: readonly string[];
+  readonly needsInstall: boolean;
   /** Whether the project lists other models, so that a plain `synod check` leaves out the new one. */
   readonly hasOtherModels: boolean;
 }
 
 /** Adds the missing scripts, models and tools to a package.json. */
-export function completeManifest(text: string, manifest: PackageJson, additions: ManifestAdditions): ManifestUpdate {
-  const { isModule, test, verify, models, tools } = additions;
+export function completeManifest(
+  { text, manifest, isModule }: ProjectManifest,
+  { test, verify, models, tools }: ManifestAdditions,
+): ManifestUpdate {
   const next: Record<string, unknown> = { ...manifest };
   const added: string[] = [];
   const kept: string[] = [];
@@ -100,7 +109,7 @@ export function completeManifest(text: string, manifest: PackageJson, additions:
     text: added.length === 0 ? text : formatLikeOriginal(text, next),
     added,
     kept,
-    addedDependencies: missing.map(([name]) => name),
+    needsInstall: missing.length > 0,
     hasOtherModels: getSection(next, "synod").models !== models,
   };
 }

@@ -2,18 +2,16 @@
  * Adapts `synod init` to pnpm. Since version 11, pnpm fails an install until the project has allowed or denied the
  * install script of each dependency. Synod's dependency esbuild has such a script, and works without it.
  */
-import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import { findFilesAbove } from "../../base/files-above.ts";
 import type { PackageManager } from "../../base/package-manager.ts";
-import { readTextFile } from "../../base/read-text.ts";
+import { readTextFile, readTextIfExists } from "../../base/read-text.ts";
 
 const SETTINGS_FILE = "pnpm-workspace.yaml";
 
 /** Returns the major version of pnpm that the project declares, or else the one that last installed, or else 10. */
 export function findPnpmVersion({ version, root }: PackageManager): number {
-  const record = join(root, "node_modules/.modules.yaml");
-  const installed = existsSync(record) ? /packageManager\W+pnpm@(\d+)/.exec(readTextFile(record))?.[1] : undefined;
+  const installed = /packageManager\W+pnpm@(\d+)/.exec(readTextIfExists(join(root, "node_modules/.modules.yaml")))?.[1];
   return Number.parseInt(version ?? installed ?? "10", 10);
 }
 

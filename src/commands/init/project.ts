@@ -5,25 +5,22 @@ import { findFilesAbove } from "../../base/files-above.ts";
 import { detectPackageManager, type PackageManager } from "../../base/package-manager.ts";
 import { readTextFile } from "../../base/read-text.ts";
 import type { Terminal } from "../shared/cli/terminal.ts";
-import { createManifestText, findScript, type PackageJson, parseManifest } from "./manifest.ts";
+import { createManifestText, findScript, type PackageJson, type ProjectManifest, parseManifest } from "./manifest.ts";
 import { readTestPatterns, type TestPatterns } from "./test-patterns.ts";
 import { detectTestRunner, type TestRunner } from "./test-runner.ts";
 import { readTypeCheckScope, type TypeCheckScope } from "./type-check.ts";
 
-export interface InitProject {
+export interface InitProject extends ProjectManifest {
   readonly folder: string;
   /** The root of the repository, or else of the workspace. */
   readonly repositoryRoot: string;
   /** Whether there is no package.json yet. */
   readonly isNew: boolean;
-  /** The text of the package.json. */
-  readonly text: string;
-  readonly manifest: PackageJson;
+
   /** The package.json at the root of the workspace, which is empty unless the project is a package below it. */
   readonly workspace: PackageJson;
   readonly hasCode: boolean;
-  /** Whether the project uses ES modules, or will once `synod init` has finished. */
-  readonly isModule: boolean;
+
   readonly manager: PackageManager;
   readonly runner: TestRunner;
   readonly tests: TestPatterns;
@@ -38,10 +35,7 @@ export function inspectProject({ folder, env }: Terminal): InitProject {
   const manifest = parseManifest(path, text);
   const manager = detectPackageManager(folder, env);
   const workspacePath = join(manager.root, "package.json");
-  const workspace =
-    workspacePath !== path && existsSync(workspacePath)
-      ? parseManifest(workspacePath, readTextFile(workspacePath))
-      : {};
+  const workspace = workspacePath !== path && existsSync(workspacePath) ? parseManifest(workspacePath) : {};
   const [git] = findFilesAbove(folder, ".git");
   const repositoryRoot = git === undefined ? manager.root : dirname(git);
   const hasCode = containsCode(folder);

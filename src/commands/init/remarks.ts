@@ -1,6 +1,8 @@
 /** Lists what `synod init` could not adapt to a project, each in one line with its remedy. */
+
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { compact } from "../../report/parts/layout.ts";
 import type { StarterPlacement } from "./placement.ts";
 import { findPnpmRemark } from "./pnpm.ts";
 import type { InitProject } from "./project.ts";
@@ -13,7 +15,7 @@ export function listRemarks(project: InitProject, placement: StarterPlacement): 
   // sh reads an unquoted ** as *. While the pattern matches no file, sh passes it to Node, which expands it properly.
   // Once it matches the new test, sh passes only its own matches, and the other tests no longer run.
   const unquoted = runner.name === "node:test" && runner.args.find((arg) => /^[^"']*\*\*/.test(arg));
-  return [
+  return compact(
     findTestRemark(project, placement),
     unquoted && `Put ${unquoted} in the test script in quotes, or the shell may expand it to only some of the tests.`,
     types.problem,
@@ -22,7 +24,7 @@ export function listRemarks(project: InitProject, placement: StarterPlacement): 
     isBun && `The workflow installs with ${manager.name}: change that step if you use Bun.`,
     repositoryRoot !== folder &&
       `GitHub reads workflows only from ${join(repositoryRoot, dirname(WORKFLOW))}: move synod.yml there.`,
-  ].filter((remark) => typeof remark === "string");
+  );
 }
 
 /** Returns advice if the project's test command may not run the new test. */

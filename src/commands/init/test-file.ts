@@ -1,10 +1,13 @@
 /**
  * Generates the test file that `synod init` adds beside a starter (an example model), for the project's test runner.
  */
+
 import { posix } from "node:path";
 import type { StarterPlacement } from "./placement.ts";
+import type { InitProject } from "./project.ts";
 import { readStarterFile, rewriteImports, type Starter } from "./starters.ts";
 import { isAtLeast, type TestRunner } from "./test-runner.ts";
+import { getStrictExec } from "./workflow.ts";
 
 /** The file extensions that the test may have, best first. JavaScript needs no loader or transform. */
 export function listTestExtensions({ name, transformsTypeScript }: TestRunner, isModule: boolean): readonly string[] {
@@ -33,9 +36,7 @@ export function renderMatcherTest({ directory, model }: Starter, place: StarterP
 export function renderCommandTest(
   { test }: Starter,
   place: StarterPlacement,
-  runner: TestRunner,
-  exec: string,
-  isModule: boolean,
+  { manager, runner, isModule }: InitProject,
 ) {
   const usesRequire = place.test.endsWith(".cjs") || (place.test.endsWith(".js") && !isModule);
   const formatImport = (name: string, from: string) =>
@@ -45,18 +46,15 @@ export function renderCommandTest(
   const spawnSync = loadsEitherWay
     ? 'const { spawnSync } = process.getBuiltinModule("node:child_process");'
     : formatImport("spawnSync", "node:child_process");
-  const imports = {
-    Jest: [],
-    Vitest: [formatImport("test", "vitest")],
-    "node:test": [formatImport("test", "node:test")],
-  };
+  // Jest defines `test` as a global. The other runners export it from a module of their own name.
+  const imports = runner.name === "Jest" ? [] : [formatImport("test", runner.name.toLowerCase())];
   return [
     "// Synod runs in its own process, which loads the model without any setup of the test runner.",
     spawnSync,
-    ...imports[runner.name],
+    ...imports,
     "",
     `test("${test.title}", () => {`,
-    `  const command = "${exec} synod ${test.command ?? "check"} ${place.model} ${test.options}";`,
+    `  const command = "${getStrictExec(manager)} synod ${test.command ?? "check"} ${place.model} ${test.options}";`,
     '  const { status, stdout, stderr } = spawnSync(command, { shell: true, encoding: "utf8" });',
     "  if (status !== 0) throw new Error(stdout + stderr);",
     `}${runner.name === "Vitest" ? ", 60_000" : ""});`,

@@ -29,15 +29,13 @@ const VITEST_FILES = ["vitest", "vite"].flatMap((name) =>
 );
 
 export function readTestPatterns(folder: string, manifest: PackageJson, runner: TestRunner): TestPatterns {
-  const { name, args } = runner;
-  const { options, filters } = parseRunnerArguments(args);
-  const isJest = name === "Jest";
+  const { options, filters } = parseRunnerArguments(runner.args);
+  if (runner.name === "node:test") return { source: TEST_SCRIPT_SOURCE, ...buildNodePatterns(filters) };
+  const isJest = runner.name === "Jest";
   const file = options.config ?? options.c ?? findConfigFile(folder, runner);
   const inManifest = isJest ? manifest.jest : undefined;
-  const configSource = file ?? (inManifest === undefined ? TEST_SCRIPT_SOURCE : "package.json");
-  const source = name === "node:test" ? TEST_SCRIPT_SOURCE : configSource;
+  const source = file ?? (inManifest === undefined ? TEST_SCRIPT_SOURCE : "package.json");
   try {
-    if (name === "node:test") return { source, ...buildNodePatterns(filters) };
     const settings = toConfigObject(file === undefined ? inManifest : readRunnerConfig(join(folder, file)));
     if (isJest)
       return { source, ...buildJestPatterns({ rootDir: posix.dirname(file ?? ""), ...settings, ...options }, filters) };
@@ -73,15 +71,14 @@ type RunnerConfig = Readonly<Record<string, unknown>>;
 
 function buildVitestPatterns(settings: RunnerConfig, filters: readonly string[]): RunnerPatterns {
   if (settings.projects !== undefined || settings.workspace !== undefined) throw new UnreadableConfigError();
-  const base = posix.join(...toStrings(settings.root, ["."]), ...toStrings(settings.dir, []));
+  const base = posix.join(...toStrings(settings.root, ["."]), ...toStrings(settings.dir));
   // The `!` of a negated glob stays in front. `!(` begins an extended glob instead.
   const prefixWithBase = (glob: string) =>
     glob.replace(/^(!(?!\())?(.*)/, (_, not = "", rest) => not + posix.join(base, rest));
   const include = toStrings(settings.include, ["**/*.{test,spec}.?(c|m)[jt]s?(x)"]).map(prefixWithBase);
-  const exclude = toStrings(settings.exclude, []).flatMap((glob) => [
-    prefixWithBase(glob),
-    `${prefixWithBase(glob)}/**`,
-  ]);
+  const exclude = toStrings(settings.exclude)
+    .map(prefixWithBase)
+    .flatMap((glob) => [glob, `${glob}/**`]);
   const isSelected = (path: string) =>
     filters.length === 0 || filters.some((filter) => path.includes(posix.normalize(filter)));
   return {
@@ -92,7 +89,7 @@ function buildVitestPatterns(settings: RunnerConfig, filters: readonly string[])
 
 function buildJestPatterns(settings: RunnerConfig, args: readonly string[]): RunnerPatterns {
   if (settings.projects !== undefined) throw new UnreadableConfigError();
-  const root = posix.join(...toStrings(settings.rootDir, []));
+  const root = posix.join(...toStrings(settings.rootDir));
   const prefixWithRoot = (path: string) => posix.join(root, path.replace("<rootDir>", "."));
   const roots = toStrings(settings.roots, ["."]).map(prefixWithRoot);
   // Jest 29 does not find .cjs and .mjs files by default.
@@ -101,9 +98,9 @@ function buildJestPatterns(settings: RunnerConfig, args: readonly string[]): Run
   // Jest matches regular expressions against absolute paths.
   const compilePattern = (pattern: string) => new RegExp(pattern.replace("<rootDir>", `^${posix.join("/", root)}/?`));
   const matchesAny = (path: string, patterns: readonly RegExp[]) => patterns.some((each) => each.test(`/${path}`));
-  const regexes = toStrings(settings.testRegex, []).map(compilePattern);
-  const ignored = toStrings(settings.testPathIgnorePatterns, []).map(compilePattern);
-  const given = [...args, ...toStrings(settings.testPathPatterns ?? settings.testPathPattern, [])];
+  const regexes = toStrings(settings.testRegex).map(compilePattern);
+  const ignored = toStrings(settings.testPathIgnorePatterns).map(compilePattern);
+  const given = [...args, ...toStrings(settings.testPathPatterns ?? settings.testPathPattern)];
   const filters = given.map(compilePattern);
   return {
     directories: [...roots, ...globs, ...given].map(getFixedDirectory),
@@ -160,7 +157,7 @@ function toConfigObject(value: unknown = {}): RunnerConfig {
   return value;
 }
 
-function toStrings(value: unknown, fallback: readonly string[]): readonly string[] {
+function toStrings(value: unknown, fallback: readonly string[] = []): readonly string[] {
   if (value === undefined) return fallback;
   const values: readonly unknown[] = [value].flat();
   if (!values.every((each) => typeof each === "string")) throw new UnreadableConfigError();

@@ -2,7 +2,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { findFilesAbove } from "../../base/files-above.ts";
-import { readTextFile } from "../../base/read-text.ts";
 import { findDependencyRange, findScript, type PackageJson, parseManifest } from "./manifest.ts";
 
 export interface TestRunner {
@@ -33,7 +32,7 @@ export function detectTestRunner(folder: string, manifest: PackageJson, workspac
 
 function findInstalledVersion(folder: string, name: string): string | undefined {
   const [path] = findFilesAbove(folder, `node_modules/${name}/package.json`);
-  const { version } = path === undefined ? {} : parseManifest(path, readTextFile(path));
+  const { version } = path === undefined ? {} : parseManifest(path);
   return typeof version === "string" ? version : undefined;
 }
 
@@ -65,19 +64,21 @@ function findRunnerInDependencies(manifest: PackageJson): TestRunner["name"] | u
   return findDependencyRange(manifest, "jest") === undefined ? undefined : "Jest";
 }
 
+/** The word of a command that starts each runner. */
+const RUNNER_WORDS = [
+  ["Vitest", /(?:^|\/)vitest(?:\.mjs)?$/],
+  ["Jest", /(?:^|\/)jest(?:\.js)?$/],
+  ["node:test", /^--test$/],
+] as const;
+
 function findRunnerInScript(manifest: PackageJson): TestRunner | undefined {
-  for (const words of expandScript(manifest, "test")) {
-    const findArgumentsAfter = (program: RegExp) => {
-      const at = words.findIndex((word) => program.test(word));
-      return at < 0 ? undefined : words.slice(at + 1);
-    };
-    const vitest = findArgumentsAfter(/(?:^|\/)vitest(?:\.mjs)?$/)?.filter((word) => word !== "run");
-    if (vitest !== undefined) return { name: "Vitest", args: vitest, isInScript: true };
-    const jest = findArgumentsAfter(/(?:^|\/)jest(?:\.js)?$/);
-    if (jest !== undefined) return { name: "Jest", args: jest, isInScript: true };
-    const node = findArgumentsAfter(/^--test$/);
-    if (node !== undefined) return { name: "node:test", args: node, isInScript: true };
-  }
+  for (const words of expandScript(manifest, "test"))
+    for (const [name, pattern] of RUNNER_WORDS) {
+      const at = words.findIndex((word) => pattern.test(word));
+      // In `vitest run`, the second word is a subcommand and no file filter.
+      const args = words.slice(at + 1).filter((word) => name !== "Vitest" || word !== "run");
+      if (at >= 0) return { name, args, isInScript: true };
+    }
   return undefined;
 }
 

@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs";
 import { join, posix, relative, sep } from "node:path";
 import type { PackageManager } from "../../base/package-manager.ts";
-import { readTextFile } from "../../base/read-text.ts";
+import { readTextIfExists } from "../../base/read-text.ts";
 import { findPnpmVersion } from "./pnpm.ts";
 import { readStarterFile } from "./starters.ts";
 
@@ -41,7 +41,7 @@ export function renderWorkflow(
   const inRoot = root === project ? "" : `\n        working-directory: ${toYamlScalar(root || ".")}`;
   const defaults =
     project === "" ? "" : `    defaults:\n      run:\n        working-directory: ${toYamlScalar(project)}\n`;
-  const edits: readonly (readonly [RegExp, (found: string) => string])[] = [
+  const edits: readonly (readonly [RegExp, (found: string, group: string) => string])[] = [
     [/^ {4}steps:/m, (steps) => defaults + steps],
     [
       /^ +- uses: actions\/setup-node/m,
@@ -49,7 +49,8 @@ export function renderWorkflow(
     ],
     [/^ +cache: npm\n/m, () => cache],
     [/npm ci/, () => install[manager.name] + inRoot],
-    [/(timeout \w+) node_modules\S+/, (found) => formatCheckCommand(found, isModern, bin)],
+    // `timeout` must start Synod directly, so that Synod can write its results when it is interrupted.
+    [/(timeout \w+) node_modules\S+/, (_, timeout) => (isModern ? `yarn exec ${timeout} synod` : `${timeout} ${bin}`)],
     [/^.*vitest run\n.*\n/m, (step) => (test === undefined ? "" : step.replace(/npx.*/, test))],
     [/npx --no-install(?= tsc)/g, () => getStrictExec(manager)],
     [/npx(?= synod replay)/, () => manager.exec],
@@ -61,19 +62,10 @@ export function renderWorkflow(
   return edits.reduce((text, [pattern, edit]) => text.replace(pattern, edit), template);
 }
 
-/**
- * Returns the command that starts Synod under `timeout`. `timeout` must start Synod directly, so that Synod can write
- * its results when it is interrupted.
- */
-function formatCheckCommand(template: string, isModern: boolean, bin: string): string {
-  const timeout = template.replace(/ \S+$/, "");
-  return isModern ? `yarn exec ${timeout} synod` : `${timeout} ${bin}`;
-}
-
 function isModernYarn({ name, version, root }: PackageManager): boolean {
   if (name !== "yarn") return false;
   if (version !== undefined) return !version.startsWith("1.");
-  return existsSync(join(root, ".yarnrc.yml")) || /^__metadata:/m.test(readIfExists(join(root, "yarn.lock")));
+  return existsSync(join(root, ".yarnrc.yml")) || /^__metadata:/m.test(readTextIfExists(join(root, "yarn.lock")));
 }
 
 /**
@@ -92,5 +84,3 @@ function renderPnpmSetup(manager: PackageManager, rootInRepository: string): str
 
 /** Quotes a path unless YAML takes it literally. */
 const toYamlScalar = (path: string) => (/^[\w.][\w./*@-]*$/.test(path) ? path : JSON.stringify(path));
-
-const readIfExists = (path: string) => (existsSync(path) ? readTextFile(path) : "");
