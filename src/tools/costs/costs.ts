@@ -11,9 +11,9 @@ import { type Address, type Message, parseNodeIndex, roleOf } from "../../modell
 import type { Checkable, Model } from "../../modelling/define/model.ts";
 import { suggestName } from "../../modelling/define/names.ts";
 import type { Sometimes } from "../../modelling/define/property.ts";
+import { hasNodes } from "../../modelling/define/system.ts";
 import { createStateView } from "../../modelling/trace/interpret.ts";
 import { DelayCounter } from "./delays.ts";
-import { OrderedSchedule } from "./ordered-schedule.ts";
 
 /** One computed cost table, with a row for each run and a column for each size. */
 export interface CostSheet {
@@ -38,17 +38,12 @@ export interface CostRow {
 /** Yields each cost table that a model defines. */
 export function* computeCostSheets(model: Model): Generator<CostSheet> {
   for (const table of model.costs) {
-    const measureAllSizes = (run: CostRun) =>
-      table.sizes.map((size) => {
-        const set = run.set(size);
-        return set === undefined ? null : measureCost(model(set), run, table);
-      });
-    const rows = table.runs.map((run) => ({
-      name: run.name,
-      about: run.about,
-      to: run.to,
-      costs: measureAllSizes(run),
-    }));
+    const rows = table.runs.map((run) => {
+      const costs = table.sizes
+        .map((size) => run.set(size))
+        .map((set) => (set === undefined ? null : measureCost(model(set), run, table)));
+      return { name: run.name, about: run.about, to: run.to, costs };
+    });
     yield { model: model.modelName, by: table.by, sizes: table.sizes.map(String), rows, isSurvey: false };
   }
 }
@@ -71,17 +66,13 @@ export type CostSpan = Pick<CostRun, "from" | "strikes" | "to">;
  */
 type NodePlacement = Pick<CostTable, "together" | "outside">;
 
-/** The limits of a run. */
-const MAX_STEPS = 10_000;
-const MAX_TIMEOUTS = 100;
-
 /**
  * Measures a fault-free run between witnesses. Throws SYN002 for an unknown witness, and SYN006 for a system without
  * messages.
  */
 export function measureCost<State>(model: Checkable<State>, span: CostSpan, placement: NodePlacement = {}): Cost {
   const { system } = model;
-  if (system.components.every(({ inboxOf }) => inboxOf === undefined))
+  if (!hasNodes(system))
     throw new SynodError("badDefinition", `${model.name} has no nodes, so there are no messages to count`, {
       hint: "Only an actorSystem has costs.",
     });
@@ -93,25 +84,19 @@ export function measureCost<State>(model: Checkable<State>, span: CostSpan, plac
   const isCounted = (sent: InFlight<Message>) =>
     !isLocal(sent) && ![sent.from, sent.to].some((node) => outside.includes(roleOf(node)));
   const run = new DelayCounter(system, isLocal);
-  const schedule = new OrderedSchedule(run, MAX_TIMEOUTS);
-  let steps = 0;
-  const takeStep = (): boolean => {
-    const next = steps++ < MAX_STEPS ? schedule.next() : undefined;
-    if (next !== undefined) run.take(next);
-    return next !== undefined;
-  };
+
   const isReachedNow = (witness: Sometimes<State>) => isReached(witness, createStateView(system, run.values));
 
   const cost: Record<string, WitnessCost | null> = Object.fromEntries(span.to.map((name) => [name, null]));
   // Run up to the witness at which counting starts.
   if (begin !== undefined) {
-    while (!isReachedNow(begin)) if (!takeStep()) return cost;
+    while (!isReachedNow(begin)) if (!run.advance()) return cost;
   }
   if (span.strikes !== undefined) run.injectFault(span.strikes.fault, span.strikes.node);
-  const start = { now: run.now, timeouts: schedule.timeouts };
+  const start = { now: run.now, timeouts: run.timeouts.length };
   const messages: Record<string, number> = {};
   for (;;) {
-    const timeouts = schedule.timeouts - start.timeouts;
+    const timeouts = run.timeouts.length - start.timeouts;
     const delays = run.now - (timeouts === 0 ? start.now : run.lastTimeout);
     const newlyReached = ends.filter((each) => cost[each.name] === null && isReachedNow(each));
     for (const { name } of newlyReached) cost[name] = { timeouts, delays, messages: { ...messages } };
@@ -119,7 +104,7 @@ export function measureCost<State>(model: Checkable<State>, span: CostSpan, plac
     // reached.
     for (const { message } of run.sent.filter(isCounted)) messages[message.type] = (messages[message.type] ?? 0) + 1;
     if (ends.every(({ name }) => cost[name] !== null)) return cost;
-    if (!takeStep()) return cost;
+    if (!run.advance()) return cost;
   }
 }
 

@@ -1,7 +1,9 @@
 /**
- * Counts the message delays of a fault-free run (ordered-schedule.ts). Each message takes one delay, and steps take
+ * Makes the fault-free run of a cost table, and counts its message delays. Each message takes one delay, and steps take
  * no time. Messages that arrive together are delivered in the order they were sent, and a message that a node cannot
- * handle yet waits.
+ * handle yet waits. When none can be delivered, nodes take their actions, and when no action is enabled, the timer that
+ * has fired least often fires. Among equals the first step wins, so a handler that chooses takes its first option, and
+ * the run is unique.
  *
  * A timer takes longer than any message, by an unknown amount. Time is therefore measured as a number of timeouts plus
  * the delays since the last timeout. Durations only decide which timers can fire next.
@@ -16,8 +18,12 @@ import { type EnabledTransition, getInitialValues, listEnabledSteps } from "../.
 import { type MessageCopy, MessageTracker } from "../../modelling/trace/message-tracker.ts";
 import type { Value } from "../../modelling/values/value.ts";
 
-/** An enabled step and, for a delivery, the message that it takes out of flight. */
-export type CostStep = EnabledTransition & { readonly delivers?: MessageCopy };
+/** The limits of a run. */
+const MAX_STEPS = 10_000;
+const MAX_TIMEOUTS = 100;
+
+/** Identifies the timer of a timeout, whatever its handler chooses and however often it has been restarted. */
+const getTimerKey = ({ event }: EnabledTransition) => (event.kind === "timeout" ? `${event.node} ${event.timer}` : "");
 
 /** Returns a test for the steps of an event, whatever their outcome, such as the choices that the handler makes. */
 const isOutcomeOf = (wanted: Event) => (step: EnabledTransition) => isSameEvent(stripOutcome(step.event), wanted);
@@ -30,10 +36,13 @@ export class DelayCounter<State> {
   now = 0;
   /** The time at which the last timer fired. */
   lastTimeout = 0;
+  /** The timers that have fired, in order. */
+  readonly timeouts: string[] = [];
   /**
    * The messages sent by the latest step. Before the first step, these are the messages in flight in the initial state.
    */
   sent: readonly MessageCopy[];
+  private steps = 0;
   private readonly system: System<State>;
   private readonly isLocal: (sent: InFlight<Message>) => boolean;
   private readonly flights: MessageTracker;
@@ -50,12 +59,15 @@ export class DelayCounter<State> {
     this.scheduleArrivals();
   }
 
-  take({ event, after, delivers }: CostStep): void {
-    if (delivers !== undefined) {
-      this.now = Math.max(this.now, this.arrivals.get(delivers) ?? 0);
-      this.arrivals.delete(delivers);
-    }
-    if (event.kind === "timeout") this.lastTimeout = this.now;
+  /** Takes the next step. Returns false if the run is over. */
+  advance(): boolean {
+    if (this.steps++ >= MAX_STEPS) return false;
+    const step = this.chooseDelivery() ?? this.listSteps("act")[0] ?? this.chooseTimeout();
+    if (step !== undefined) this.take(step);
+    return step !== undefined;
+  }
+
+  private take({ event, after }: EnabledTransition): void {
     this.values = after;
     this.sent = this.flights.advance(event, after).sent;
     this.scheduleArrivals();
@@ -71,16 +83,32 @@ export class DelayCounter<State> {
     this.take(faultStep);
   }
 
-  *listDeliveriesByArrival(): Generator<CostStep> {
+  /** Returns the earliest delivery that is enabled, and moves the time to its arrival. */
+  private chooseDelivery(): EnabledTransition | undefined {
     const enabled = this.listSteps("deliver");
-    for (const [copy] of [...this.arrivals].sort(([, a], [, b]) => a - b)) {
-      const event: Event = { kind: "deliver", node: copy.to, from: copy.from, message: copy.message };
-      const delivery = enabled.find(isOutcomeOf(event));
-      if (delivery !== undefined) yield { ...delivery, delivers: copy };
+    for (const [copy, arrival] of [...this.arrivals].sort(([, a], [, b]) => a - b)) {
+      const delivery = enabled.find(
+        isOutcomeOf({ kind: "deliver", node: copy.to, from: copy.from, message: copy.message }),
+      );
+      if (delivery === undefined) continue;
+      this.now = Math.max(this.now, arrival);
+      this.arrivals.delete(copy);
+      return delivery;
     }
+    return undefined;
   }
 
-  listSteps(kind: Event["kind"]): EnabledTransition[] {
+  /** Returns the timeout to take in a quiescent state, if any is left, and counts it as fired. */
+  private chooseTimeout(): EnabledTransition | undefined {
+    const countFirings = (step: EnabledTransition) => this.timeouts.filter((key) => key === getTimerKey(step)).length;
+    const [next] = this.listSteps("timeout").sort((a, b) => countFirings(a) - countFirings(b));
+    if (next === undefined || this.timeouts.length >= MAX_TIMEOUTS) return undefined;
+    this.timeouts.push(getTimerKey(next));
+    this.lastTimeout = this.now;
+    return next;
+  }
+
+  private listSteps(kind: Event["kind"]): EnabledTransition[] {
     const isWanted = (event: Event) => event.kind === kind;
     return listEnabledSteps(this.system, this.values, isWanted).filter(({ event }) => isWanted(event));
   }

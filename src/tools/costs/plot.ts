@@ -46,12 +46,11 @@ function computeLinearTicks(values: readonly number[]): number[] {
   return Array.from({ length: Math.ceil(most / step) + 1 }, (_, at) => at * step);
 }
 
-/** Lays out an axis between two pixel positions, from its first tick to its last. `at` maps a value to a pixel. */
-function layOutAxis(ticks: readonly number[], from: number, to: number) {
+/** Lays out an axis between two pixel positions, from its first tick to its last. Returns the pixel of a value. */
+function createScale(ticks: readonly number[], from: number, to: number): (value: number) => number {
   const low = ticks[0] ?? 0;
   const high = ticks.at(-1) ?? 0;
-  const toPixel = (at: number) => roundPixels(from + (high === low ? 0.5 : (at - low) / (high - low)) * (to - from));
-  return { ticks: ticks.map((tick) => ({ at: toPixel(tick), label: tick })), at: toPixel };
+  return (value) => roundPixels(from + (high === low ? 0.5 : (value - low) / (high - low)) * (to - from));
 }
 
 export function renderPlotSvg(xTitle: string, panels: readonly PlotPanel[]): string {
@@ -83,19 +82,21 @@ function renderPanel({ title, series }: PlotPanel, xTitle: string, offset: numbe
   const points = series.flatMap((each) => each.points);
   // The horizontal axis has a tick at each size of the model.
   const sizes = [...new Set(points.map((point) => point.x))].sort((a, b) => a - b);
-  const ys = points.map((point) => point.y);
-  const x = layOutAxis(sizes, LEFT, WIDTH - RIGHT);
-  const y = layOutAxis(computeLinearTicks(ys), HEIGHT - BOTTOM, TOP);
-  const columns = x.ticks.map(({ at, label }) => {
-    return `<line class="grid" x1="${at}" x2="${at}" y1="${TOP}" y2="${HEIGHT - BOTTOM}"/>
-<text text-anchor="middle" x="${at}" y="${HEIGHT - BOTTOM + 18}">${label}</text>`;
+  const levels = computeLinearTicks(points.map((point) => point.y));
+  const toX = createScale(sizes, LEFT, WIDTH - RIGHT);
+  const toY = createScale(levels, HEIGHT - BOTTOM, TOP);
+  const columns = sizes.map((size) => {
+    const x = toX(size);
+    return `<line class="grid" x1="${x}" x2="${x}" y1="${TOP}" y2="${HEIGHT - BOTTOM}"/>
+<text text-anchor="middle" x="${x}" y="${HEIGHT - BOTTOM + 18}">${size}</text>`;
   });
-  const rows = y.ticks.map(({ at, label }) => {
-    return `<line class="grid" x1="${LEFT}" x2="${WIDTH - RIGHT}" y1="${at}" y2="${at}"/>
-<text text-anchor="end" x="${LEFT - 8}" y="${at + 4}">${label}</text>`;
+  const rows = levels.map((level) => {
+    const y = toY(level);
+    return `<line class="grid" x1="${LEFT}" x2="${WIDTH - RIGHT}" y1="${y}" y2="${y}"/>
+<text text-anchor="end" x="${LEFT - 8}" y="${y + 4}">${level}</text>`;
   });
   const lines = series.map((each, at) => {
-    const places = each.points.map((point) => ({ x: x.at(point.x), y: y.at(point.y) }));
+    const places = each.points.map(({ x, y }) => ({ x: toX(x), y: toY(y) }));
     return `<polyline class="line s${at}" points="${places.map((place) => `${place.x},${place.y}`).join(" ")}"/>
 ${places.map((place) => renderMarker(place, at)).join("\n")}`;
   });
