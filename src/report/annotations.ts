@@ -19,7 +19,7 @@ import type { ReportedProblem } from "./problems.ts";
 import type { Setting } from "./run.ts";
 
 /** GitHub shows at most this many errors per step, and the same numbers of warnings and of notices. */
-export const MAX_ANNOTATIONS = 10;
+const MAX_ANNOTATIONS = 10;
 /** Length limits, in characters. */
 const MAX_MESSAGE_LENGTH = 2000;
 const MAX_TITLE_LENGTH = 200;
@@ -30,6 +30,12 @@ const WIDTH = 120;
 
 type AnnotationLevel = "error" | "warning" | "notice";
 
+interface Annotation {
+  readonly place?: AnnotationRange | undefined;
+  readonly title?: string;
+  readonly message: string;
+}
+
 /** The problems that share one annotation. The annotation describes the first and names the others. */
 type ProblemGroup = [ReportedProblem, ...ReportedProblem[]];
 
@@ -39,9 +45,10 @@ export function formatAnnotationCommands(
   setting: Setting,
 ): string {
   const bugs = groupRelated(errors);
+  const describe = (group: ProblemGroup) => toAnnotation(group, setting);
   return (
-    formatAnnotations("error", bugs, setting) +
-    formatAnnotations("warning", groupRelated(warnings), setting) +
+    formatAnnotations("error", "failure", bugs, describe) +
+    formatAnnotations("warning", "warning", groupRelated(warnings), describe) +
     formatNotices(bugs, setting)
   );
 }
@@ -89,16 +96,21 @@ const overlaps = (one: CodeChange, other: CodeChange): boolean =>
 const findChangeRange = (setting: Setting, change: CodeChange): AnnotationRange | undefined =>
   findAnnotationRange(setting, [{ file: change.file, line: change.line, endLine: getLastLine(change) }]);
 
-function formatAnnotations(level: AnnotationLevel, groups: readonly ProblemGroup[], setting: Setting): string {
-  // If there are too many groups, the last annotation counts those that are left out.
-  const shown = groups.length <= MAX_ANNOTATIONS ? groups : groups.slice(0, MAX_ANNOTATIONS - 1);
-  const commands = shown.map((related) => formatAnnotation(level, related, setting));
-  if (shown.length === groups.length) return commands.join("");
-  const more = pluralise(groups.length - shown.length, level === "error" ? "more failure" : "more warning");
-  return [...commands, formatWorkflowCommand(level, {}, `${more}: see the job summary`)].join("");
+/** Formats an annotation for each item. If there are too many, the last annotation counts those that are left out. */
+export function formatAnnotations<Item>(
+  level: AnnotationLevel,
+  noun: string,
+  items: readonly Item[],
+  describe: (item: Item) => Annotation,
+): string {
+  const shown = items.length <= MAX_ANNOTATIONS ? items : items.slice(0, MAX_ANNOTATIONS - 1);
+  const annotations = shown.map(describe);
+  const omitted = items.length - shown.length;
+  if (omitted > 0) annotations.push({ message: `${pluralise(omitted, `more ${noun}`)}: see the job summary` });
+  return annotations.map((each) => formatWorkflowCommand(level, each)).join("");
 }
 
-function formatAnnotation(level: AnnotationLevel, [problem, ...others]: ProblemGroup, setting: Setting): string {
+function toAnnotation([problem, ...others]: ProblemGroup, setting: Setting): Annotation {
   const { messages, sites, replay, explanation } = problem;
   const { cause, inRevision, omissions = [] } = explanation ?? {};
   const [change] = listBlamedChanges(problem);
@@ -114,8 +126,8 @@ function formatAnnotation(level: AnnotationLevel, [problem, ...others]: ProblemG
     ...omissions,
     others.length > 0 && formatRelatedProblems(others),
   );
-  const place = toPlaceProperties(changeRange ?? findAnnotationRange(setting, sites));
-  return formatWorkflowCommand(level, { ...place, title: formatTitle(problem) }, formatAnnotationBody(texts, replay));
+  const place = changeRange ?? findAnnotationRange(setting, sites);
+  return { place, title: formatTitle(problem), message: formatAnnotationBody(texts, replay) };
 }
 
 function formatRelatedProblems(problems: readonly ReportedProblem[]): string {
@@ -134,13 +146,13 @@ function formatNotices(bugs: readonly ProblemGroup[], setting: Setting): string 
     for (const change of listBlamedChanges(problem).slice(1)) {
       if (commands.length === MAX_ANNOTATIONS || annotated.some((each) => overlaps(each, change))) continue;
       annotated.push(change);
-      const properties = { ...toPlaceProperties(findChangeRange(setting, change)), title: formatTitle(problem) };
+      const message = "the same step ran this changed code too, so the mistake may be here";
       commands.push(
-        formatWorkflowCommand(
-          "notice",
-          properties,
-          "the same step ran this changed code too, so the mistake may be here",
-        ),
+        formatWorkflowCommand("notice", {
+          place: findChangeRange(setting, change),
+          title: formatTitle(problem),
+          message,
+        }),
       );
     }
   return commands.join("");
@@ -161,15 +173,11 @@ function formatAnnotationBody(messages: readonly string[], replay: string | unde
   return [...messages.map((message) => toPrintable(message, limit)), ...replayLines].join("\n");
 }
 
-type CommandProperties = Readonly<Record<string, string | number | undefined>>;
-
-export const toPlaceProperties = (place: AnnotationRange | undefined): CommandProperties =>
-  place === undefined ? {} : { file: place.file, line: place.line, endLine: place.endLine, col: place.column };
-
 /** Formats a workflow command. Text from a model is escaped so that it cannot inject a command of its own. */
-export function formatWorkflowCommand(level: AnnotationLevel, properties: CommandProperties, message: string): string {
+export function formatWorkflowCommand(level: AnnotationLevel, { place, title, message }: Annotation): string {
+  const { file, line, endLine, column: col } = place ?? {};
   const escapeData = (text: string) => text.replaceAll("%", "%25").replaceAll("\r", "%0D").replaceAll("\n", "%0A");
-  const parts = Object.entries(properties)
+  const parts = Object.entries({ file, line, endLine, col, title })
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `${name}=${escapeData(String(value)).replaceAll(":", "%3A").replaceAll(",", "%2C")}`);
   return `::${level}${parts.length === 0 ? "" : ` ${parts.join(",")}`}::${escapeData(message)}\n`;

@@ -184,12 +184,12 @@ async function checkNamedMutant(context: SourceMutationContext): Promise<number>
   outcomes[0] = outcome;
   if (!options.isText) return 0;
   const result = { ...(analysis.plan.mutations[0] as Mutation), ...outcome };
-  const text = formatMutantTrace(result, await trace(), createLayout(terminal, options));
+  const layout = createLayout(terminal, options);
+  const text = formatMutantTrace(result, await trace(), layout);
   status.clear();
   terminal.stdout.write(text);
   if (outcome.status !== "caught")
-    for (const line of formatOmissions({ plan: analysis.plan }, createLayout(terminal, options)))
-      terminal.stdout.write(`${line}\n`);
+    for (const line of formatOmissions({ plan: analysis.plan }, layout)) terminal.stdout.write(`${line}\n`);
   return 0;
 }
 
@@ -317,11 +317,10 @@ function classifyConfigurations(
 /** Returns the file that exports a model. For a bundled model, that is its source and not the build in dist/. */
 async function findModelSource(folder: string, { model, file }: ModelEntry): Promise<string> {
   const path = realpathSync(await findExportingFile(folder, { file, name: model.modelName }));
+  const index = join(PACKAGE_ROOT, "models", "index.ts");
+  if (path !== index && !path.startsWith(join(PACKAGE_ROOT, "dist", "models"))) return path;
   const bundled = join(PACKAGE_ROOT, "models", model.modelName, "index.ts");
-  const isBundled =
-    path.startsWith(join(PACKAGE_ROOT, "dist", "models")) || path === join(PACKAGE_ROOT, "models", "index.ts");
-  if (!isBundled) return path;
-  return existsSync(bundled) ? bundled : join(PACKAGE_ROOT, "models", "index.ts");
+  return existsSync(bundled) ? bundled : index;
 }
 
 /** Parses `server.ts:40#2`. Throws SYN004 if it has another form, or if there is no such file. */

@@ -5,7 +5,7 @@
  */
 
 import { findSoundValues, type Model } from "../../modelling/define/model.ts";
-import type { ParameterValues } from "../../modelling/define/parameters.ts";
+import { type ParameterValues, resolveParameters } from "../../modelling/define/parameters.ts";
 import { canonicalText } from "../../modelling/values/value.ts";
 import { ParameterUrn } from "../../random/simulate/draws/sequence.ts";
 import { Random } from "../../random/walk/random.ts";
@@ -71,8 +71,8 @@ const findConfiguration = ({ configurations }: Model, target: MutationTarget) =>
   configurations.find(({ name }) => name === target.configuration);
 
 function resolveValues(model: Model, target: MutationTarget): ParameterValues {
-  const defaults = Object.entries(model.parameters).map(([name, parameter]) => [name, parameter.default]);
-  return { ...Object.fromEntries(defaults), ...findConfiguration(model, target)?.set, ...target.set };
+  const defaults = resolveParameters(model.modelName, model.parameters, {});
+  return { ...defaults, ...findConfiguration(model, target)?.set, ...target.set } as ParameterValues;
 }
 
 const getTargetKey = (model: Model, target: MutationTarget): string =>

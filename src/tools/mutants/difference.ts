@@ -7,6 +7,7 @@
  * a value that identifies what it does.
  */
 
+import { findFirstDifference } from "../../base/shorten.ts";
 import { ALL_SYNCED, type UnsyncedCells } from "../../modelling/actors/disk.ts";
 import { tryToDisplay } from "../../modelling/define/display.ts";
 import { type Event, unwrapInterrupted } from "../../modelling/define/event.ts";
@@ -56,8 +57,7 @@ const formatValue = (value: Value): string => truncate(showValue(value));
 
 function formatInsteadOf(original: Value, changed: Value): string {
   const [one, other] = [showValue(original), showValue(changed)];
-  let common = 0;
-  while (common < one.length && one[common] === other[common]) common++;
+  const common = findFirstDifference(one, other);
   const from = common > MAX_VALUE_LENGTH - CONTEXT ? common - CONTEXT : 0;
   return `${truncate(other, from)} instead of ${truncate(one, from)}`;
 }

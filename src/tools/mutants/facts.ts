@@ -3,7 +3,9 @@
  * steps between those states. proposals.ts compares the facts of the original with those of a mutant, to propose an
  * invariant that would catch the mutant.
  */
+
 import { getOrCompute } from "../../base/memo.ts";
+import { roleOf } from "../../modelling/define/event.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import type { Effect, System } from "../../modelling/define/system.ts";
 import type { Value } from "../../modelling/values/value.ts";
@@ -87,6 +89,6 @@ function listSubjects({ components }: System<unknown>): (FactSubject | undefined
   const hasNodes = components.some(({ definition }) => definition !== undefined);
   return components.map(({ name, definition }) => {
     if (!hasNodes) return { kind: "variable", name };
-    return definition && { kind: "role", name: name.replace(/ \d+$/, "") };
+    return definition && { kind: "role", name: roleOf(name) };
   });
 }

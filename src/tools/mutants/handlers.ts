@@ -17,6 +17,7 @@ import { TRUTH } from "./source/probes.ts";
 import {
   findEnclosingFunction,
   getDeclaredName,
+  getKeyName,
   getLastName,
   includeWrappers,
   isFunction,
@@ -52,7 +53,7 @@ export function selectProtocolEdits(
     return count() > 0 && count([TRUTH.falsy]) === count();
   };
   const files = [...original.edits].map(([source, edits]) => {
-    const hasHandlers = [...walkSubtree(source.root)].some((syntax) => handlers.has(syntax));
+    const hasHandlers = containsAny(source.root, handlers);
     const isWanted = ({ mutator, syntax, needsVoid }: SourceEdit) => {
       if (!used.has(syntax)) return false;
       if (mutator === "durable") return listsDurableFields(syntax, durable, hasHandlers);
@@ -62,6 +63,9 @@ export function selectProtocolEdits(
   });
   return new Map(files);
 }
+
+const containsAny = (syntax: SyntaxNode, wanted: ReadonlySet<SyntaxNode>): boolean =>
+  [...walkSubtree(syntax)].some((each) => wanted.has(each));
 
 function collectDurableFields({ components }: ReturnType<typeof listSystems>[number]): readonly string[] {
   return components.flatMap(({ definition }) => (definition as { durable?: readonly string[] })?.durable ?? []);
@@ -111,19 +115,21 @@ function findHandlers(
 
   // A helper that never ran in a step belongs to the protocol if a handler refers to it by name. A function that
   // contains handlers is no such helper, since it only assembles the model.
-  const isAssembly = (syntax: SyntaxNode) => [...walkSubtree(syntax)].some((each) => handlers.has(each));
+
   // Nor is a method of an object literal, if its name may match by accident: it ran only in the steps of a planted bug,
   // as a replacement, or its file has no handlers.
   const isUnrelatedMethod = (syntax: SyntaxNode, file: readonly SyntaxNode[]) =>
     [...walkAncestors(syntax)].some(({ node }) => node.type === "ObjectExpression") &&
     (hasRun(syntax, "steps", all) || !file.some((each) => handlers.has(each)));
   const helpers = files
-    .flatMap((file) => file.filter((each) => isFunction(each) && !isAssembly(each) && !isUnrelatedMethod(each, file)))
+    .flatMap((file) =>
+      file.filter((each) => isFunction(each) && !containsAny(each, handlers) && !isUnrelatedMethod(each, file)),
+    )
     .filter((each) => !hasRun(each, "elsewhere", all));
   const referring = new Set([...tables, ...handlers]);
   // The set grows during iteration, so helpers of helpers are found too.
   for (const syntax of referring) {
-    const names = collectIdentifiers(syntax);
+    const names = collectIdentifiers(walkSubtree(syntax));
     for (const helper of helpers.filter((each) => names.has(getDeclaredName(each)))) {
       handlers.add(helper);
       referring.add(helper);
@@ -132,15 +138,13 @@ function findHandlers(
   return handlers;
 }
 
-function collectIdentifiers(syntax: SyntaxNode): ReadonlySet<string | undefined> {
-  return new Set([...walkSubtree(syntax)].flatMap(({ node }) => (node.type === "Identifier" ? [node.name] : [])));
+function collectIdentifiers(nodes: Iterable<SyntaxNode>): ReadonlySet<string | undefined> {
+  return new Set([...nodes].flatMap(({ node }) => (node.type === "Identifier" ? [node.name] : [])));
 }
 
 /** The fields of a node's definition that hold tables of handlers, and those that are handlers. */
 const TABLES = ["on", "timers", "actions"];
 const HOOKS = ["start", "restart", "replace"];
-
-const getKeyName = ({ node }: SyntaxNode): string => ("key" in node && getLastName(node.key)) || "";
 
 /** Returns the fields of a file that hold handlers, and the variables with object literals that they refer to. */
 function findHandlerTables(file: readonly SyntaxNode[]): readonly SyntaxNode[] {
@@ -161,8 +165,8 @@ function findHandlerTables(file: readonly SyntaxNode[]): readonly SyntaxNode[] {
     const outsideFunctions = [...walkSubtree(table)].filter(
       (each) => findEnclosingFunction(each) === findEnclosingFunction(table),
     );
-    const names = new Set(outsideFunctions.map(({ node }) => (node.type === "Identifier" ? node.name : "")));
-    for (const variable of variables) if (names.has(getDeclaredName(variable) ?? "?")) tables.add(variable);
+    const names = collectIdentifiers(outsideFunctions);
+    for (const variable of variables) if (names.has(getDeclaredName(variable))) tables.add(variable);
   }
   return [...tables];
 }

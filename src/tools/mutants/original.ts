@@ -7,6 +7,7 @@
 
 import { getOrCompute } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
+import { formatConfigurationName } from "../../modelling/define/configuration.ts";
 import type { Checkable, Model } from "../../modelling/define/model.ts";
 import type { ParameterValues } from "../../modelling/define/parameters.ts";
 import { isProbing } from "../../modelling/values/purity/probe.ts";
@@ -33,7 +34,7 @@ export interface MutationTarget {
 }
 
 export const formatTargetName = ({ model, configuration }: MutationTarget): string =>
-  configuration === "" ? model : `${model}/${configuration}`;
+  formatConfigurationName(model, configuration);
 
 type ExportedModels = Awaited<ReturnType<ModelInstantiator>>;
 

@@ -75,15 +75,12 @@ function describeTerm({ kind, name }: FactSubject, { path, measure }: InvariantT
 function renderCheck(claim: InvariantClaim): string[] {
   const [one, other = one] = claim.terms;
   const isStep = claim.kind === "grows";
-  const sides = isStep
-    ? [renderTerm(one, "after"), renderTerm(one, "before")]
-    : [renderTerm(one, "local"), renderTerm(other, "local")];
   const [actual, bound] = isStep ? ["now", "earlier"] : ["actual", "least"];
   const message = isStep ? `it went from \${${bound}} to \${${actual}}` : `\${${actual}} is less than \${${bound}}`;
   return [
     `(${isStep ? "before, after" : "local"}) => {`,
-    `  const ${actual} = ${sides[0]};`,
-    `  const ${bound} = ${sides[1]};`,
+    `  const ${actual} = ${renderTerm(one, isStep ? "after" : "local")};`,
+    `  const ${bound} = ${renderTerm(other, isStep ? "before" : "local")};`,
     `  return ${actual} < ${bound} ? violation(\`${message}\`) : undefined;`,
     "},",
   ];

@@ -111,24 +111,17 @@ function evaluateTerm({ path, measure }: InvariantTerm, state: Value): number {
   return (found as Record<typeof measure, number>)[measure];
 }
 
-/** Yields the two sides of a claim for every fact. The claim is that the first is never less than the second. */
-function* evaluateSides({ states, steps }: SubjectFacts, claim: InvariantClaim): Generator<readonly [number, number]> {
-  if (claim.kind === "at least") {
-    const [one, other] = claim.terms;
-    for (const state of states) yield [evaluateTerm(one, state), evaluateTerm(other, state)];
-    return;
-  }
-  const [term] = claim.terms;
-  for (const [before, successors] of steps)
-    for (const after of successors) yield [evaluateTerm(term, after), evaluateTerm(term, before)];
-}
-
+/** Returns whether some fact passes a test of the claim's sides. The claim is that the first is never less. */
 function hasMatchingSides(
-  observed: SubjectFacts,
-  claim: InvariantClaim,
+  { states, steps }: SubjectFacts,
+  { kind, terms: [one, other = one] }: InvariantClaim,
   test: (one: number, other: number) => boolean,
 ): boolean {
-  for (const [one, other] of evaluateSides(observed, claim)) if (test(one, other)) return true;
+  const passes = (left: Value, right: Value) => test(evaluateTerm(one, left), evaluateTerm(other, right));
+  if (kind === "at least") {
+    for (const state of states) if (passes(state, state)) return true;
+  } else
+    for (const [before, successors] of steps) for (const after of successors) if (passes(after, before)) return true;
   return false;
 }
 

@@ -15,6 +15,7 @@ import {
   findSplitting,
   findWiring,
   type Group,
+  hasNodes,
   type System,
   type Update,
 } from "../../modelling/define/system.ts";
@@ -123,7 +124,7 @@ export interface CallWatcher {
 export function watchModel(model: Checkable, { around = (compute) => compute(), after }: CallWatcher): Checkable {
   function wrapSystem(system: System<unknown>, number: number): System<unknown> {
     // The updates of an actor system are Synod's own code, and are fully described by their keys.
-    const hasOwnUpdates = system.components.every(({ inboxOf }) => inboxOf === undefined);
+    const hasOwnUpdates = !hasNodes(system);
     const groups = system.groups.map((group, at): Group => {
       const { expand, cutOffs, alsoEnabled } = group;
       // Wraps a function of the group, so that each call goes through the watcher.

@@ -15,6 +15,7 @@ import {
   wrapText,
 } from "../../../report/parts/layout.ts";
 import { type AddedPropertySummary, isInconclusive, type TriedConfiguration } from "../planted/added-properties.ts";
+import { formatList } from "./findings.ts";
 
 /** The number of configurations that a sentence names without `--verbose`. */
 const MAX_NAMED = 3;
@@ -121,7 +122,9 @@ function describeComparison(caught: CaughtBug): string {
 }
 
 function formatNames(names: readonly string[], verbose = false): string {
-  const shown = verbose || names.length <= MAX_NAMED + 1 ? names : names.slice(0, MAX_NAMED);
-  const rest = names.length - shown.length;
-  return `${shown.map((name) => toPrintable(name)).join(", ")}${rest > 0 ? ` and ${formatCount(rest)} more` : ""}`;
+  const isWhole = verbose || names.length <= MAX_NAMED + 1;
+  return formatList(
+    names.map((name) => toPrintable(name)),
+    isWhole ? names.length : MAX_NAMED,
+  );
 }

@@ -67,10 +67,9 @@ export function describeUncovered(result: MutantResult, maxNames = 3): string {
   return names === undefined ? "the checked configurations" : formatList(names, maxNames);
 }
 
-function formatList(names: readonly string[], maxNames: number): string {
-  return names.length > maxNames
-    ? `${names.slice(0, maxNames).join(", ")} and ${formatCount(names.length - maxNames)} more`
-    : names.join(", ");
+export function formatList(names: readonly string[], maxNames: number): string {
+  const rest = names.length > maxNames ? ` and ${formatCount(names.length - maxNames)} more` : "";
+  return names.slice(0, maxNames).join(", ") + rest;
 }
 
 /** Returns sentences on what the run has left out. */
@@ -94,7 +93,7 @@ function describeAbridgedCheck({ searches, runs, tooSlow }: NonNullable<Mutation
   );
 }
 
-const neverRuns = (result: MutantResult): boolean => result.status === "unexercised" && result.neverRuns;
+export const neverRuns = (result: MutantResult): boolean => result.status === "unexercised" && result.neverRuns;
 
 /** Lower ranks are shown first. */
 function getRank(result: MutantResult): number {

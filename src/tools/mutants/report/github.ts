@@ -3,7 +3,7 @@
 import { pluralise } from "../../../base/numbers.ts";
 import { toPrintable } from "../../../base/printable.ts";
 import { findAnnotationRange } from "../../../report/annotated-lines.ts";
-import { formatWorkflowCommand, MAX_ANNOTATIONS, toPlaceProperties } from "../../../report/annotations.ts";
+import { formatAnnotations, formatWorkflowCommand } from "../../../report/annotations.ts";
 import { compact } from "../../../report/parts/layout.ts";
 import { escapeMarkdown } from "../../../report/parts/markup.ts";
 import type { Report, Setting } from "../../../report/run.ts";
@@ -36,18 +36,13 @@ export function renderMutationAnnotations(run: SourceMutationRun, isFailing: boo
   const results = listMutantResults(run);
   const findings = groupFindings(results);
   const level = isFailing ? "error" : "warning";
-  // If there are too many, the last annotation is kept for the number of those that are left out.
-  const shown = findings.length <= MAX_ANNOTATIONS ? findings : findings.slice(0, MAX_ANNOTATIONS - 1);
-  const commands = shown.map((finding) => {
+  const annotations = formatAnnotations(level, "finding", findings, (finding) => {
     const [{ file, start, status }] = finding;
-    const place = toPlaceProperties(findAnnotationRange(setting, [{ file, ...start }]));
-    return formatWorkflowCommand(level, { ...place, title: TITLES[status] }, describeFinding(finding).join("\n"));
+    const place = findAnnotationRange(setting, [{ file, ...start }]);
+    return { place, title: TITLES[status], message: describeFinding(finding).join("\n") };
   });
-  const more = findings.length - shown.length;
-  if (more > 0)
-    commands.push(formatWorkflowCommand(level, {}, `${pluralise(more, "more finding")}: see the job summary`));
   const omissions = describeOmissions(run).map((sentence) => toPrintable(sentence, 1000));
-  commands.push(...omissions.map((sentence) => formatWorkflowCommand("warning", {}, sentence)));
+  const warnings = omissions.map((message) => formatWorkflowCommand("warning", { message }));
   const notes = omissions.map((sentence) => `${escapeMarkdown(sentence, 1000)}\n\n`);
   const items = findings.slice(0, MAX_SUMMARY_ROWS).map((finding) => {
     const [{ file, start }] = finding;
@@ -60,12 +55,12 @@ export function renderMutationAnnotations(run: SourceMutationRun, isFailing: boo
   const text = `## ${formatStatusCounts(results)}\n\n${notes.join("")}${items.join("")}${omitted}\n`;
   const { GITHUB_STEP_SUMMARY: path = "" } = setting.env;
   const summary = path === "" ? { files: { "mutants.summary.md": text } } : { append: { [path]: text } };
-  return { commands: commands.join(""), ...summary };
+  return { commands: annotations + warnings.join(""), ...summary };
 }
 
 function describeFinding([first]: MutantFinding): string[] {
   const change = describeMutation(first).map((code) => toPrintable(code, 300));
-  const sentences = compact(explainMutantStatus(first), formatProofCommand(first));
-  if (first.status === "unnoticed" && first.proposal) sentences.push(`proposed: ${first.proposal.about}`);
+  const proposal = first.status === "unnoticed" && first.proposal && `proposed: ${first.proposal.about}`;
+  const sentences = compact(explainMutantStatus(first), formatProofCommand(first), proposal);
   return [change.join(" → "), ...sentences.map((sentence) => toPrintable(sentence, 1000))];
 }

@@ -5,8 +5,10 @@
 
 import { formatCount, pluralise } from "../../../base/numbers.ts";
 import {
+  compact,
   flowParts,
   measureWidest,
+  type Paint,
   padToWidth,
   type TextLayout,
   toPrintable,
@@ -56,11 +58,10 @@ function describeOtherKills({ kills, expected, verdict, steps = 0 }: MatrixRow):
   const [first] = others;
   if (expected === undefined || first === undefined) return [];
   if (verdict === "survives") return [`violated instead: ${others.map(formatKill).join(", ")}`];
-  const earlier = first.steps < steps ? [`caught earlier by ${formatKill(first)}`] : [];
-  return [
-    ...earlier,
+  return compact(
+    first.steps < steps && `caught earlier by ${formatKill(first)}`,
     `also caught by ${formatCount(others.length)} other ${others.length === 1 ? "property" : "properties"}`,
-  ];
+  );
 }
 
 function describeRandomDetection({ random }: MatrixRow): string[] {
@@ -77,7 +78,7 @@ function describeRandomDetection({ random }: MatrixRow): string[] {
 export function formatMatrixSummary({ rows, catches }: KillMatrix, { style, width }: TextLayout): string {
   const listNames = (verdict: MatrixRow["verdict"]) =>
     rows.filter((row) => row.verdict === verdict).map(({ name }) => name);
-  const formatGroup = (label: string, names: readonly string[], paint: (text: string) => string) =>
+  const formatGroup = (label: string, names: readonly string[], paint: Paint) =>
     names.length === 0 ? [] : wrapText(`${label}: ${toPrintable(names.join(", "), 2000)}`, width).map(paint);
   const useless = catches.filter(({ caught }) => caught.length === 0);
   const redundant = catches.filter(({ caught, alone }) => caught.length > 0 && alone.length === 0);

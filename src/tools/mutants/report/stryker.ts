@@ -7,7 +7,7 @@
 
 import { compact } from "../../../report/parts/layout.ts";
 import { isDismissed, type MutantResult, type MutantStatus, type Mutation } from "../result.ts";
-import { explainMutantStatus, formatProofCommand } from "./findings.ts";
+import { explainMutantStatus, formatProofCommand, neverRuns } from "./findings.ts";
 import type { SourceMutationRun } from "./run.ts";
 
 export function renderStrykerReport({ plan, outcomes }: SourceMutationRun): string {
@@ -48,5 +48,5 @@ function toStrykerStatus(result: MutantResult): string {
   if (result.status === "caught") return "Killed";
   // The viewer counts "Timeout" as detected, which an undecided mutant is not.
   if (result.status === "undecided") return "Pending";
-  return result.status === "unexercised" && result.neverRuns ? "NoCoverage" : "Survived";
+  return neverRuns(result) ? "NoCoverage" : "Survived";
 }

@@ -3,9 +3,12 @@
  * that need attention (findings.ts). *Proven holes* come first: they are mutants that pass the check but fail with some
  * other command.
  */
+
 import { basename } from "node:path";
+import { groupBy } from "../../../base/group-by.ts";
 import { formatCount, formatSeconds, pluralise } from "../../../base/numbers.ts";
 import {
+  compact,
   measureWidth,
   type TextLayout,
   toPrintable,
@@ -25,6 +28,7 @@ import {
   listDismissalWarnings,
   listMutantResults,
   type MutantFinding,
+  neverRuns,
 } from "./findings.ts";
 import type { SourceMutationRun } from "./run.ts";
 
@@ -62,11 +66,11 @@ export function formatSourceRun(
   lines.push(...wrapIndented(describeScope(run, results), width, style.dim, 0));
   lines.push(...formatOmissions(run, layout));
   const hidden = findings.length - shownOthers.length - shownGroups.flat().length;
-  const hints = [
-    ...(hidden > 0 ? [`--verbose shows ${pluralise(hidden, "more finding")}.`] : []),
-    ...(findings.length > 0 ? ["--mutant NAME runs one again, with its trace."] : []),
-    ...(others.length > 0 ? [`To ignore one, write "// ${DISMISS_KEYWORD} [before → after]: reason" above it.`] : []),
-  ];
+  const hints = compact(
+    hidden > 0 && `--verbose shows ${pluralise(hidden, "more finding")}.`,
+    findings.length > 0 && "--mutant NAME runs one again, with its trace.",
+    others.length > 0 && `To ignore one, write "// ${DISMISS_KEYWORD} [before → after]: reason" above it.`,
+  );
   return `${[...lines, ...wrapIndented(hints, width, style.dim, 0)].join("\n")}\n`;
 }
 
@@ -85,8 +89,8 @@ function formatHeading(result: MutantResult, { verbose }: TextLayout): string {
 
 /** Groups the proven holes by the command that shows them. The command that shows the most comes first. */
 function groupByCommand(findings: readonly MutantFinding[]): MutantFinding[][] {
-  const commands = new Set(findings.flatMap(([first]) => formatProofCommand(first) ?? []));
-  const groups = [...commands].map((command) => findings.filter(([first]) => formatProofCommand(first) === command));
+  const holes = findings.filter(([first]) => getProof(first));
+  const groups = groupBy(holes, ([first]) => formatProofCommand(first) ?? "");
   return groups.sort((a, b) => b.flat().length - a.flat().length);
 }
 
@@ -101,18 +105,15 @@ function fitToScreen(groups: readonly MutantFinding[][]): MutantFinding[][] {
 }
 
 function formatHoles(groups: readonly MutantFinding[][], layout: TextLayout): string[] {
-  const { style, width, verbose } = layout;
+  const { style, width } = layout;
   if (groups.length === 0) return [];
   const heading = wrapText("Proven holes: each command passes now, and fails with any change below it", width);
   const lines = groups.flatMap((group) => {
     const [command = ""] = group.map(([first]) => formatProofCommand(first));
-    const shown = group.flatMap((finding) =>
-      verbose ? finding.map((result) => ({ result, more: 0 })) : [{ result: finding[0], more: finding.length - 1 }],
-    );
+    const shown = group.flatMap((finding) => selectShown(finding, layout));
     const holes = shown.flatMap(({ result, more }) => {
-      const proof = getProof(result);
-      const isPlain = result.status === "proven" && proof?.kind === "violated";
-      return formatMutant(result, isPlain ? `violates ${proof.by}` : explainMutantStatus(result), more, layout);
+      const isPlain = result.status === "proven" && result.proof.kind === "violated";
+      return formatMutant(result, isPlain ? `violates ${result.proof.by}` : explainMutantStatus(result), more, layout);
     });
     // A command is not wrapped, so that it can be copied.
     return [style.cyan(toPrintable(command, 2000)), ...holes, ""];
@@ -142,14 +143,14 @@ function formatFinding(
   getProposalPath: (proposal: string) => string,
 ): string[] {
   const [first] = finding;
-  if (first.status === "unexercised" && first.neverRuns) {
+  if (neverRuns(first)) {
     const last = Math.max(...finding.map(({ start }) => start.line));
     const isRange = last > first.start.line;
     const place = `  ${toPrintable(first.file)}:${first.start.line}${isRange ? `-${last}` : ""}  `;
     const code = isRange ? "" : `: ${toPrintable(describeMutation(first)[0], 400)}`;
     return [place + truncateToWidth(`never runs${code}`, Math.max(10, layout.width - measureWidth(place)))];
   }
-  const formatResult = (result: MutantResult, more: number) => [
+  return selectShown(finding, layout).flatMap(({ result, more }) => [
     // The heading names the configurations.
     ...formatMutant(
       result,
@@ -158,11 +159,12 @@ function formatFinding(
       layout,
     ),
     ...formatProposal(result, layout, getProposalPath),
-  ];
-  return layout.verbose
-    ? finding.flatMap((result) => formatResult(result, 0))
-    : formatResult(first, finding.length - 1);
+  ]);
 }
+
+/** Returns the mutants of a finding to show, each with the number of hidden ones that it stands for. */
+const selectShown = (finding: MutantFinding, { verbose }: TextLayout) =>
+  verbose ? finding.map((result) => ({ result, more: 0 })) : [{ result: finding[0], more: finding.length - 1 }];
 
 /** Formats a mutant's change and its explanation. `more` is the number of similar mutants that are not shown. */
 export function formatMutant(result: MutantResult, explanation: string, more: number, layout: TextLayout): string[] {

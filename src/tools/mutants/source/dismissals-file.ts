@@ -54,7 +54,7 @@ function loadListedDismissals(path: string, sources: readonly ParsedSource[]): W
     const source = sources.find((each) => each.path === target);
     // Several models may share a directory, so an entry may be about a file that is not being mutated.
     if (source === undefined && existsSync(target)) return [];
-    const written = { path, line, source, reason: normaliseReason([entry.reason]), mutants: entry.mutants };
+    const written = { path, line, source, reason: normaliseReason(entry.reason), mutants: entry.mutants };
     const found = source === undefined ? `there is no ${entry.file}` : findQuotedCode(entry, source);
     if (typeof found === "string") return [{ ...written, from: 0, to: 0, problem: found }];
     return [{ ...written, from: found.line, to: getLastCoveredLine(found) }];
@@ -123,9 +123,8 @@ function readEntries(path: string): { entry: DismissalEntry; line: number }[] {
 const areChanges = (value: unknown): boolean =>
   Array.isArray(value) && value.length > 0 && value.every((each) => typeof each === "string" && ARROW.test(each));
 
-function findEntryProblem(entry: unknown): string | undefined {
-  if (!isObject(entry) || Array.isArray(entry)) return "is not an object";
-  const fields = entry as Readonly<Record<string, unknown>>;
+function findEntryProblem(fields: unknown): string | undefined {
+  if (!isObject(fields)) return "is not an object";
   const fieldNames = Object.keys(fields);
   const unknown = fieldNames.find((name) => !FIELDS.includes(name));
   if (unknown !== undefined) return `has the unknown field ${JSON.stringify(unknown)}`;

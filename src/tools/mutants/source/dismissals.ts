@@ -49,14 +49,14 @@ export function parseDismissalComments(source: ParsedSource): Dismissal[] {
     const [, first] = PATTERN.exec(comment.value) ?? [];
     if (first === undefined) return [];
     const line = getLine(comment);
-    if (followsCode(comment)) return [{ line, ...parseContent([first]), from: line, to: line }];
+    if (followsCode(comment)) return [{ line, ...parseContent(first), from: line, to: line }];
     // The reason may continue in the comments on the directly following lines, up to the next dismissal.
     const rest = comments
       .slice(at + 1)
       .filter((each, offset) => getLine(each) === line + offset + 1 && !followsCode(each));
     const another = rest.findIndex(({ value }) => PATTERN.test(value));
     const reasonComments = another < 0 ? rest : rest.slice(0, another);
-    const content = parseContent([first, ...reasonComments.map(({ value }) => value)]);
+    const content = parseContent([first, ...reasonComments.map(({ value }) => value)].join(" "));
     const end = comment.end ?? 0;
     // The comment covers the first node after it, provided that it is adjacent. Otherwise it covers only its own line.
     const following = [...walkSubtree(source.root)].find(({ start, parent }) => parent && start >= end);
@@ -66,14 +66,13 @@ export function parseDismissalComments(source: ParsedSource): Dismissal[] {
 }
 
 /** Reads what follows the keyword. */
-function parseContent(lines: readonly string[]): Pick<Dismissal, "reason" | "mutants" | "problem" | "seemsNamed"> {
-  const text = lines.join(" ");
+function parseContent(text: string): Pick<Dismissal, "reason" | "mutants" | "problem" | "seemsNamed"> {
   const [, change, reason = ""] = NAMED.exec(text) ?? [];
-  if (change !== undefined) return { mutants: [change], reason: normaliseReason([reason]) };
+  if (change !== undefined) return { mutants: [change], reason: normaliseReason(reason) };
   // A mistyped name must not dismiss every mutant of the code.
   if (text.trimStart().startsWith("[") && ARROW.test(text))
     return { reason: "", problem: `it does not have the form \`${DISMISS_KEYWORD} [before → after]: reason\`` };
-  return { reason: normaliseReason([text.replace(/^:/, "")]), ...(NEARLY_NAMED.test(text) && { seemsNamed: true }) };
+  return { reason: normaliseReason(text.replace(/^:/, "")), ...(NEARLY_NAMED.test(text) && { seemsNamed: true }) };
 }
 
 /** Returns whether only comments and an `else` lie between two positions, with no blank line. */
@@ -82,9 +81,8 @@ function isAdjacent({ text }: ParsedSource, from: number, to: number): boolean {
   return !/\n\s*\n/.test(between) && between.replaceAll(/\/\/.*|\/\*[\s\S]*?\*\/|else/g, "").trim() === "";
 }
 
-export function normaliseReason(lines: readonly string[]): string {
-  const reason = lines
-    .join(" ")
+export function normaliseReason(text: string): string {
+  const reason = text
     .replaceAll(/\n\s*\*/g, " ")
     .replaceAll(/\s+/g, " ")
     .trim();
@@ -96,10 +94,9 @@ export function normaliseReason(lines: readonly string[]): string {
  * header of a compound statement.
  */
 export function getLastCoveredLine({ node, line }: SyntaxNode): number {
-  if (node.type === "IfStatement") return node.test.loc?.end.line ?? line;
+  if (node.type === "IfStatement" || node.type === "WhileStatement") return node.test.loc?.end.line ?? line;
   if (node.type === "ForStatement") return (node.update ?? node.test)?.loc?.end.line ?? line;
   if (node.type === "ForOfStatement" || node.type === "ForInStatement") return node.right.loc?.end.line ?? line;
   if (/^(?:Switch|Try|DoWhile|Block)Statement$/.test(node.type)) return line;
-  if (node.type === "WhileStatement") return node.test.loc?.end.line ?? line;
   return node.loc?.end.line ?? line;
 }

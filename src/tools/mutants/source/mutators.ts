@@ -11,20 +11,21 @@
  * Bounds and a constant `after` are left alone, as are arguments, fields of messages and initialisers to which no rule
  * applies. Removing a `sync()` matters only if the node can crash, and changing a duration only with `time`.
  */
-import type { BinaryExpression, Node } from "@babel/types";
-import { applyInsertions } from "../../../base/rewrite/insertions.ts";
+
+import type { Node } from "@babel/types";
+import { unwrapExpression } from "../../../base/rewrite/ast-path.ts";
 import { ANY_OUTCOME, type OrderOperator, type ProbeKind, TRUE_ON, TRUTH } from "./probes.ts";
 import {
   findEnclosingFunction,
   getCalleeName,
   getDeclaredName,
+  getKeyName,
   getLastName,
   getSourceText,
   includeWrappers,
   isFunction,
   type ParsedSource,
   type SyntaxNode,
-  stripWrappers,
   walkAncestors,
   walkSubtree,
 } from "./syntax.ts";
@@ -69,12 +70,9 @@ export const getEditNumber = (edit: SourceEdit, all: readonly SourceEdit[]): num
   all.filter(({ syntax }) => syntax.line === edit.syntax.line).indexOf(edit) + 1;
 
 /** Returns the text of a file with one edit applied. */
-export function applyEdit({ text }: ParsedSource, edit: SourceEdit): string {
-  return applyInsertions(text, [[edit.syntax.start, renderReplacement(edit), edit.syntax.end]]);
-}
-
-function renderReplacement({ mutator, syntax, replacement }: SourceEdit): string {
-  return replacement === "" ? getPlaceholder(mutator, syntax.node.type === "ExpressionStatement") : replacement;
+export function applyEdit({ text }: ParsedSource, { mutator, syntax, replacement }: SourceEdit): string {
+  const code = replacement || getPlaceholder(mutator, syntax.node.type === "ExpressionStatement");
+  return text.slice(0, syntax.start) + code + text.slice(syntax.end);
 }
 
 /** Removed code leaves a placeholder, so that the commas and `else` clauses around it stay valid. */
@@ -110,9 +108,8 @@ function guardsReached({ node, parent }: SyntaxNode): boolean {
 }
 
 /** Returns whether a node is the `holds` function of a state constraint. */
-function isConstraint({ node, parent }: SyntaxNode): boolean {
-  const getKeyName = (field: Node) => ("key" in field ? getLastName(field.key) : undefined);
-  return getKeyName(node) === "holds" && parent?.children.some((each) => getKeyName(each.node) === "limit") === true;
+function isConstraint(syntax: SyntaxNode): boolean {
+  return getKeyName(syntax) === "holds" && syntax.parent?.children.map(getKeyName).includes("limit") === true;
 }
 
 /** Creates an edit that may make a difference whenever the code runs. */
@@ -133,8 +130,7 @@ const getLogicalOperator = (node: Node | undefined) =>
 function looksBoolean(node: Node): boolean {
   if (node.type === "BinaryExpression") return COMPARISONS.includes(node.operator);
   if (node.type === "UnaryExpression") return node.operator === "!";
-  if (node.type !== "LogicalExpression" || node.operator === "??") return false;
-  return looksBoolean(stripWrappers(node.right));
+  return node.type === "LogicalExpression" && node.operator !== "??" && looksBoolean(unwrapExpression(node.right));
 }
 
 /** Returns whether only the truthiness of an expression matters. */
@@ -170,7 +166,7 @@ function listReplacementConstants(syntax: SyntaxNode): readonly boolean[] {
   const outerOperator = getLogicalOperator(parent?.node);
   const operator = getLogicalOperator(node);
   // Parentheses and casts are skipped in favour of what is inside them.
-  if (stripWrappers(node) !== node || node.type === "BooleanLiteral" || isLoopTest(syntax)) return [];
+  if (unwrapExpression(node) !== node || node.type === "BooleanLiteral" || isLoopTest(syntax)) return [];
   // In the chain `a && b && c`, the part `a && b` is not mutated by itself.
   if (operator !== undefined && operator === outerOperator) return [];
   // The operand of a negation is mutated instead.
@@ -188,7 +184,7 @@ function listReplacementConstants(syntax: SyntaxNode): readonly boolean[] {
   return operator === undefined ? [true, false] : [operator === "||"];
 }
 
-const isBooleanOperand = ({ node }: SyntaxNode): boolean => looksBoolean(stripWrappers(node));
+const isBooleanOperand = ({ node }: SyntaxNode): boolean => looksBoolean(unwrapExpression(node));
 
 const isOperand = (syntax: SyntaxNode): boolean =>
   getLogicalOperator(includeWrappers(syntax).parent?.node) !== undefined;
@@ -197,15 +193,14 @@ function mutateCondition(syntax: SyntaxNode): SourceEdit[] {
   return listReplacementConstants(syntax).map((constant) => {
     // The outcomes of the original that differ from the constant. For `true` they are `false`, any other falsy value,
     // and a truthy value such as 1. The last matters only where more than the truthiness is used.
-    const opposite = constant ? TRUTH.false : TRUTH.true;
+    const opposite = constant ? [TRUTH.false, TRUTH.falsy] : [TRUTH.true, TRUTH.truthy];
     const sameTruthiness = constant ? TRUTH.truthy : TRUTH.falsy;
-    const otherTruthiness = constant ? TRUTH.falsy : TRUTH.truthy;
     return {
       mutator: "condition",
       syntax,
       replacement: String(constant),
       probe: { kind: "truth", syntax },
-      differsOn: isTested(syntax) ? [opposite, otherTruthiness] : [opposite, otherTruthiness, sameTruthiness],
+      differsOn: isTested(syntax) ? opposite : [...opposite, sameTruthiness],
       dropsEffects: [...walkSubtree(syntax)].some(({ node }) => EFFECTS.test(node.type)),
     };
   });
@@ -221,11 +216,8 @@ const OTHER_ORDERS: Readonly<Record<OrderOperator, readonly OrderOperator[]>> = 
   ">=": [">", "<="],
 };
 
-const replaceOperator = (
-  source: ParsedSource,
-  { left, right }: Pick<BinaryExpression, "left" | "right">,
-  operator: string,
-) => `${getSourceText(source, left)} ${operator} ${getSourceText(source, right)}`;
+const replaceOperator = (source: ParsedSource, { left, right }: Record<"left" | "right", Node>, operator: string) =>
+  `${getSourceText(source, left)} ${operator} ${getSourceText(source, right)}`;
 
 function mutateComparison(syntax: SyntaxNode, source: ParsedSource): SourceEdit[] {
   const { node } = syntax;
@@ -282,7 +274,7 @@ function mutateDefault(syntax: SyntaxNode, source: ParsedSource): SourceEdit[] {
   if (node.type === "LogicalExpression" && node.operator === "??")
     return [createEdit("default", syntax, renderOperand(source, node.right, syntax))];
   if (node.type !== "AssignmentExpression" || node.operator !== "??=") return [];
-  return [createEdit("default", syntax, `${getSourceText(source, node.left)} = ${getSourceText(source, node.right)}`)];
+  return [createEdit("default", syntax, replaceOperator(source, node, "="))];
 }
 
 // ---- Removals
@@ -290,22 +282,23 @@ function mutateDefault(syntax: SyntaxNode, source: ParsedSource): SourceEdit[] {
 function removeStatement(syntax: SyntaxNode, source: ParsedSource): SourceEdit[] {
   const { node } = syntax;
   if (/^(?:super\(|console\.)/.test(getSourceText(source, node))) return [];
-  if (node.type === "ExpressionStatement") return [createEdit("statement", syntax, "")];
+  const removal = createEdit("statement", syntax, "");
+  if (node.type === "ExpressionStatement") return [removal];
   // A function such as `() => self.count++` or `() => send(…)` returns what is really a statement.
   if (!isResult(syntax) || isTested(syntax)) return [];
   const isVoid = node.type === "UnaryExpression" && node.operator === "void";
   const isAssignment =
     node.type === "UpdateExpression" || (node.type === "AssignmentExpression" && node.operator !== "??=");
-  if (isVoid || isAssignment) return [createEdit("statement", syntax, "")];
+  if (isVoid || isAssignment) return [removal];
   if (!/Call|Yield/.test(node.type)) return [];
-  return [{ ...createEdit("statement", syntax, ""), probe: { kind: "truth", syntax }, needsVoid: true }];
+  return [{ ...removal, probe: { kind: "truth", syntax }, needsVoid: true }];
 }
 
 /** Returns whether a function returns the value of an expression. */
 function isResult(syntax: SyntaxNode): boolean {
   const { node, parent } = includeWrappers(syntax);
   const holder = parent?.node;
-  if (parent === undefined || stripWrappers(syntax.node) !== syntax.node) return false;
+  if (parent === undefined || unwrapExpression(syntax.node) !== syntax.node) return false;
   if (holder?.type === "ConditionalExpression") return holder.test !== node && isResult(parent);
   if (holder?.type === "LogicalExpression" && holder.operator === "&&")
     return holder.right === node && syntax.node.type === "ObjectExpression" && isResult(parent);
@@ -317,7 +310,7 @@ function hasOptionalFields(object: SyntaxNode, source: ParsedSource): boolean {
   const { parent } = includeWrappers(object);
   if (object.children.some(({ node }) => node.type === "SpreadElement") || getDeclaredName(object) === "where")
     return true;
-  if (getCalleeName(parent?.node) === "assign" || getCalleeName(parent?.node) === "alternative") return true;
+  if (["assign", "alternative"].includes(getCalleeName(parent?.node) ?? "")) return true;
   const isReturned = isResult(object) || (parent?.node.type === "ArrayExpression" && isResult(parent));
   return isReturned && [...walkAncestors(object)].some((each) => isFunction(each) && isNext(each, source));
 }
@@ -332,7 +325,7 @@ function isNext(syntax: SyntaxNode, { root }: ParsedSource): boolean {
 /** Returns the name of a handler's state, if the object literal is the new state that the handler returns. */
 function findReplacedStateName(object: SyntaxNode): string | undefined {
   const handler = findEnclosingFunction(object);
-  if (handler === undefined || !isFunction(handler) || !isResult(object)) return undefined;
+  if (handler === undefined || !isResult(object)) return undefined;
   const table = [...walkAncestors(handler)].find(({ node }) => node.type === "ObjectExpression");
   const isHandler = table !== undefined && (getDeclaredName(table) === "on" || getDeclaredName(handler) === "run");
   return isHandler && findEnclosingFunction(handler) === findEnclosingFunction(table)

@@ -1,5 +1,7 @@
 /** Parses a source file, and provides a syntax tree that can be walked in both directions. */
+
 import type { Comment, Function as FunctionNode, Node } from "@babel/types";
+import { isCall, unwrapExpression } from "../../../base/rewrite/ast-path.ts";
 import { loadBabelTypes } from "../../../base/rewrite/tools.ts";
 import { listChildren, parseFile } from "../../../base/rewrite/tree.ts";
 import { SynodError, summariseError } from "../../../errors.ts";
@@ -65,21 +67,13 @@ export const getSourceText = ({ text }: ParsedSource, { start, end }: Pick<Node,
 export const isFunction = (syntax: SyntaxNode): syntax is SyntaxNode<FunctionNode> =>
   loadBabelTypes().isFunction(syntax.node);
 
-export const findEnclosingFunction = (syntax: SyntaxNode): SyntaxNode | undefined =>
+export const findEnclosingFunction = (syntax: SyntaxNode): SyntaxNode<FunctionNode> | undefined =>
   [...walkAncestors(syntax)].find(isFunction);
-
-/** Nodes that only wrap an expression, and do not affect its value. */
-const WRAPPERS = ["ParenthesizedExpression", "TSAsExpression", "TSSatisfiesExpression", "TSNonNullExpression"];
 
 /** Returns an expression together with the parentheses and type assertions around it. */
 export function includeWrappers(syntax: SyntaxNode): SyntaxNode {
   const { parent } = syntax;
-  return parent !== undefined && WRAPPERS.includes(parent.node.type) ? includeWrappers(parent) : syntax;
-}
-
-/** Returns an expression without the parentheses and type assertions around it. */
-export function stripWrappers(node: Node): Node {
-  return WRAPPERS.includes(node.type) && "expression" in node ? stripWrappers(node.expression as Node) : node;
+  return parent !== undefined && unwrapExpression(parent.node) !== parent.node ? includeWrappers(parent) : syntax;
 }
 
 /** Returns the last name in `send`, `context.send`, `"send"` or `#send`. */
@@ -99,11 +93,12 @@ export function getLastName(node: Node | null | undefined): string | undefined {
   }
 }
 
+/** Returns the name of a field or method, and an empty string for any other node. */
+export const getKeyName = ({ node }: SyntaxNode): string => ("key" in node && getLastName(node.key)) || "";
+
 /** Returns the name of the function that a node calls, or undefined if it is not a call. */
 export function getCalleeName(node: Node | undefined): string | undefined {
-  return node?.type === "CallExpression" || node?.type === "OptionalCallExpression"
-    ? getLastName(node.callee)
-    : undefined;
+  return isCall(node) ? getLastName(node.callee) : undefined;
 }
 
 /** Returns the name of a declaration or method, or of the variable or property to which a value is assigned. */
