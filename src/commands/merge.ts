@@ -43,7 +43,7 @@ export async function mergeCommand(terminal: Terminal, options: CommandOptions):
   else if (first.command !== "simulate")
     throw new SynodError("unknownOption", "--partial applies only to shards of synod simulate");
   if (first.command === "mutants") {
-    const shards = files.flatMap((each) => (each.command === "mutants" ? [each] : []));
+    const shards = files.filter((each) => each.command === "mutants");
     return (await import("./mutants/report-results.ts")).mergeMutants(terminal, options, shards);
   }
   if (options.failOnSurvivors)
@@ -142,10 +142,10 @@ function mergeOutcomes(outcomes: readonly ShardOutcome[]): EngineOutcome {
   const getRunNumber = (outcome: ShardOutcome) => ("run" in outcome ? (outcome.run?.random?.run ?? 0) : 0);
   const [error] = outcomes.filter((each) => "error" in each).toSorted((a, b) => getRunNumber(a) - getRunNumber(b));
   if (error !== undefined) throw restoreThrownError(error);
-  const completed = outcomes.flatMap((each) => ("error" in each ? [] : [each]));
-  const [first, ...others] = completed as [EngineOutcome, ...EngineOutcome[]];
+  const completed = outcomes as [EngineOutcome, ...EngineOutcome[]];
+  const [first, ...others] = completed;
   if (isSearchOutcome(first) || others.length === 0) return first;
-  const simulations = completed.flatMap((each) => ("retried" in each ? [each] : []));
+  const simulations = completed.filter((each) => "retried" in each);
   // Every shard replays the same saved failures. A saved run still fails if any shard reproduces it.
   const retried = new Map<string, ReplayOutcome>();
   for (const each of simulations.flatMap((simulation) => simulation.retried))

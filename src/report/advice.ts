@@ -4,7 +4,7 @@
  */
 import { type CheckResult, isFromDiagrams } from "../search/analysis/result.ts";
 import { reusesSteps } from "../search/engine/costs.ts";
-import { type TextLayout, toPrintable, wrapIndented } from "./parts/layout.ts";
+import { compact, type TextLayout, toPrintable, wrapIndented } from "./parts/layout.ts";
 import { renderCommand } from "./parts/trace-text.ts";
 import { describeGrowth } from "./result-summary.ts";
 import { describeSlowness } from "./slowness.ts";
@@ -53,10 +53,10 @@ function listSuggestions(result: CheckResult, check: string | undefined): Sugges
 /** Suggests command-line options that may let the search finish. */
 function suggestOptions({ remedies = [], engine, distinct }: CheckResult): Suggestion[] {
   // Only the explicit search can be reduced, which helps little once the decision-diagram engine has overtaken it.
-  const texts = remedies.includes("reduce") && !isFromDiagrams(engine) ? [REDUCE_ADVICE] : [];
+  const isReducible = remedies.includes("reduce") && !isFromDiagrams(engine);
   // Switching engines comes first, because the search then still covers every run.
   const isWrongEngine = isFromDiagrams(engine) && !reusesSteps({ states: distinct, steps: engine.effects });
-  return [...(isWrongEngine ? [OTHER_ENGINE_ADVICE] : []), ...texts].map((text) => ({ text }));
+  return compact(isWrongEngine && OTHER_ENGINE_ADVICE, isReducible && REDUCE_ADVICE).map((text) => ({ text }));
 }
 
 /** Returns the commands that go on with random runs, if the check has made some or has run out of time or memory. */

@@ -41,11 +41,14 @@ function omitTurn(event: Event): Event {
 const isSameStep = (one: Event, other: Event) =>
   isSameEvent(omitTurn(stripOutcome(one)), omitTurn(stripOutcome(other)));
 
+/** Returns the enabled steps for some events. `listEnabledSteps` treats its filter as a hint, and may return others. */
+function listMatchingSteps(system: System<unknown>, values: StateVector, isWanted: (event: Event) => boolean) {
+  return listEnabledSteps(system, values, isWanted).filter(({ event }) => isWanted(event));
+}
+
 /** Returns all outcomes of an event in a state, whichever answer a call gets or alternative an action takes. */
 export function listStepOutcomes(system: System<unknown>, before: StateVector, event: Event): EnabledTransition[] {
-  const isWanted = (other: Event) => isSameStep(other, event);
-  // `listEnabledSteps` treats its filter as a hint, and may return other steps too.
-  return listEnabledSteps(system, before, isWanted).filter((each) => isWanted(each.event));
+  return listMatchingSteps(system, before, (other) => isSameStep(other, event));
 }
 
 /** Returns the outcomes that also have the same answer or alternative as `event`. */
@@ -124,7 +127,7 @@ function listSubstituteDeliveries(system: System<unknown>, values: StateVector, 
     other.node === cause.node &&
     other.from === cause.from &&
     other.message.type === cause.message.type;
-  return listEnabledSteps(system, values, isAlike).filter((each) => isAlike(each.event));
+  return listMatchingSteps(system, values, isAlike);
 }
 
 /** Returns whether an event fires a timer whose clock is running. */
@@ -149,7 +152,5 @@ function listStatesAfterDeadlines(
     if (event.kind === "deliver") return hasDelay && !rest.some((step) => isSameStep(step.event, event));
     return (event.kind === "timeout" || event.kind === "expire") && isTimerRunning(system, values, event);
   };
-  return listEnabledSteps(system, values, meetsDeadline).flatMap(({ event, after }) =>
-    meetsDeadline(event) ? [after] : [],
-  );
+  return listMatchingSteps(system, values, meetsDeadline).map(({ after }) => after);
 }

@@ -84,7 +84,7 @@ export function explainException({ steps, property, evidence }: Trace): FailureE
 /** Returns the other properties that are violated before the end of a run, in the order of their first violations. */
 function listEarlierViolations<State>(model: Checkable<State>, { states, steps, loop }: Replay, property: string) {
   return evaluateAlongRun(model, states, (each) => each.name !== property && isCheap(each))
-    .map(({ name, statuses, findings }) => ({ name, statuses, findings, step: statuses.findIndex(isViolated) }))
+    .map((each) => ({ ...each, step: each.statuses.findIndex(isViolated) }))
     .filter(({ step }) => step >= 0 && (step < steps.length || loop !== undefined))
     .sort((a, b) => a.step - b.step);
 }
@@ -149,9 +149,8 @@ function findCause<State>(
   const { states, steps } = run;
   try {
     const correctModel = model.sound?.();
-    const sound = correctModel?.system;
-    // States can only be compared if both models have the same components.
-    if (sound === undefined || joinComponentNames(sound) !== joinComponentNames(system)) return undefined;
+    if (correctModel === undefined || !haveSameComponents(correctModel.system, system)) return undefined;
+    const sound = correctModel.system;
     const subject = properties.find(({ name }) => name === property);
     const history = computeOnce(() => new HistoryDescriber(system, subject, states));
     const versions = { system, sound, history, newFields };
@@ -183,7 +182,7 @@ function findCause<State>(
     const step = found && steps[found.at];
     if (found === undefined || step === undefined) {
       // No step differs, so the correct model allows this run too. If it also fails there, the bug is not the cause.
-      if (correctModel !== undefined && failsAtEnd(correctModel, states, property)) return undefined;
+      if (failsAtEnd(correctModel, states, property)) return undefined;
       const stallCause = subject && isRecovery(subject) ? findCauseInRecovery(versions, subject, run) : undefined;
       return (
         stallCause ??
@@ -192,20 +191,25 @@ function findCause<State>(
     }
 
     const { at, expected } = found;
-    const happened = { event: step.event, after: states[at + 1] as StateVector };
+    const [before, after] = states.slice(at, at + 2) as [StateVector, StateVector];
+    const { event } = step;
     const cause = {
       step: at + 1,
       event: describeEvent(step.shown) + formatSentNote(step),
-      ...contrastOutcomes(versions, states[at] as StateVector, happened, expected),
+      ...contrastOutcomes(versions, before, { event, after }, expected),
       isSufficient: sufficient !== undefined,
     };
-    const taken = { system, before: states[at] as StateVector, event: step.event };
+    const taken = { system, before, event };
     return { cause, taken, differing: plausible.map((each) => each.at + 1) };
   } catch {
     // The correct model may throw on these states.
     return undefined;
   }
 }
+
+/** Returns whether two systems have the same components, so that their states can be compared. */
+export const haveSameComponents = (one: System<unknown>, other: System<unknown>): boolean =>
+  joinComponentNames(one) === joinComponentNames(other);
 
 const joinComponentNames = ({ components }: System<unknown>): string => components.map(({ name }) => name).join();
 
@@ -311,11 +315,13 @@ function findInitialTimerCause<State>(
   if (expected === undefined || sameValue(expected, start)) return undefined;
   if (computeEffect({ states: [expected], rest: steps }) !== "prevents") return undefined;
   const [actual, correct] = [describeInitialTimers(system, actualIndex), describeInitialTimers(sound, correctIndex)];
-  const contrasted = {
+  return {
+    step: 0,
+    event: "the timers that run from the start",
     happened: listDifferingEffects(actual, correct),
     expected: listDifferingEffects(correct, actual),
+    isSufficient: true,
   };
-  return { step: 0, event: "the timers that run from the start", ...contrasted, isSufficient: true };
 }
 
 /**

@@ -3,10 +3,12 @@
 import { getOrCompute } from "../base/memo.ts";
 import { formatCount, pluralise } from "../base/numbers.ts";
 import { SynodError } from "../errors.ts";
+import { formatConfigurationName } from "../modelling/define/configuration.ts";
 import type { Checkable, Model } from "../modelling/define/model.ts";
 import { sampleInstances } from "../random/simulate/draws/sequence.ts";
 import { SIMULATE_ONLY } from "./page/check-page-data.ts";
 import {
+  compact,
   flowParts,
   measureWidest,
   measureWidth,
@@ -36,7 +38,7 @@ export function toModelListing(model: Model) {
       return { name, default: value, about, accepts };
     }),
     configurations: configurations.map(({ name, full = false, where: _, warnings: _warnings, ...configuration }) => {
-      return { name: name === "" ? modelName : `${modelName}/${name}`, ...configuration, full };
+      return { name: formatConfigurationName(modelName, name), ...configuration, full };
     }),
     properties: collectProperties(model),
     bounds: system.bounds.map(({ name, limit }) => ({ name, limit })),
@@ -152,11 +154,11 @@ function groupParameters({ parameters }: Model): ListingSections {
 }
 
 function toConfigurationRow({ name, about, expect, full, simulateOnly, runs }: ListedConfiguration): ListingRow {
-  const remarks = [
-    ...(expect ? [`must violate ${expect.violates}`] : []),
-    ...(full ? ["only with --full"] : []),
-    ...(simulateOnly ? [runs === undefined ? SIMULATE_ONLY : pluralise(runs, "random run")] : []),
-  ];
+  const remarks = compact(
+    expect && `must violate ${expect.violates}`,
+    full && "only with --full",
+    simulateOnly && (runs === undefined ? SIMULATE_ONLY : pluralise(runs, "random run")),
+  );
   return [name, remarks.length === 0 ? about : `${about} (${remarks.join("; ")})`];
 }
 

@@ -3,6 +3,7 @@
  * failure by comparing the outcome of each step with its outcome in that revision. Every step that writes a new field
  * would differ, which says nothing about the failure, so the new fields are first copied into the revision's outcome.
  */
+import { roleOf } from "../modelling/define/event.ts";
 import type { System } from "../modelling/define/system.ts";
 import { isRecord } from "../modelling/define/views.ts";
 import type { StateVector } from "../modelling/trace/interpret.ts";
@@ -24,9 +25,7 @@ export class NewFields {
    * `before` is the state before the step, or empty for the initial state.
    */
   addTo({ components }: System<unknown>, expected: StateVector, actual: StateVector, before: StateVector): StateVector {
-    // `server 0` becomes `server`.
-    const roles = components.map(({ name }) => name.replace(/ \d+$/, ""));
-    const merged = roles.map((root, at) => this.merge(root, expected[at], actual[at], before[at]));
+    const merged = components.map(({ name }, at) => this.merge(roleOf(name), expected[at], actual[at], before[at]));
     return this.isEmpty ? expected : merged.map((value) => toInternedForm(value));
   }
 
@@ -44,25 +43,18 @@ export class NewFields {
       );
     }
     if (!isRecord(expected) || !isRecord(actual)) return expected;
-    const expectedFields = expected as FieldValues;
-    const actualFields = actual as FieldValues;
-    const old = (isRecord(before) ? before : {}) as FieldValues;
-    const revisionKeys = listDefinedKeys(expectedFields);
+    const old = isRecord(before) ? before : {};
+    const revisionKeys = listDefinedKeys(expected);
     // The step has created the object if there was none before, or one that lacked some of these fields.
     const isCreated = !isRecord(before) || revisionKeys.some((name) => old[name] === undefined);
     // If the actual object also lacks a field, it is another variant of a union and not an extended object.
-    const isSameVariant = revisionKeys.every((name) => actualFields[name] !== undefined);
-    const fields = Object.keys({ ...expectedFields, ...actualFields }).map((name) => {
+    const isSameVariant = revisionKeys.every((name) => actual[name] !== undefined);
+    const fields = Object.keys({ ...expected, ...actual }).map((name) => {
       const fieldPath = `${path}.${name}`;
-      if (isCreated && isSameVariant && !(name in expectedFields)) this.paths.add(fieldPath);
+      if (isCreated && isSameVariant && !(name in expected)) this.paths.add(fieldPath);
       const isNew = isSameVariant && this.paths.has(fieldPath);
-      return [
-        name,
-        isNew ? actualFields[name] : this.merge(fieldPath, expectedFields[name], actualFields[name], old[name]),
-      ];
+      return [name, isNew ? actual[name] : this.merge(fieldPath, expected[name], actual[name], old[name])];
     });
     return Object.fromEntries(fields.filter(([, value]) => value !== undefined));
   }
 }
-
-type FieldValues = Readonly<Record<string, Value>>;

@@ -36,14 +36,13 @@ export interface ModelVersions<State> {
 const selectUniqueTexts = (sides: readonly (readonly string[])[]): string[][] =>
   sides.map((texts, side) => texts.filter((text) => !sides[1 - side]?.includes(text)));
 
-/** Returns the messages that only one side sends. If the sides differ, one without such messages says so. */
-function contrastSends(sent: readonly (readonly string[])[]): string[][] {
-  const uniqueSends = selectUniqueTexts(sent);
-  if (uniqueSends.flat().length === 0) return uniqueSends;
-  return uniqueSends.map((texts, side) => {
-    if (texts.length > 0) return texts;
-    return [sent[side]?.length === 0 ? "sends nothing" : "sends nothing else"];
-  });
+/** Returns the effects that only one side has. If the sides differ, one without such effects says so. */
+function contrastEffects(verb: "sends" | "records", sides: readonly (readonly string[])[]): string[][] {
+  const unique = selectUniqueTexts(sides);
+  if (unique.flat().length === 0) return unique;
+  return unique.map((texts, side) =>
+    texts.length > 0 ? texts : [`${verb} nothing${sides[side]?.length ? " else" : ""}`],
+  );
 }
 
 /** Describes the results, state changes, history and messages that differ between two outcomes of a step. */
@@ -57,7 +56,7 @@ export function contrastOutcomes<State>(
   const sent = outcomes.map(({ event, after }) =>
     describeSends(system, event, new MessageTracker(components, before).advance(event, after).sent, true),
   );
-  const sends = contrastSends(sent);
+  const sends = contrastEffects("sends", sent);
   const listChanges = (parts: readonly Component[]) =>
     selectDifferingChanges(outcomes.map(({ after }) => diffStates(parts, before, after)));
   const changes = listChanges(components);
@@ -123,12 +122,9 @@ function contrastRecordedEvents<State>(
     const events = history.listRecorded(side === 0 ? system : sound, before, outcome);
     return history.describeHidden(events, outcome.event, outcomes[0].after, outcomes[1].after);
   });
-  if (recorded.flat().length === 0) return [];
-  const uniqueEvents = selectUniqueTexts(recorded);
+  const contrasted = contrastEffects("records", recorded);
   // The same events may differ in their order or their number.
-  if (uniqueEvents.flat().length === 0) return recorded;
-  const none = recorded.map((texts) => (texts.length === 0 ? "records nothing" : "records nothing else"));
-  return uniqueEvents.map((texts, side) => (texts.length === 0 ? none.slice(side, side + 1) : texts));
+  return contrasted.flat().length === 0 ? recorded : contrasted;
 }
 
 /** Describes the result of a step: the answer to a call, an action's alternative, a choice, or the kind of crash. */

@@ -142,11 +142,11 @@ export function writeFailurePage(
       replay: commands?.replay,
     });
     // The cause is shown only for the model's own properties. Only the test can evaluate a predicate or any other one.
-    const explanation = modelProperty
-      ? basicPage.explanation
-      : basicPage.explanation && { ...basicPage.explanation, cause: undefined };
-    const code = modelProperty && addCodeToExplanation(explanation, model, trace, saved, seconds);
-    const pageData = { ...basicPage, explanation, ...code };
+    const { explanation } = basicPage;
+    const explained = modelProperty
+      ? addCodeToExplanation(explanation, model, trace, saved, seconds)
+      : { explanation: explanation && { ...explanation, cause: undefined } };
+    const pageData = { ...basicPage, ...explained };
     const page = path.replace(/json$/, "html");
     writeAtomically(resolve(page), renderRunPage(pageData));
     return { explanation: pageData.explanation, page };

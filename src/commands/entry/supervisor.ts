@@ -27,7 +27,7 @@ import type { AnyOutcome } from "../../report/run.ts";
 import { resolveThreadFile, Thread } from "../../threads/thread.ts";
 import { getSignalExitCode, type StopSignal } from "../shared/cli/exit.ts";
 import { FileWatcher, type WatchedFiles } from "../shared/threads/file-watcher.ts";
-import { createWatchdog } from "../shared/threads/watchdog.ts";
+import { createWatchdog, type StuckThread, type ThreadLossCause } from "../shared/threads/watchdog.ts";
 
 const getWindow = ({ isTTY = false, columns = 0, rows = 0 }: NodeJS.WriteStream) => ({ isTTY, columns, rows });
 
@@ -47,18 +47,10 @@ export interface CommandThreadInput extends ProcessState {
   readonly failures: readonly Trace[] | undefined;
 }
 
-/** The reason a thread died before finishing. */
-export interface ThreadLoss {
-  readonly kind: "endless" | "heapFull" | "exited";
-  readonly message: string;
-  readonly hint?: string;
-  /** The configuration the thread was working on, or an empty string if it had not started one. */
-  readonly subject: string;
-  /** The outcome of that configuration, if the thread had saved its failure and was shrinking it. */
+export interface ThreadLoss extends StuckThread {
+  /** The outcome of its configuration, if the thread had saved its failure and was shrinking it. */
   readonly unshrunk?: AnyOutcome | undefined;
 }
-
-export type ThreadLossCause = Omit<ThreadLoss, "subject" | "unshrunk">;
 
 /** An outcome that has been reported, or one whose failure is about to be shrunk. */
 export interface OutcomeMessage {

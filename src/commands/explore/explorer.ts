@@ -142,10 +142,9 @@ export class Explorer<State> {
     // A trace must name a property, so a run without a violation gets the first one, and is marked `wasFine`.
     const property = violated?.property.name ?? this.model.properties[0]?.name ?? "";
     const evidence = violated?.evidence ?? { message: "holds at the end of this run", details: {} };
-    const { initial } = this.followPath(path);
-    if (violated === undefined)
-      return { ...buildTrace(this.model, { ...run, initial, property, evidence }), wasFine: true };
-    return buildTrace(this.model, { ...run, initial, property, evidence }, { addedNames: listAddedNames(this.model) });
+    const failure = { ...run, initial: this.followPath(path).initial, property, evidence };
+    if (violated === undefined) return { ...buildTrace(this.model, failure), wasFine: true };
+    return buildTrace(this.model, failure, { addedNames: listAddedNames(this.model) });
   }
 
   generateScenario(path: ExplorerPath): string {

@@ -75,16 +75,15 @@ export function generatePropertySource<State>(
     // `left` is the index of a place. `right` is either the text of a literal or the index of another place.
     const { left, sign, right } = clause;
     const isOrdering = /[<>]/.test(sign);
-    if (typeof right === "string") {
-      const value = formatLiteral(right, values[left] ?? []);
-      // A missing value may be null in one state and absent in another.
-      if (value === "null" && !isOrdering)
-        return `(${formatAccess(left)} ?? null) ${sign === "=" ? "===" : "!=="} null`;
-      if (isOrdering) return `Number(${formatAccess(left)}) ${sign} ${value}`;
-      return `${formatAccess(left)} ${sign === "=" ? "===" : "!=="} ${value}`;
+    const access = formatAccess(left);
+    if (typeof right === "number") {
+      if (isOrdering) return `Number(${access}) ${sign} Number(${formatAccess(right)})`;
+      return `${sign === "=" ? "" : "!"}isDeepStrictEqual(${access}, ${formatAccess(right)})`;
     }
-    if (isOrdering) return `Number(${formatAccess(left)}) ${sign} Number(${formatAccess(right)})`;
-    return `${sign === "=" ? "" : "!"}isDeepStrictEqual(${formatAccess(left)}, ${formatAccess(right)})`;
+    const value = formatLiteral(right, values[left] ?? []);
+    if (isOrdering) return `Number(${access}) ${sign} ${value}`;
+    // A missing value may be null in one state and absent in another.
+    return `${value === "null" ? `(${access} ?? null)` : access} ${sign === "=" ? "===" : "!=="} ${value}`;
   };
   let test = (quantifiedNames.length > 0 ? readings.slice(0, 1) : readings).map(formatClause).join(" || ");
   // Wrap the test in one `some` for each variable, from the inside out.

@@ -14,6 +14,7 @@ import {
 } from "../../report/page/exploring.ts";
 import { describeOutages } from "../../report/page/run-page-data.ts";
 import {
+  compact,
   flowParts,
   measureWidest,
   measureWidth,
@@ -149,10 +150,6 @@ function formatChoice(choice: EnabledChoice, number: number, outlook: LookaheadR
   return [...lines, lastLine + (prospect.isGood ? style.green(label) : style.red(label))];
 }
 
-function formatStep(step: { who: string; what: string; details: string; changes: readonly string[] }): string {
-  const { who, what, details, changes } = step;
-  return toPrintable(
-    [who, what, details, changes.join("; ")].filter((part) => part !== "").join("  "),
-    MAX_STEP_LENGTH,
-  );
+function formatStep({ who, what, details, changes }: Omit<EnabledChoice, "outlook">): string {
+  return toPrintable(compact(who, what, details, changes.join("; ")).join("  "), MAX_STEP_LENGTH);
 }

@@ -5,6 +5,7 @@
  * which were *pinned* to one value with `--set`, and the `overrides` of `--draw`.
  */
 
+import { filterKeys } from "../../base/filter-keys.ts";
 import { SynodError } from "../../errors.ts";
 import type { Configuration } from "../../modelling/define/configuration.ts";
 import { stripConfiguration } from "../../modelling/define/configuration.ts";
@@ -123,11 +124,4 @@ export function findTraceConfiguration(model: Model, trace: Trace): Configuratio
     declared.some((name) => Object.hasOwn(draw, name)) &&
     Object.entries(set).every(([name, value]) => (trace.parameters[name] ?? value) === value);
   return findConfigurationByName(model, trace.model) ?? model.configurations.find(fits);
-}
-
-function filterKeys<Value>(
-  all: Readonly<Record<string, Value>>,
-  isKept: (name: string) => boolean,
-): Record<string, Value> {
-  return Object.fromEntries(Object.entries(all).filter(([name]) => isKept(name)));
 }

@@ -1,5 +1,6 @@
 /** Relates the parameters of a saved trace to those that its model has today, which may have been added or renamed. */
 
+import { filterKeys } from "../../base/filter-keys.ts";
 import { type Configuration, stripConfiguration } from "../../modelling/define/configuration.ts";
 import { canDraw } from "../../modelling/define/draws.ts";
 import { getFixedParameters } from "../../modelling/define/instances.ts";
@@ -69,8 +70,7 @@ export function agreesWith(set: ParameterValues, model: Model, { parameters }: T
  */
 export function buildForTrace(model: Model, trace: Trace, set: ParameterValues): Checkable {
   const { parameters, property } = trace;
-  const known = Object.entries(parameters).filter(([name]) => Object.hasOwn(model.parameters, name));
-  const built = model(Object.fromEntries(known));
+  const built = model(filterKeys(parameters, (name) => Object.hasOwn(model.parameters, name)));
   // Ignore the configurations that set a parameter which the user sets too.
   const [expect] = findConfigurations(model, trace)
     .filter((each) => Object.keys(set).every((name) => each.set?.[name] === undefined))
@@ -79,5 +79,4 @@ export function buildForTrace(model: Model, trace: Trace, set: ParameterValues):
   return { ...built, expect: built.properties.some(({ name }) => name === property) ? { violates: property } : expect };
 }
 
-const getDefaults = ({ parameters }: Model) =>
-  Object.fromEntries(Object.entries(parameters).map(([name, parameter]) => [name, parameter.default]));
+const getDefaults = ({ modelName, parameters }: Model) => resolveParameters(modelName, parameters, {});

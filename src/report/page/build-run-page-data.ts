@@ -28,7 +28,7 @@ import { selectEffectiveParameters } from "../parts/effective-parameters.ts";
 import { formatSourceSites } from "../parts/source-lines.ts";
 import { TOOL } from "../run.ts";
 import { encodeForPage, evaluateAlongRun, isCheap, type RunEvaluation } from "./evaluations.ts";
-import { collectInternals } from "./internals.ts";
+import { collectTimers, collectUnsyncedWrites } from "./internals.ts";
 import { collectOutages } from "./outages.ts";
 import { linkEvidencePhrases } from "./references.ts";
 import { isLane, type PooledValue, type RequestLane, type RunPageData, type StatePart } from "./run-page-data.ts";
@@ -103,7 +103,8 @@ export function buildRunPageData<State>(input: RunPageInput<State>): RunPageData
     steps,
     flights,
     ...collectOutages(run, lanes),
-    ...collectInternals(run, lanes),
+    timers: collectTimers(run, lanes),
+    unsynced: collectUnsyncedWrites(run, lanes),
     judgements,
     afterwards: listFollowUpSections(evidence?.details),
     abstractSteps: findAbstractSteps(evidence?.details),

@@ -5,6 +5,7 @@
  * goal. It is therefore evaluated only in a sample of the states.
  */
 
+import { computeOnce } from "../../base/memo.ts";
 import { summariseError } from "../../errors.ts";
 import { ALL_MEMBERS, evaluateSpan, isReached, type TrackedViews } from "../../modelling/define/evaluate.ts";
 import { createFaultFreeTally, runWithTally } from "../../modelling/define/fault-free-tally.ts";
@@ -105,8 +106,8 @@ function sampleVerdicts(length: number, getVerdict: (at: number) => StateVerdict
   return verdicts;
 }
 
-export function encodeForPage({ name, kind, about, statuses, findings }: RunEvaluation): PageEvaluation {
-  return { name, kind, about, marks: statuses.map((status) => MARKS[status]).join(""), findings };
+export function encodeForPage({ statuses, ...others }: RunEvaluation): PageEvaluation {
+  return { ...others, marks: statuses.map((status) => MARKS[status]).join("") };
 }
 
 /** Verdicts cached by state, because the explorer re-evaluates the whole prefix of a run after every step. */
@@ -134,10 +135,7 @@ function getLazyVerdicts<State>(
       ? { status: "holds" }
       : evaluateInState(property, createStepViews(system, before, after));
   };
-  const verdicts = properties.map((property) => {
-    let verdict: StateVerdict | undefined;
-    return () => (verdict ??= evaluate(property));
-  });
+  const verdicts = properties.map((property) => computeOnce(() => evaluate(property)));
   cache.set(after, { properties, before, verdicts });
   return verdicts;
 }

@@ -95,10 +95,7 @@ export function listReachableTargets({ aims }: LookaheadResult): readonly Target
 const MAX_STORED_DISTANCE = 254;
 
 export function formatDistance(steps = 0, { extent }: LookaheadResult): string {
-  const count =
-    steps >= MAX_STORED_DISTANCE
-      ? `${MAX_STORED_DISTANCE} steps or more`
-      : `${steps} ${steps === 1 ? "step" : "steps"}`;
+  const count = steps >= MAX_STORED_DISTANCE ? `${MAX_STORED_DISTANCE} steps or more` : pluralise(steps, "step");
   return `in ${extent === "part" && steps > 1 ? "at most " : ""}${count}`;
 }
 

@@ -4,13 +4,9 @@
  */
 import type { Replay } from "../../modelling/trace/replay.ts";
 import { formatDueTime } from "../../modelling/trace/timers.ts";
-import type { RunPageData, TimerPeriod, UnsyncedWrites } from "./run-page-data.ts";
+import type { TimerPeriod, UnsyncedWrites } from "./run-page-data.ts";
 
-export function collectInternals(run: Replay, lanes: readonly string[]): Pick<RunPageData, "timers" | "unsynced"> {
-  return { timers: collectTimers(run, lanes), unsynced: collectUnsyncedWrites(run, lanes) };
-}
-
-function collectTimers({ steps }: Replay, lanes: readonly string[]): TimerPeriod[] {
+export function collectTimers({ steps }: Replay, lanes: readonly string[]): TimerPeriod[] {
   // A span is listed both in the step that starts it and in the step that ends it, so take it only from the former. A
   // timer that runs from the initial state (step 0) is listed in step 1.
   const spans = steps.flatMap(({ timers = [] }, at) =>
@@ -30,7 +26,7 @@ function collectTimers({ steps }: Replay, lanes: readonly string[]): TimerPeriod
   });
 }
 
-function collectUnsyncedWrites({ steps }: Replay, lanes: readonly string[]): UnsyncedWrites[] {
+export function collectUnsyncedWrites({ steps }: Replay, lanes: readonly string[]): UnsyncedWrites[] {
   const ended: UnsyncedWrites[] = [];
   const open = new Map<number, UnsyncedWrites>();
   for (const [at, { event, unsynced: fields }] of steps.entries()) {

@@ -67,13 +67,15 @@ function validateTable(table: ObserverTable, lastStep: number): ObserverTable {
       throw new Error(`the step of a line must be a whole number from 0 to ${lastStep}`);
     return { text: requireString("the text of a line", text), ...(step !== undefined && { step }) };
   };
-  const validateCell = ({ column, lines, violates = [] }: TableCell): TableCell => ({
-    column: requireString("the column of a cell", column),
-    lines: requireObjects("lines", lines).map(validateLine),
-    ...(requireArray("violates", violates).length > 0 && {
-      violates: violates.map((each) => requireString("an item of violates", each)),
-    }),
-  });
+  const validateCell = ({ column, lines, violates = [] }: TableCell): TableCell => {
+    const cell = {
+      column: requireString("the column of a cell", column),
+      lines: requireObjects("lines", lines).map(validateLine),
+    };
+    requireKind("violates", violates, "a list");
+    if (violates.length === 0) return cell;
+    return { ...cell, violates: violates.map((each) => requireString("an item of violates", each)) };
+  };
   const validateRow = ({ name, cells }: TableRow): TableRow => ({
     name: requireString("the name of a row", name),
     cells: requireObjects("cells", cells).map(validateCell),
@@ -87,12 +89,8 @@ function requireString(what: string, text: string): string {
   return text;
 }
 
-function requireArray<Item>(what: string, items: readonly Item[]): readonly Item[] {
-  requireKind(what, items, "a list");
-  return items;
-}
-
 function requireObjects<Item>(what: string, items: readonly Item[]): readonly Item[] {
-  for (const item of requireArray(what, items)) requireKind(`an item of ${what}`, item, "an object");
+  requireKind(what, items, "a list");
+  for (const item of items) requireKind(`an item of ${what}`, item, "an object");
   return items;
 }

@@ -8,7 +8,7 @@ import { isRecord } from "../../modelling/define/views.ts";
 import { formatEachField } from "../../modelling/trace/describe.ts";
 import type { Value } from "../../modelling/values/value.ts";
 import type { PossibleAbstractSteps } from "../page/run-page-data.ts";
-import { flowParts, type TextLayout, toPrintable, wrapText } from "./layout.ts";
+import { flowParts, indentHanging, type TextLayout, toPrintable, wrapIndented, wrapText } from "./layout.ts";
 
 /** Returns the possible steps that `refines` lists in its evidence, or undefined for any other evidence. */
 export function findAbstractSteps({
@@ -45,12 +45,12 @@ export function renderAbstractSteps(
       verbose || lines.length <= MAX_STEP_LINES
         ? lines
         : [...lines.slice(0, MAX_STEP_LINES - 1), `${lines[MAX_STEP_LINES - 1]} …`];
-    return shown.map((line, at) => `${at === 0 ? "      " : "        "}${line}`);
+    return indentHanging(shown, 6);
   });
   return [
     "",
     ...renderAbstractState(details?.from, step, layout),
-    ...wrapText(formatHeading(possible.count), width - 4).map((line) => `    ${line}`),
+    ...wrapIndented([formatHeading(possible.count)], width),
     ...steps,
     ...(omitted > 0 ? [`      … ${formatCount(omitted)} more${hint}`] : []),
   ];
@@ -67,5 +67,5 @@ function renderAbstractState(state: Value, step: number, { width, verbose }: Tex
   const fields = formatEachField(state).map((text) => toPrintable(text, MAX_TEXT_LENGTH));
   const lines = flowParts([`${heading} ${fields[0] ?? ""}`, ...fields.slice(1)], ";", width - 6);
   const shown = verbose || lines.length <= MAX_STATE_LINES ? lines : [`${heading} … (replay --verbose shows it)`];
-  return shown.map((line, at) => `${at === 0 ? "    " : "      "}${line}`);
+  return indentHanging(shown, 4);
 }

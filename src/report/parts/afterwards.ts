@@ -5,8 +5,15 @@
  */
 
 import type { EvidenceSection } from "../../modelling/define/evidence.ts";
-import type { TextLayout } from "./layout.ts";
-import { compact, toPrintable, truncateToWidth, wrapHanging, wrapText } from "./layout.ts";
+import {
+  compact,
+  indentHanging,
+  type TextLayout,
+  toPrintable,
+  truncateToWidth,
+  wrapHanging,
+  wrapText,
+} from "./layout.ts";
 import { selectMostVaried } from "./repetitions.ts";
 
 /** How far to shorten the sections. */
@@ -61,8 +68,7 @@ function renderSection(section: EvidenceSection, { width, verbose, isOfTest }: T
   return [...wrapHanging(title, width), ...texts.flatMap((text) => renderItem(toPrintable(text, longest), width))];
 }
 
-const renderItem = (text: string, width: number): string[] =>
-  wrapText(text, width - 8).map((line, at) => `${at === 0 ? "      " : "        "}${line}`);
+const renderItem = (text: string, width: number): string[] => indentHanging(wrapText(text, width - 8), 6);
 
 /** Returns a shorter version of a section, or else omits its middle. The end shows where the run gets stuck. */
 function abridgeLines({ lines, shorter }: EvidenceSection, version: number): readonly string[] {

@@ -15,8 +15,17 @@ import { applyLaneNames } from "../../modelling/trace/lanes.ts";
 import { createLongStringLookup } from "../../modelling/trace/long-strings.ts";
 import { type RankedEffects, rankEffects } from "../../modelling/trace/ranked-effects.ts";
 import type { ReplayedStep } from "../../modelling/trace/replay.ts";
-import type { TextLayout } from "./layout.ts";
-import { compact, fitsIn, measureWidest, measureWidth, padToWidth, toPrintable, wrapText } from "./layout.ts";
+import {
+  compact,
+  fitsIn,
+  measureWidest,
+  measureWidth,
+  padToWidth,
+  type TextLayout,
+  toPrintable,
+  wrapAfter,
+  wrapText,
+} from "./layout.ts";
 import { measureShortSource } from "./source-lines.ts";
 import { GAP, type LabelledStep } from "./step-labels.ts";
 
@@ -43,7 +52,7 @@ export function renderBriefSteps(
   // A message field with the same value throughout says little, and so is the first to be omitted.
   const constantFields = listConstantFields(steps);
   const getStrings = createLongStringLookup(steps.map(({ step }) => step));
-  const events = steps.map(({ start, step }) => start + formatEvent(getShownEvent(step)) + formatSentNote(step) + GAP);
+  const events = steps.map(({ start, step }) => start + formatFullEvent(step) + GAP);
   const column = measureWidest(events, Math.floor(layout.width * COLUMN_SHARE));
   return steps.map((each) => {
     const { step, number, start, source } = each;
@@ -52,7 +61,7 @@ export function renderBriefSteps(
     const effects = { relevant: relevant.map(escapeText), others: others.map(escapeText), strings };
     const room = layout.width - measureShortSource(source) - measureWidth(start);
     const eventColumnWidth = column - measureWidth(start + GAP);
-    const fullEvent = formatEvent(getShownEvent(step)) + formatSentNote(step);
+    const fullEvent = formatFullEvent(step);
     // Every clause of a crash within a step is needed to understand it.
     const isKey = keySteps.includes(number) || "within" in step.shown;
     const main = effects.relevant.join("; ") || (effects.others[0] ?? "");
@@ -92,10 +101,7 @@ function renderKeyStep({ step, start, below }: LabelledStep, effects: BriefStepE
   const effectLines = fitsIn(room)(effects.relevant.join("; "))
     ? compact(fitEffects(room, effects, layout))
     : wrapText(relevant, room).map(style.cyan);
-  return [
-    ...wrapText(event, width - indent).map((line, at) => ((at === 0 ? start : " ".repeat(indent)) + line).trimEnd()),
-    ...effectLines.map((line) => " ".repeat(below) + line),
-  ];
+  return [...wrapAfter(start, event, width), ...effectLines.map((line) => " ".repeat(below) + line)];
 }
 
 /** Formats the relevant effects within `room` columns, followed by as many of the others as fit. */
@@ -125,8 +131,8 @@ function fitEvent(
   strings: BriefStepEffects["strings"],
 ): string {
   const event = getShownEvent(step);
-  const fullEvent = formatEvent(event);
-  if (fitsIn(room)(fullEvent + formatSentNote(step))) return fullEvent + formatSentNote(step);
+  const fullEvent = formatFullEvent(step);
+  if (fitsIn(room)(fullEvent)) return fullEvent;
   const getRank = ([name, value]: [string, unknown]) =>
     (constantFields.includes(name) ? 0 : 2) + (isEmptyValue(value) ? 0 : 1);
   // The order in which fields are omitted. Among fields of one rank, the last goes first.
@@ -138,7 +144,7 @@ function fitEvent(
     const form = findFittingForm(formatEventWithout(event, order.slice(0, omitted)), fitsIn(room), strings);
     if (form !== undefined) return form;
   }
-  return shortenToFit(fullEvent, fitsIn(room), strings);
+  return shortenToFit(formatEvent(event), fitsIn(room), strings);
 }
 
 function formatEventWithout(event: Event, omitted: readonly string[]): string {
@@ -159,10 +165,12 @@ const listMessageFields = (event: Event): [string, unknown][] =>
   "message" in event ? Object.entries(event.message).filter(([name]) => name !== "type") : [];
 
 const isEmptyValue = (value: unknown): boolean => ["0", "–", "[]", "{}"].includes(showValue(value));
-const getShownEvent = ({ shown, lanes }: ReplayedStep): Event => applyLaneNames(shown, lanes);
+const formatFullEvent = (step: ReplayedStep): string => formatEvent(getShownEvent(step)) + formatSentNote(step);
+
+export const getShownEvent = ({ shown, lanes }: ReplayedStep): Event => applyLaneNames(shown, lanes);
 const escapeText = (text: string): string => toPrintable(text, Number.POSITIVE_INFINITY);
 
-function formatEvent(event: Event): string {
+export function formatEvent(event: Event): string {
   const { what, details } = toEventColumns(event);
   return escapeText(`${what} ${details}`.trim());
 }

@@ -15,7 +15,16 @@ import {
   formatPropertyPlace,
 } from "../../job/result/code.ts";
 import type { FailureExplanation } from "../../job/result/explanation.ts";
-import { compact, flowParts, measureWidth, type TextLayout, toPrintable, truncateToWidth, wrapText } from "./layout.ts";
+import {
+  compact,
+  flowParts,
+  indentHanging,
+  measureWidth,
+  type TextLayout,
+  toPrintable,
+  truncateToWidth,
+  wrapText,
+} from "./layout.ts";
 import { shortenAroundDifference } from "./text-difference.ts";
 
 const INDENT = "    ";
@@ -56,7 +65,7 @@ function renderFunctions({ when, functions }: ExecutedFunctions, width: number, 
     const [first, ...rest] = groupBy(functions.slice(0, count), ({ file }) => file).flatMap(formatFunctions);
     const more = compact(count < functions.length && `and ${pluralise(functions.length - count, "other function")}`);
     const lines = flowParts([`${formatMoment(when)} ran ${first}`, ...rest, ...more], ",", width - 2);
-    if (lines.length <= room || count <= 1) return lines.map((line, at) => (at === 0 ? line : `  ${line}`));
+    if (lines.length <= room || count <= 1) return indentHanging(lines, 0);
   }
 }
 

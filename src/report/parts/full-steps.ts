@@ -5,11 +5,17 @@
 
 import { findFittingForm, type StringInText } from "../../base/shorten.ts";
 import { describeStepOutcome, formatSentNote } from "../../modelling/trace/change-text.ts";
-import { toEventColumns } from "../../modelling/trace/describe.ts";
-import { applyLaneNames } from "../../modelling/trace/lanes.ts";
 import { createLongStringLookup } from "../../modelling/trace/long-strings.ts";
-import type { TextLayout } from "./layout.ts";
-import { flowParts, measureWidest, measureWidth, padToWidth, toPrintable, wrapText } from "./layout.ts";
+import { formatEvent, getShownEvent } from "./brief-steps.ts";
+import {
+  flowParts,
+  measureWidest,
+  measureWidth,
+  padToWidth,
+  type TextLayout,
+  toPrintable,
+  wrapAfter,
+} from "./layout.ts";
 import { measureShortSource } from "./source-lines.ts";
 import { GAP, type LabelledStep } from "./step-labels.ts";
 
@@ -41,11 +47,11 @@ export function renderFullSteps(steps: readonly LabelledStep[], layout: TextLayo
 
 function buildRow(labelled: LabelledStep, layout: TextLayout, strings: readonly StringInText[]): FullStepRow {
   const { step } = labelled;
-  const { what, details } = toEventColumns(applyLaneNames(step.shown, step.lanes));
+
   const isInterruptedByCrash = "within" in step.shown;
   const usualMaxLength = isInterruptedByCrash ? 2 * MAX_EVENT_LENGTH : MAX_EVENT_LENGTH;
   const maxLength = layout.verbose ? MAX_VERBOSE_EVENT_LENGTH : usualMaxLength;
-  const whole = toPrintable(`${what} ${details}`.trim(), Number.POSITIVE_INFINITY);
+  const whole = formatEvent(getShownEvent(step));
   const event = findFittingForm(whole, ({ length }) => length <= maxLength, strings) ?? toPrintable(whole, maxLength);
   const abstract = step.history?.abstract ?? [];
   return { ...labelled, what: event + formatSentNote(step), changes: describeStepOutcome(step, layout), abstract };
@@ -57,7 +63,7 @@ function buildRow(labelled: LabelledStep, layout: TextLayout, strings: readonly 
  */
 function chooseChangeColumn(rows: readonly FullStepRow[], layout: TextLayout): number | undefined {
   const measureWidestEvent = (some: readonly FullStepRow[]) =>
-    some.reduce((most, row) => Math.max(most, measureEvent(row)), 0);
+    some.reduce((most, { start, what }) => Math.max(most, measureWidth(start + what)), 0);
   const changing = rows.filter(({ changes, abstract }) => changes.length + abstract.length > 0);
   const preferredColumn = Math.min(measureWidestEvent(rows) + 3, Math.floor(layout.width * EVENT_SHARE));
   const column = Math.max(preferredColumn, measureWidestEvent(changing) + GAP.length);
@@ -76,14 +82,9 @@ function chooseChangeColumn(rows: readonly FullStepRow[], layout: TextLayout): n
   return changing.every(fits) && measureHeight(column) <= measureHeight(undefined) ? column : undefined;
 }
 
-const measureEvent = ({ start, what }: FullStepRow): number => measureWidth(start + what);
-
 function renderRow(row: FullStepRow, column: number | undefined, { style, width }: TextLayout): string[] {
   const { start, below, what, changes, abstract, source } = row;
-  const indent = " ".repeat(measureWidth(start));
-  const event = wrapText(what, width - indent.length).map((line, at) =>
-    `${at === 0 ? start : indent}${line}`.trimEnd(),
-  );
+  const event = wrapAfter(start, what, width);
   const room = column === undefined ? width - below : width - measureShortSource(source) - column;
   const margin = " ".repeat(column ?? below);
   const changeLines = flowParts(changes, ";", room).map((line) => style.cyan(line));

@@ -68,9 +68,18 @@ export const fitsIn =
     measureWidth(text) <= columns * lines && (lines === 1 || wrapText(text, columns).length <= lines);
 
 /** Wraps text with a hanging indent. */
-export function wrapHanging(text: string, width: number, paint: Paint = String): string[] {
-  const lines = text === "" ? [] : wrapText(toPrintable(text, 1000), width - 6);
-  return lines.map((line, at) => `${at === 0 ? "    " : "      "}${paint(line)}`);
+export function wrapHanging(text: string, width: number): string[] {
+  return text === "" ? [] : indentHanging(wrapText(toPrintable(text, 1000), width - 6), 4);
+}
+
+/** Indents the first line by `indent` columns, and the others by two more. */
+export const indentHanging = (lines: readonly string[], indent: number): string[] =>
+  lines.map((line, at) => " ".repeat(at === 0 ? indent : indent + 2) + line);
+
+/** Wraps a text beside the `start` of its first line. */
+export function wrapAfter(start: string, text: string, width: number): string[] {
+  const indent = " ".repeat(measureWidth(start));
+  return wrapText(text, width - indent.length).map((line, at) => ((at === 0 ? start : indent) + line).trimEnd());
 }
 
 /** Returns the width of the widest string, capped at `maxWidth`. */

@@ -1,4 +1,5 @@
 /** Shortens a string without hiding where it differs from similar ones. */
+import { findFirstDifference } from "../../base/shorten.ts";
 import { measureWidth, truncateToWidth, wrapText } from "./layout.ts";
 
 /** How many characters are kept before the first difference. */
@@ -11,7 +12,7 @@ const CONTEXT = 12;
 export function shortenAroundDifference(text: string, others: readonly string[], columns: number): string {
   const excess = measureWidth(text) - columns;
   if (excess <= 0) return text;
-  const sharedLength = Math.max(0, ...others.map((other) => measureCommonPrefix(text, other)));
+  const sharedLength = Math.max(0, ...others.map((other) => findFirstDifference(text, other)));
   // The cut at the start must leave some context before the difference, and need not drop more than the excess.
   const latestStart = sharedLength < columns / 3 ? -1 : text.lastIndexOf(" ", sharedLength - CONTEXT);
   const sufficientStart = text.indexOf(" ", excess + 1);
@@ -21,10 +22,4 @@ export function shortenAroundDifference(text: string, others: readonly string[],
   return measureWidth(rest) <= columns || measureWidth(words) < columns / 2
     ? truncateToWidth(rest, columns)
     : `${words} …`;
-}
-
-function measureCommonPrefix(one: string, other: string): number {
-  let length = 0;
-  while (length < one.length && one[length] === other[length]) length++;
-  return length;
 }

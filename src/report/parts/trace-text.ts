@@ -20,8 +20,17 @@ import { describeCause } from "./cause.ts";
 import { describePropertyPlace, renderExecutedCode } from "./code.ts";
 import { type ParameterChoices, selectEffectiveParameters } from "./effective-parameters.ts";
 import { SCREEN_LINES } from "./key-steps.ts";
-import type { TextLayout, TextStyle } from "./layout.ts";
-import { compact, flowParts, toPrintable, truncateToWidth, wrapHanging, wrapIndented } from "./layout.ts";
+import {
+  compact,
+  flowParts,
+  indentHanging,
+  type TextLayout,
+  type TextStyle,
+  toPrintable,
+  truncateToWidth,
+  wrapHanging,
+  wrapIndented,
+} from "./layout.ts";
 import { renderStepTable } from "./step-table.ts";
 
 const COLOURS = {
@@ -91,7 +100,10 @@ function renderOpening(view: TraceView, { style, width }: TextLayout): string[] 
   );
   const remarks = compact(...context).map((text) => toPrintable(text, 1000));
   return [
-    ...title.map((line, index) => `${index === 0 ? "" : "  "}${paintByMark(mark, line, style)}`),
+    ...indentHanging(
+      title.map((line) => paintByMark(mark, line, style)),
+      0,
+    ),
     ...flowParts(remarks, ";", width - 4).map((line) => `    ${style.dim(line.replace(/;$/, ""))}`),
     ...wrapIndented([start === undefined ? "" : toPrintable(formatStart(start))], width),
     ...wrapHanging(toPrintable(describeInitialTimers(steps), 240), width),
@@ -127,6 +139,10 @@ function renderClosing(view: TraceView, layout: TextLayout): string[] {
   const earlier = formatViolations(listShownViolations(view, layout))
     .slice(0, -1)
     .map((text) => toPrintable(text));
+  const warnings = compact(
+    explanation?.hint && `hint: ${toPrintable(explanation.hint, 400)}`,
+    retimed && toPrintable(formatRetimedWarning(retimed), 600),
+  );
   return [
     ...details.flatMap((text) => wrapHanging(toPrintable(text, 400), width)),
     // Keep the location on one line so that terminals can turn it into a link.
@@ -138,16 +154,7 @@ function renderClosing(view: TraceView, layout: TextLayout): string[] {
     ...(cause === undefined ? [] : renderCause(cause, layout)),
     ...wrapHanging(inRevision, width),
     ...renderExecutedCode(explanation, layout),
-    ...wrapIndented(
-      compact(explanation?.hint && `hint: ${toPrintable(explanation.hint, 400)}`),
-      layout.width,
-      layout.style.yellow,
-    ),
-    ...wrapIndented(
-      [retimed === undefined ? "" : toPrintable(formatRetimedWarning(retimed), 600)],
-      width,
-      style.yellow,
-    ),
+    ...wrapIndented(warnings, width, style.yellow),
     ...wrapIndented(
       notes.map((note) => toPrintable(note, 1000)),
       width,

@@ -47,14 +47,14 @@ const FIELDS: Readonly<Record<KeyOfUnion<Event>, "usual" | "rare" | "omitted">> 
   isDelayed: "omitted",
   isDisconnected: "omitted",
 };
-const USUAL_PICKS = Object.entries(FIELDS).flatMap(([name, use]) => (use === "usual" ? name : []));
-const RARE_PICKS = Object.entries(FIELDS).flatMap(([name, use]) => (use === "rare" ? name : []));
 
 export function toItf({ model, description, components, states, steps, loop }: ItfInput): object {
   const shown = components.flatMap(({ name, internal }, at) => (internal ? [] : { name, at }));
   // Escape the names that ITF and Quint reserve.
   const names = makeNamesUnique(shown.map(({ name }) => (/^(#|mbt::)/.test(name) ? `_${name}` : name)));
-  const picks = [...USUAL_PICKS, ...RARE_PICKS.filter((name) => steps.some(({ event }) => name in event))];
+  const picks = Object.entries(FIELDS).flatMap(([name, use]) =>
+    use === "usual" || (use === "rare" && steps.some(({ event }) => name in event)) ? name : [],
+  );
   if (steps.some(({ event }) => event.kind === "expire")) picks.push("timer");
   const isTimed = steps.some(({ at }) => at !== undefined);
   return {
@@ -81,7 +81,7 @@ function getActionName(event: Event | undefined): string {
 }
 
 function toStepLabels(event: Event | undefined, picks: readonly string[]): object {
-  const fields = (event ?? {}) as Readonly<Record<string, Value>>;
+  const fields: Readonly<Record<string, Value>> = event ?? {};
   return {
     [ACTION]: getActionName(event),
     [PICKS]: Object.fromEntries(picks.map((name) => [name, toQuintOption(fields[name])])),

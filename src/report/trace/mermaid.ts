@@ -9,6 +9,7 @@ import { actsOn } from "../../modelling/define/event-kinds.ts";
 import { toEventColumns } from "../../modelling/trace/describe.ts";
 import { applyLaneNames, listUsedLanes, type StepInLanes } from "../../modelling/trace/lanes.ts";
 import type { Replay, ReplayedStep } from "../../modelling/trace/replay.ts";
+import { compact } from "../parts/layout.ts";
 
 type MermaidStep = StepInLanes & Pick<ReplayedStep, "at" | "drops">;
 
@@ -46,16 +47,15 @@ export function toMermaid({ start, steps, loop = steps.length, ending }: Mermaid
     ...(start === undefined ? [] : [formatNote(`begins with ${start}`)]),
   ];
   const hasLoop = loop < steps.length;
-  const loopStart = hasLoop ? [`  loop forever, from step ${loop + 1}`] : [];
-  const loopEnd = hasLoop ? ["  end"] : [];
-  const end = [...loopEnd, ...(ending === undefined ? [] : [formatNote(ending)])];
+  const loopStart = compact(hasLoop && `  loop forever, from step ${loop + 1}`);
+  const end = compact(hasLoop && "  end", ending !== undefined && formatNote(ending));
   const lines = steps.map((step, index) => formatStep(index + 1, step, lanes, everybody));
   // The length of everything but the steps, with the longest possible note about omitted steps.
   const overhead = [...opening, formatOmission(steps.length), ...loopStart, ...end, ""].join("\n").length + 1;
   const first = findFirstShown(lines, MAX_CHARACTERS - overhead);
   const beforeLoop = lines.slice(first, Math.max(first, loop));
   const repeated = lines.slice(first + beforeLoop.length);
-  const omission = first === 0 ? [] : [formatOmission(first)];
+  const omission = compact(first > 0 && formatOmission(first));
   return [...opening, ...omission, ...beforeLoop, ...loopStart, ...repeated, ...end, ""].join("\n");
 }
 
@@ -106,7 +106,7 @@ function formatStep(number: number, step: MermaidStep, lanes: ReadonlyMap<string
   const getLane = (name: string) => lanes.get(name) ?? lanes.get(OTHERS) ?? "p0";
   const start = step.at === undefined ? `${number}` : `${number} (at ${step.at})`;
   const formatText = (...parts: readonly string[]) => {
-    const words = [start, ...parts].filter((part) => part !== "").join(" ");
+    const words = compact(start, ...parts).join(" ");
     return escapeLabel([words, ...(step.drops ?? [])].join(", "), MAX_LABEL_LENGTH);
   };
   const { who, what, details } = toEventColumns(event);

@@ -4,7 +4,7 @@
  */
 
 import { toPrintable } from "../../base/printable.ts";
-import { type Event, findCall } from "../../modelling/define/event.ts";
+import { type Event, findCall, NETWORK } from "../../modelling/define/event.ts";
 import { isBetweenNodes } from "../../modelling/define/event-kinds.ts";
 import type { System } from "../../modelling/define/system.ts";
 import { DELAYED_MARK, describeEvent, formatStepTime, makeNamesUnique } from "../../modelling/trace/describe.ts";
@@ -15,8 +15,6 @@ import type { Replay } from "../../modelling/trace/replay.ts";
 /** A vector clock: for each host, the number of its events that are known. */
 type ShivizClock = ReadonlyMap<string, number>;
 
-/** The pseudo-host for the faults of messages and links. */
-const NETWORK = "network";
 /** The pseudo-host for a system without nodes. */
 const SYSTEM = "system";
 const MAX_NAME_LENGTH = 60;
@@ -28,7 +26,7 @@ const MAX_EVENT_LENGTH = 400;
 const HEADER = "\n\n";
 
 export function toShiviz({ components, states, steps }: Replay & Pick<System<unknown>, "components">): string {
-  const nodes = components.flatMap(({ inboxOf }) => (inboxOf === undefined ? [] : [inboxOf]));
+  const nodes = components.flatMap(({ inboxOf }) => inboxOf ?? []);
   const requests = listUsedLanes(steps);
   const names = nodes.length === 0 ? [SYSTEM] : nodes;
   const log = new ShivizLog([...names, NETWORK, ...requests.map(({ name }) => name)]);

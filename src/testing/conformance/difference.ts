@@ -10,10 +10,6 @@ import { sameValue, type Value } from "../../modelling/values/value.ts";
 import type { OutgoingMessage } from "./host.ts";
 import type { RoleUnderTest } from "./role.ts";
 
-export function listStateDifferences(expected: Value, actual: Value): string[] {
-  return [...listValueDifferences(expected, actual, "")];
-}
-
 /**
  * Compares the messages of one step. Their order counts only if the network keeps it, and duplicates count only if the
  * network is not a set.
@@ -34,7 +30,7 @@ export function listMessageDifferences(
     const at = missing.findIndex(({ to, message }) => to === sent.to && message.type === sent.message?.type);
     const [intended] = at < 0 ? [] : missing.splice(at, 1);
     if (intended === undefined) return [`it sends ${formatMessage(sent)}, but the model does not`];
-    return [...listValueDifferences(intended.message, sent.message, "")].map(
+    return listValueDifferences(intended.message, sent.message).map(
       (each) => `in ${intended.message.type} to ${sent.to}, ${each}`,
     );
   });
@@ -59,27 +55,28 @@ function subtractMessages(all: readonly OutgoingMessage[], others: readonly Outg
 
 function listOrderDifferences(expected: readonly OutgoingMessage[], actual: readonly OutgoingMessage[]): string[] {
   return [...new Set(expected.map(({ to }) => to))].flatMap((receiver) => {
-    const [intended, sent] = [expected, actual].map((all) => all.filter(({ to }) => to === receiver)) as [
-      OutgoingMessage[],
-      OutgoingMessage[],
-    ];
-    const at = intended.findIndex((each, position) => !isSame(each, sent[position] as OutgoingMessage));
-    if (at < 0) return [];
-    return `it sends ${formatMessage(sent[at] as OutgoingMessage)} before ${formatMessage(intended[at] as OutgoingMessage)}, but the network keeps the order`;
+    const isToReceiver = ({ to }: OutgoingMessage) => to === receiver;
+    const sent = actual.filter(isToReceiver);
+    const pairs = expected.filter(isToReceiver).map((each, at) => [each, sent[at] as OutgoingMessage] as const);
+    const wrong = pairs.find((pair) => !isSame(...pair));
+    if (wrong === undefined) return [];
+    const [intended, early] = wrong.map(formatMessage);
+    return `it sends ${early} before ${intended}, but the network keeps the order`;
   });
 }
 
 const formatMessage = ({ to, message }: OutgoingMessage) => `${formatValue(message)} to ${to}`;
 
 /** Descends as far as both values have the same shape, so that the field that differs is named. */
-function* listValueDifferences(expected: Value, actual: Value, path: string): Generator<string> {
-  if (sameValue(expected, actual)) return;
-  if (isRecord(expected) && isRecord(actual)) {
-    for (const key of new Set([...Object.keys(expected), ...Object.keys(actual)]))
-      yield* listValueDifferences(expected[key], actual[key], path === "" ? key : `${path}.${key}`);
-  } else if (Array.isArray(expected) && Array.isArray(actual) && expected.length === actual.length) {
-    for (const at of expected.keys()) yield* listValueDifferences(expected[at], actual[at], `${path}[${at}]`);
-  } else yield `${path || "its state"} is ${formatValue(actual)}, but the model has ${formatValue(expected)}`;
+export function listValueDifferences(expected: Value, actual: Value, path = ""): string[] {
+  if (sameValue(expected, actual)) return [];
+  if (isRecord(expected) && isRecord(actual))
+    return [...new Set([...Object.keys(expected), ...Object.keys(actual)])].flatMap((key) =>
+      listValueDifferences(expected[key], actual[key], path === "" ? key : `${path}.${key}`),
+    );
+  if (Array.isArray(expected) && Array.isArray(actual) && expected.length === actual.length)
+    return [...expected].flatMap((item, at) => listValueDifferences(item, actual[at], `${path}[${at}]`));
+  return [`${path || "its state"} is ${formatValue(actual)}, but the model has ${formatValue(expected)}`];
 }
 
 /** The longest text of one value. */

@@ -7,13 +7,11 @@ import {
   computeSearchSeconds,
   type MatcherResult,
   type MatcherState,
+  now,
   type RunningTest,
 } from "../running-test.ts";
 import { conformsWithin } from "./conforms.ts";
 import type { ConformanceOptions, Departure, Implementation } from "./implementation.ts";
-
-/** The real clock, which Vitest's own timestamps use. It is captured here so that fake timers do not affect it. */
-const { now } = Date;
 
 /** The seconds that are reserved to kill a program that hangs, and to report it. */
 const REPORT_SECONDS = 0.75;

@@ -14,7 +14,7 @@ import { createRootPath, requireValue, type Value } from "../../modelling/values
 import type { WalkCell, WalkCells } from "../../random/walk/step.ts";
 import type { Schedule } from "../../random/walk/walk.ts";
 import type { ConformanceCoverage } from "./coverage.ts";
-import { listMessageDifferences, listStateDifferences } from "./difference.ts";
+import { listMessageDifferences, listValueDifferences } from "./difference.ts";
 import {
   type HostInput,
   type HostOutput,
@@ -225,7 +225,7 @@ export class ConformancePlayer {
     coverage.recordComparison(expectation, state);
     try {
       return [
-        ...(hasState ? listStateDifferences(state, output.state) : []),
+        ...(hasState ? listValueDifferences(state, output.state) : []),
         ...listMessageDifferences(expectation.sent, output.sent, this.role.network),
       ];
     } catch (thrown) {

@@ -2,6 +2,7 @@
 
 import { SynodError } from "../../../errors.ts";
 import { type Draw, expandDrawValues, HOW_TO_DRAW } from "../../../modelling/define/draws.ts";
+import { findDuplicateName } from "../../../modelling/define/names.ts";
 import type { ParameterValues } from "../../../modelling/define/parameters.ts";
 
 export const parseSetOption = (given: readonly string[]): ParameterValues =>
@@ -15,8 +16,8 @@ export function parseDrawOption(given: readonly string[]): Draw {
   const all = given
     .flatMap((text) => text.trim().split(/\s+(?=[\w-]+=)/))
     .map((text) => parseAssignment("--draw", text));
-  const repeated = all.find(([name], at) => all.findIndex(([other]) => other === name) < at);
-  if (repeated !== undefined) throw new SynodError("badParameter", `--draw is given twice for ${repeated[0]}`);
+  const repeated = findDuplicateName(all.map(([name]) => name));
+  if (repeated !== undefined) throw new SynodError("badParameter", `--draw is given twice for ${repeated}`);
   return Object.fromEntries(all.map(([name, values]) => [name, parseDrawValues(name, values)]));
 }
 

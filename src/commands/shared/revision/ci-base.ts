@@ -33,14 +33,14 @@ export function detectCiJob(env: EnvironmentVariables): CiJob | undefined {
   if (env.GITHUB_ACTIONS === "true" && onGitHub)
     return {
       event: onGitHub,
-      findBaseName: (head) => findGitHubBase(env, head),
+      findBaseName: (head) => findGitHubBase(env, onGitHub, head),
       mayLoseBase: false,
       fullFetchSetting: "fetch-depth: 0 for actions/checkout",
     };
   if (env.GITLAB_CI === "true" && onGitLab)
     return {
       event: onGitLab,
-      findBaseName: (head) => findGitLabBase(env, head),
+      findBaseName: (head) => findGitLabBase(env, onGitLab, head),
       // Unlike GitHub, it does not say whether a push was forced.
       mayLoseBase: onGitLab === "push",
       fullFetchSetting: "the variable GIT_DEPTH to 0",
@@ -103,8 +103,7 @@ interface GitHubEventPayload {
 }
 
 /** Returns a git name for the base of a GitHub Actions job, given the commit that is checked out. */
-function findGitHubBase(env: EnvironmentVariables, head: string): string | undefined {
-  const { GITHUB_EVENT_NAME: event = "" } = env;
+function findGitHubBase(env: EnvironmentVariables, event: string, head: string): string | undefined {
   if (!["pull_request", "merge_group", "push"].includes(event)) return undefined;
   const payload: GitHubEventPayload =
     tryOrUndefined(() => JSON.parse(readFileSync(env.GITHUB_EVENT_PATH ?? "", "utf8"))) ?? {};
@@ -124,8 +123,7 @@ function findGitHubBase(env: EnvironmentVariables, head: string): string | undef
   return `${isCommit(first) ? first : "HEAD"}^`;
 }
 
-function findGitLabBase(env: EnvironmentVariables, head: string): string | undefined {
-  const { CI_PIPELINE_SOURCE: event = "" } = env;
+function findGitLabBase(env: EnvironmentVariables, event: string, head: string): string | undefined {
   if (!["merge_request_event", "push"].includes(event) || head !== (env.CI_COMMIT_SHA ?? head)) return undefined;
   // The first is set only for the pipeline of a merged result.
   const bases = [env.CI_MERGE_REQUEST_TARGET_BRANCH_SHA, env.CI_MERGE_REQUEST_DIFF_BASE_SHA, env.CI_COMMIT_BEFORE_SHA];

@@ -24,7 +24,7 @@ import { serialiseEvents } from "../../../modelling/trace/replay-to-violation.ts
 import { reproduces } from "../../../modelling/trace/reproduces.ts";
 import { interceptAmbient } from "../../../modelling/values/purity/ambient.ts";
 import { canonicalText } from "../../../modelling/values/value.ts";
-import { findCauseSinceRevision } from "../../../report/explanation.ts";
+import { findCauseSinceRevision, haveSameComponents } from "../../../report/explanation.ts";
 import { applyAdditions, loadAdditions } from "../loading/additions.ts";
 import { type ImportGraph, recordImports } from "../loading/imports.ts";
 import { getModelByName, loadModels } from "../loading/models.ts";
@@ -296,8 +296,7 @@ async function compareWithRevision(
 const disableAudits = (model: Checkable): Checkable => ({ ...model, system: model.system.fresh("trusting") });
 
 function explainMissingCause(model: Checkable, revisionModel: Checkable, trace: FailedRun): string {
-  const joinComponentNames = ({ system }: Checkable) => system.components.map(({ name }) => name).join();
-  if (joinComponentNames(model) === joinComponentNames(revisionModel)) return "no step was found to differ";
+  if (haveSameComponents(model.system, revisionModel.system)) return "no step was found to differ";
   return `${stripConfiguration(trace.model)} has different nodes or variables in that revision`;
 }
 

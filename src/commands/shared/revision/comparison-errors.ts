@@ -5,7 +5,7 @@ export class CannotCompareError extends Error {
   /** What the user can do about it. */
   readonly hint: string | undefined;
 
-  constructor(problem: string, hint: string | undefined) {
+  constructor(problem: string, hint?: string) {
     super(problem);
     this.hint = hint;
   }

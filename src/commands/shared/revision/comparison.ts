@@ -31,7 +31,7 @@ import { addExecutedCode } from "./failure-code.ts";
 import { findChangedLockFile } from "./lock-file.ts";
 import { ModelProcess } from "./model-process.ts";
 import { readRepositories } from "./repository.ts";
-import { createRevisionLabels, type NamedRevision, type RevisionLabels, resolveRevision } from "./revision-name.ts";
+import { createRevisionLabels, type RevisionLabels, resolveRevision } from "./revision-name.ts";
 
 /** Where a model comes from. `file` is set if it was given on the command line. */
 export type ModelLocation = Pick<Checkable, "definedAt"> & { readonly file: string | undefined };
@@ -122,7 +122,7 @@ export class RevisionComparison {
     const covering = namesCode || usesBaseline ? await this.cover(subject, trace, original) : {};
     // Without a baseline, `compare` only says why there is none.
     const comparing: ComparisonAttempt = isPlantedBug ? {} : await this.compare(subject, trace);
-    const { difference, isOlder = false } = comparing;
+    const { difference, isOlder } = comparing;
     const compared = usesBaseline ? addDifference(original, difference, baseline) : original;
     // If the process is lost while it covers the run, one remark is enough.
     const explanation = addOmission(compared, covering.omission ?? comparing.omission);
@@ -224,8 +224,8 @@ export class RevisionComparison {
   /** Finds the revision and the files that have changed since. Returns undefined if there is nothing to compare. */
   private async findBaseline({ folder, name, file }: ModelRequest): Promise<ComparedModel["baseline"]> {
     const entry = await realpath(await findExportingFile(folder, { file, name }));
-    const named = await this.resolveBaseRevision(dirname(entry));
-    const revision = { root: named.root, commit: named.commit };
+    const given = await resolveRevision(dirname(entry), this.against ?? "HEAD");
+    const revision = (this.job && (await findBase(this.job, given))) ?? given;
     const repositories = await readRepositories(revision);
     const lockFile = await findChangedLockFile(repositories, entry);
     const isRequired = this.against !== undefined || lockFile !== undefined;
@@ -234,7 +234,7 @@ export class RevisionComparison {
     if (!isRequired && !repositories.some(({ changed }) => changed.some(isCode))) {
       if (this.job === undefined) return undefined;
       // In CI, the message completes the remark "not compared with the base commit:".
-      throw new Error(named.name === "HEAD" ? `this ${this.job.event} job has none` : "no code has changed since");
+      throw new Error(revision.name === "HEAD" ? `this ${this.job.event} job has none` : "no code has changed since");
     }
     return {
       revision,
@@ -243,14 +243,8 @@ export class RevisionComparison {
       entry,
       traces: this.traces,
       lockFile,
-      ...(await createRevisionLabels(named)),
+      ...(await createRevisionLabels(revision)),
     };
-  }
-
-  private async resolveBaseRevision(folder: string): Promise<NamedRevision> {
-    const given = await resolveRevision(folder, this.against ?? "HEAD");
-    if (this.job === undefined) return given;
-    return (await findBase(this.job, given)) ?? given;
   }
 }
 

@@ -14,6 +14,7 @@ import { replay } from "../../../modelling/trace/replay.ts";
 import { reproduces } from "../../../modelling/trace/reproduces.ts";
 import { sameValue } from "../../../modelling/values/value.ts";
 import { listStepOutcomes } from "../../../report/correction.ts";
+import { haveSameComponents } from "../../../report/explanation.ts";
 import { OLDER_FAILURE } from "./comparison-errors.ts";
 import type { FailedRun } from "./covered-run.ts";
 
@@ -28,9 +29,7 @@ export function compareException(model: Checkable, revisionModel: Checkable, tra
   // In these systems, a step that throws leads to a state that holds the exception.
   const system = createCatchingSystem(getReplaySystem(trace, model.system));
   const earlier = createCatchingSystem(getReplaySystem(trace, revisionModel.system));
-  const joinComponentNames = ({ components }: System<unknown>) => components.map(({ name }) => name).join();
-  if (joinComponentNames(system) !== joinComponentNames(earlier))
-    throw new Error("it has different nodes or variables");
+  if (!haveSameComponents(system, earlier)) throw new Error("it has different nodes or variables");
   const fate = computeFate(earlier, trace);
   // The trace is also replayed like a violation, of the artificial property "nothing throws".
   const { model: watched, property } = resolveTraceSubject(revisionModel, trace);

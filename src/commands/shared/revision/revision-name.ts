@@ -84,7 +84,7 @@ async function createMissingCommitError(root: string, what: string, start?: stri
   const problem = `${isShallowClone ? "this shallow clone" : "the repository"} has no ${what}`;
   const remote = await findRemote(root);
   const mayBeOnRemote = isShallowClone || start !== undefined;
-  if (remote === undefined || !mayBeOnRemote) return new CannotCompareError(problem, undefined);
+  if (remote === undefined || !mayBeOnRemote) return new CannotCompareError(problem);
   const words = ["fetch", ...(isShallowClone ? ["--unshallow"] : []), remote, ...buildRefspecs(start ?? "", remote)];
   return new CannotCompareError(problem, formatFetchHint(words.join(" ")));
 }

@@ -27,6 +27,7 @@ import {
 } from "../../../job/job-item.ts";
 import type { SkippedConfigurations } from "../../../report/final-summary.ts";
 import { SIMULATE_ONLY } from "../../../report/page/check-page-data.ts";
+import { compact } from "../../../report/parts/layout.ts";
 import type { CommandOptions } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";
 
@@ -92,12 +93,12 @@ function formatInclusionHint(
     .filter(({ entry }) => verbose || !declaresRuns(entry.model) || findConfiguration(entry)?.runs !== undefined)
     .map(({ entry }) => findConfiguration(entry));
   if (configurations.length === 0) return "";
-  const changes = [
+  const changes = compact(
     configurations.some((each) => each?.runs === undefined) && "declare `runs` in the configuration",
     configurations.some((each) => each?.full) && !full && "add --full",
     limits.engine !== undefined && "leave out --engine",
-  ];
-  return `to include the random runs, ${changes.filter((each) => each !== false).join(" and ")}`;
+  );
+  return `to include the random runs, ${changes.join(" and ")}`;
 }
 
 /** Returns a hint and a command that check the skipped configurations with the user's `--set` and `--draw` values. */
@@ -119,14 +120,12 @@ function buildRerunAdvice(
   const { runs, depth, seed = needsSeed ? SEED : undefined } = limits;
   const selection = possible.map(({ entry }) => quoteForShell(formatSelector(entry))).join(" ");
   const flags = formatSetFlags(set) + formatDrawFlags(draw) + formatWithOptions(options.with);
-  const line = [
+  const line = compact(
     `${terminal.formatInvocation(command)} ${selection}${flags}`,
     ...properties.map((name) => `--property ${quoteForShell(name)}`),
-    ...Object.entries({ runs, depth, seed }).flatMap(([name, value]) =>
-      value === undefined ? [] : `--${name} ${value}`,
-    ),
-    ...(options.strict ? ["--strict"] : []),
-  ];
+    ...Object.entries({ runs, depth, seed }).map(([name, value]) => value !== undefined && `--${name} ${value}`),
+    options.strict && "--strict",
+  );
   return {
     hint: `${describeSkipCause(skipped, options)}; to ${command} ${which} your values:`,
     command: line.join(" "),

@@ -29,10 +29,15 @@ const IDLE_CPU_MICROSECONDS = 5000;
 const MEMORY_MARGIN = 2 ** 27;
 const MEMORY_MARGIN_SHARE = 0.1;
 
-export interface StuckThread {
-  readonly kind: "endless" | "heapFull";
+/** The reason a thread died, or has to be terminated, before finishing. */
+export interface ThreadLossCause {
+  readonly kind: "endless" | "heapFull" | "exited";
   readonly message: string;
-  readonly hint?: string;
+  readonly hint?: string | undefined;
+}
+
+export interface StuckThread extends ThreadLossCause {
+  /** The configuration the thread was working on, or an empty string if it had not started one. */
   readonly subject: string;
 }
 
