@@ -5,7 +5,6 @@
  * which were *pinned* to one value with `--set`, and the `overrides` of `--draw`.
  */
 
-import { filterKeys } from "../../base/filter-keys.ts";
 import { SynodError } from "../../errors.ts";
 import type { Configuration } from "../../modelling/define/configuration.ts";
 import { stripConfiguration } from "../../modelling/define/configuration.ts";
@@ -13,7 +12,7 @@ import { buildDrawnModel, type Draw, expandDrawValues } from "../../modelling/de
 import type { Checkable, Model } from "../../modelling/define/model.ts";
 import { type ParameterValues, resolveParameters } from "../../modelling/define/parameters.ts";
 import type { DrawnOrigin, Trace } from "../../modelling/trace/trace-file.ts";
-import { guessRenamedParameters } from "./renamed.ts";
+import { filterKeys, guessRenamedParameters } from "./renamed.ts";
 
 /** Returns what the traces of a selected configuration record about its draws. `draw` is from the command line. */
 export function createDrawnOrigin(model: Model, built: Checkable, draw: Draw): DrawnOrigin | undefined {

@@ -3,10 +3,9 @@
  * certain values of others (its `needs`), and has no effect without them. A parameter is either fixed, or drawn at
  * random from a list of values for the random runs.
  */
-import { filterKeys } from "../../base/filter-keys.ts";
 import type { DrawsResult } from "../../modelling/define/draws.ts";
 import { hasEffect } from "../../modelling/define/needs.ts";
-import type { ParameterAssignment } from "../../modelling/define/parameters.ts";
+import type { ParameterAssignment, ParameterValues } from "../../modelling/define/parameters.ts";
 
 export interface ParameterChoices extends ParameterAssignment {
   readonly draws?: DrawsResult | undefined;
@@ -27,10 +26,11 @@ export function selectEffectiveParameters(result: ParameterChoices): ParameterCh
   const areNeedsMet = (name: string) => hasEffect(name, result, drawn);
   // `effective` lists the values that a parameter had in the draws that met its needs.
   const hadEffect = (name: string) => areNeedsMet(name) && draws?.effective?.[name]?.length !== 0;
-
+  const filterEffective = (all: ParameterValues) =>
+    Object.fromEntries(Object.entries(all).filter(([name]) => hadEffect(name)));
   return {
-    parameters: filterKeys(parameters, hadEffect),
-    changed: changed && filterKeys(changed, hadEffect),
+    parameters: filterEffective(parameters),
+    changed: changed && filterEffective(changed),
     draws: draws && { ...draws, parameters: draws.parameters.filter(({ name }) => areNeedsMet(name)) },
   };
 }
