@@ -12,7 +12,7 @@ import { buildDrawnModel, type Draw, expandDrawValues } from "../../modelling/de
 import type { Checkable, Model } from "../../modelling/define/model.ts";
 import { type ParameterValues, resolveParameters } from "../../modelling/define/parameters.ts";
 import type { DrawnOrigin, Trace } from "../../modelling/trace/trace-file.ts";
-import { guessRenamedParameters } from "./renamed.ts";
+import { filterKeys, guessRenamedParameters } from "./renamed.ts";
 
 /** Returns what the traces of a selected configuration record about its draws. `draw` is from the command line. */
 export function createDrawnOrigin(model: Model, built: Checkable, draw: Draw): DrawnOrigin | undefined {
@@ -123,11 +123,4 @@ export function findTraceConfiguration(model: Model, trace: Trace): Configuratio
     declared.some((name) => Object.hasOwn(draw, name)) &&
     Object.entries(set).every(([name, value]) => (trace.parameters[name] ?? value) === value);
   return findConfigurationByName(model, trace.model) ?? model.configurations.find(fits);
-}
-
-function filterKeys<Value>(
-  all: Readonly<Record<string, Value>>,
-  isKept: (name: string) => boolean,
-): Record<string, Value> {
-  return Object.fromEntries(Object.entries(all).filter(([name]) => isKept(name)));
 }

@@ -7,7 +7,7 @@ import type { Checkable, Model } from "../../modelling/define/model.ts";
 import { type ParameterValue, type ParameterValues, resolveParameters } from "../../modelling/define/parameters.ts";
 import type { Trace } from "../../modelling/trace/trace-file.ts";
 import { canonicalText } from "../../modelling/values/value.ts";
-import { guessRenamedParameters } from "./renamed.ts";
+import { filterKeys, guessRenamedParameters } from "./renamed.ts";
 
 /**
  * Returns whether a trace belongs to a model: the names match, and so do all the parameters that they have in common. A
@@ -69,8 +69,7 @@ export function agreesWith(set: ParameterValues, model: Model, { parameters }: T
  */
 export function buildForTrace(model: Model, trace: Trace, set: ParameterValues): Checkable {
   const { parameters, property } = trace;
-  const known = Object.entries(parameters).filter(([name]) => Object.hasOwn(model.parameters, name));
-  const built = model(Object.fromEntries(known));
+  const built = model(filterKeys(parameters, (name) => Object.hasOwn(model.parameters, name)));
   // Ignore the configurations that set a parameter which the user sets too.
   const [expect] = findConfigurations(model, trace)
     .filter((each) => Object.keys(set).every((name) => each.set?.[name] === undefined))
@@ -79,5 +78,4 @@ export function buildForTrace(model: Model, trace: Trace, set: ParameterValues):
   return { ...built, expect: built.properties.some(({ name }) => name === property) ? { violates: property } : expect };
 }
 
-const getDefaults = ({ parameters }: Model) =>
-  Object.fromEntries(Object.entries(parameters).map(([name, parameter]) => [name, parameter.default]));
+const getDefaults = ({ modelName, parameters }: Model) => resolveParameters(modelName, parameters, {});
