@@ -23,3 +23,6 @@ export function truncate(text: string, length: number): string {
   const continuesWithDigit = /^[.,]?\d/.test(text.slice(length));
   return `${continuesWithDigit ? start.replace(/-?\d[\d.,]{0,30}$/, "") : start}…`;
 }
+
+/** Like `toPrintable`, without a limit. */
+export const escapeText = (text: string): string => toPrintable(text, Number.POSITIVE_INFINITY);

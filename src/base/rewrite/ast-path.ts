@@ -13,7 +13,7 @@ const isNode = (value: unknown): value is Node =>
   typeof value === "object" && value !== null && "type" in value && "start" in value;
 
 /** Returns the wanted nodes in the order of the source. */
-export function findAstPaths(tree: Node | undefined, isWanted: (node: Node) => boolean): AstPath[] {
+export function findAstPaths(tree: Node | undefined, isWanted = (_: Node) => true): AstPath[] {
   const found: AstPath[] = [];
   const ancestors: Node[] = [];
   const visit = (value: unknown): void => {
@@ -76,3 +76,7 @@ export function listChainNames(expression: Node): string[] {
   if (isCall(node)) return [...listChainNames(node.callee), "()"];
   return isMember(node) ? [...listChainNames(node.object), getFieldName(node) ?? "[]"] : ["(…)"];
 }
+
+/** Returns whether an expression is `null` or `undefined`. */
+export const isNullish = (node: Node): boolean =>
+  node.type === "NullLiteral" || listChainNames(node).join() === "undefined";

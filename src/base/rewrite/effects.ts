@@ -101,7 +101,7 @@ export class EffectAnalyser {
 
   /** Returns whether a function may throw or change something. A call whose result it uses is presumed not to. */
   hasEffect(fn: FunctionNode): boolean {
-    return this.guardRecursion(fn, true, () => findAstPaths(fn.body, () => true).some((each) => this.isEffect(each)));
+    return this.guardRecursion(fn, true, () => findAstPaths(fn.body).some((each) => this.isEffect(each)));
   }
 
   /** Returns the result of `examine`, or `ifRecursive` if the function is already being examined. */

@@ -4,7 +4,9 @@
  * never appeared, but an optional field is created somewhere in the code. Unclear code counts as creating the field, so
  * that it causes no warning. A *use* is a syntax node that has the field's name, with its ancestors.
  */
+
 import type { Node, ObjectExpression } from "@babel/types";
+import { indexBy } from "../group-by.ts";
 import { getOrCompute } from "../memo.ts";
 import {
   type AstPath,
@@ -13,6 +15,7 @@ import {
   isCall,
   isFunction,
   isMember,
+  isNullish,
   listChainNames,
   unwrapExpression,
 } from "./ast-path.ts";
@@ -23,10 +26,8 @@ const indices = new WeakMap<Node, ReadonlyMap<string, readonly AstPath[]>>();
 
 function buildNameIndex(tree: Node): ReadonlyMap<string, readonly AstPath[]> {
   const getName = (node: Node) => (node.type === "StringLiteral" ? node.value : getFieldName(node));
-  const index = new Map<string, AstPath[]>();
-  for (const use of findAstPaths(tree, (node) => getName(node) !== undefined))
-    getOrCompute(index, getName(use[0]) ?? "", () => []).push(use);
-  return index;
+  const uses = findAstPaths(tree, (node) => getName(node) !== undefined);
+  return indexBy(uses, ([node]) => getName(node) ?? "");
 }
 
 export class FieldUsage {
@@ -131,9 +132,7 @@ function allowsForAbsence([node, parent]: AstPath): boolean {
     case "ConditionalExpression":
       return parent.test === node;
     case "BinaryExpression":
-      return [parent.left, parent.right].some(
-        (side) => side.type === "NullLiteral" || listChainNames(side).join() === "undefined",
-      );
+      return [parent.left, parent.right].some(isNullish);
     default:
       return false;
   }
@@ -169,9 +168,7 @@ function isChange(use: AstPath): boolean {
 function isBlank(value: Node): boolean {
   if (value.type === "ArrayExpression") return value.elements.length === 0;
   if (value.type === "NewExpression") return value.arguments.length === 0;
-  return (
-    value.type === "NullLiteral" || listChainNames(value).join() === "undefined" || ("value" in value && !value.value)
-  );
+  return isNullish(value) || ("value" in value && !value.value);
 }
 
 /** Returns whether a callee is one of Synod's functions whose strings are names and sentences, never keys. */

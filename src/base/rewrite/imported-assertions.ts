@@ -80,7 +80,7 @@ class AssertionSearch {
 
   private assertsInCode(file: string, code: Node): boolean {
     if (code.type === "Identifier") return this.assertsInName(file, [code.name]);
-    return findAstPaths(code, () => true).some(([node]) => {
+    return findAstPaths(code).some(([node]) => {
       if (!isCall(node)) return node.type === "ThrowStatement";
       const callbacks = node.arguments.filter((each) => each.type === "Identifier" && isFunctionName(file, each.name));
       return [node.callee, ...callbacks].some((each) => this.assertsInName(file, listChainNames(each)));

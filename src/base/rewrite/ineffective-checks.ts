@@ -9,7 +9,16 @@
 import type { Function as FunctionNode, Node } from "@babel/types";
 import { getOrCompute } from "../memo.ts";
 import { tryOrUndefined } from "../try-or-undefined.ts";
-import { findAstPaths, findNodes, isCall, isFunction, isMember, listChainNames, unwrapExpression } from "./ast-path.ts";
+import {
+  findAstPaths,
+  findNodes,
+  isCall,
+  isFunction,
+  isMember,
+  isNullish,
+  listChainNames,
+  unwrapExpression,
+} from "./ast-path.ts";
 import { Bindings, isReference } from "./bindings.ts";
 import { EffectAnalyser, listReturnedExpressions } from "./effects.ts";
 import { loadSyntaxTree } from "./source-files.ts";
@@ -55,7 +64,7 @@ class IneffectiveCheckFinder {
       const tree = tryOrUndefined(() => parse(`(${source})`, {})) ?? tryOrUndefined(() => parse(`({${source}})`, {}));
       const [check] = findNodes(tree, isFunction);
       if (check === undefined) return [];
-      const all = this.collectWithHelpers(check).flatMap((fn) => findAstPaths(fn.body, () => true));
+      const all = this.collectWithHelpers(check).flatMap((fn) => findAstPaths(fn.body));
       const found = [
         ...all.flatMap(([node]) => this.findAtNode(node)),
         ...listReturnedExpressions(check).flatMap((result) => this.findMissingMatchers(result)),
@@ -99,11 +108,10 @@ class IneffectiveCheckFinder {
 
   /** Returns whether an expression has no effect, and yields something other than null or undefined. */
   private isValue(node: Node): boolean {
-    const isNothing = listChainNames(node).join() === "undefined" || node.type === "NullLiteral";
     const purpose = this.effects.classify(node);
     if (purpose !== "inert") return purpose === "computed";
     // An inert unary expression is `void 0`, which a compiler writes for undefined.
-    return !isNothing && node.type !== "UnaryExpression";
+    return !isNullish(node) && node.type !== "UnaryExpression";
   }
 
   /** Looks for an `expect` without a called matcher among the values that an expression may have. */
@@ -154,7 +162,7 @@ class IneffectiveCheckFinder {
       (result) => this.isValue(result) || this.effects.classify(result) === "effect",
     );
     if (returns) return false;
-    const all = findAstPaths(check.body, () => true);
+    const all = findAstPaths(check.body);
     const statements = all.flatMap(([node]) => (node.type === "ExpressionStatement" ? [node.expression] : []));
     const isLocalUpdate = (node: Node) => node.type === "AssignmentExpression" && node.left.type === "Identifier";
     const mayThrow = (node: Node) =>

@@ -4,7 +4,7 @@
  */
 import type { Node } from "@babel/types";
 import { isUserCode, type Site } from "../site.ts";
-import { type AstPath, findAstPaths, isCall, listChainNames } from "./ast-path.ts";
+import { type AstPath, findAstPaths, isCall, isMember, listChainNames, unwrapExpression } from "./ast-path.ts";
 import { loadSyntaxTree } from "./source-files.ts";
 
 /** What the enclosing function does with a value. */
@@ -56,6 +56,7 @@ function holdsMessage(node: Node, child: Node | undefined): boolean {
 /** Returns what the enclosing function does with the value of the first node, given its ancestors. */
 function classifyUse([node, ...ancestors]: readonly Node[]): ValueUse {
   const [parent] = ancestors;
+  if (parent !== undefined && unwrapExpression(parent) !== parent) return classifyUse(ancestors);
   switch (parent?.type) {
     case "ExpressionStatement":
       return "discarded";
@@ -72,11 +73,6 @@ function classifyUse([node, ...ancestors]: readonly Node[]): ValueUse {
       return parent.left === node ? "used" : classifyUse(ancestors);
     case "SequenceExpression":
       return parent.expressions.at(-1) === node ? classifyUse(ancestors) : "discarded";
-    case "ParenthesizedExpression":
-    case "TSAsExpression":
-    case "TSNonNullExpression":
-    case "TSSatisfiesExpression":
-      return classifyUse(ancestors);
     default:
       return "used";
   }
@@ -84,15 +80,13 @@ function classifyUse([node, ...ancestors]: readonly Node[]): ValueUse {
 
 /** Returns the name in a call, such as `at` in `list.at(0)`. */
 function getCalleeName(node: Node | undefined): Node | undefined {
-  if (node?.type !== "CallExpression" && node?.type !== "OptionalCallExpression") return undefined;
-  const { callee } = node;
-  return callee.type === "MemberExpression" || callee.type === "OptionalMemberExpression" ? callee.property : callee;
+  if (!isCall(node)) return undefined;
+  return isMember(node.callee) ? node.callee.property : node.callee;
 }
 
 function getMethodName(call: Node | undefined): string | undefined {
   const name = getCalleeName(call);
-  const isMethod = call !== undefined && "callee" in call && name !== call.callee;
-  return isMethod && name?.type === "Identifier" ? name.name : undefined;
+  return isCall(call) && isMember(call.callee) && name?.type === "Identifier" ? name.name : undefined;
 }
 
 /** Returns the call to which a stack frame points. V8 points at its name, or else at its opening parenthesis. */

@@ -2,6 +2,7 @@
  * Checks whether an actor system still allows the faults and timeouts of a trace that was saved from an earlier version
  * of the model. A budget limits how often a kind of fault may occur in a run.
  */
+import { incrementCount } from "../../base/counts.ts";
 import type { Event } from "../define/event.ts";
 import { actsOn, type EventKind, type EventKindWith } from "../define/event-kinds.ts";
 import type { Network } from "../define/network.ts";
@@ -20,11 +21,7 @@ export function listFaultsBeyondBudgets(
   const findBudget = (kind: EventKind) => budgets.find((budget) => budget.kind === kind);
   const spent = new Map<FaultBudget, number>();
   /** Counts one use of a budget, and returns whether that is still within its limit. */
-  const spend = (budget: FaultBudget) => {
-    const times = (spent.get(budget) ?? 0) + 1;
-    spent.set(budget, times);
-    return times <= budget.limit;
-  };
+  const spend = (budget: FaultBudget) => incrementCount(spent, budget) <= budget.limit;
   const canAfford = (event: Event): boolean => {
     const budget = findBudget(event.kind);
     // Without a budget, timeouts are unlimited.

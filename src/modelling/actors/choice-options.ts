@@ -10,7 +10,7 @@
 import { isDraft } from "immer";
 import { SynodError } from "../../errors.ts";
 import { detached } from "../values/purity/return-values.ts";
-import { canonicalText, createRootPath, describeKind } from "../values/value.ts";
+import { canonicalText, createRootPath, describeKind, type ValuePath } from "../values/value.ts";
 
 /** The limit on the outcomes of one event. */
 export const MAX_OUTCOMES = 10_000;
@@ -71,8 +71,7 @@ export function pickOption<T>(what: string, given: Iterable<T>, pick: (ranking: 
 }
 
 const createOptionPath = (what: string) => createRootPath(`${what}: option`);
-const serialiseOption = (option: unknown, path: ReturnType<typeof createOptionPath>) =>
-  canonicalText(detached(option), path);
+const serialiseOption = (option: unknown, path: ValuePath) => canonicalText(detached(option), path);
 
 function rankOptions(what: string, options: readonly unknown[]): OptionRanking {
   const path = createOptionPath(what);

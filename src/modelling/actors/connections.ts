@@ -7,14 +7,16 @@
  * counts the orphans of each link. For example, `"a 0 → b 0": [2, 1]` means that the two oldest messages on that link
  * are from before one crash of `a 0`, and the next message is from before a later crash.
  */
+
+import { incrementCount } from "../../base/counts.ts";
+import { sum } from "../../base/numbers.ts";
 import type { Address, Event } from "../define/event.ts";
-import type { Inbox, Network } from "../define/network.ts";
+import type { Inbox } from "../define/network.ts";
 import type { Effect } from "../define/system.ts";
 import { sameValue } from "../values/value.ts";
-import type { ActorNode } from "./actors.ts";
 import { type ActorGroup, applyLayer, createFaultGroup, type LayerReader } from "./layer.ts";
 import { formatLink } from "./partitions.ts";
-import { createDropUpdate, listInboxOperations } from "./traffic.ts";
+import { createDropUpdate, listInboxOperations, type NetworkedNodes } from "./traffic.ts";
 
 /**
  * Maps each link to the number of orphans on each of its ended connections. The counts are positive, and the oldest
@@ -24,15 +26,10 @@ type OrphanCounts = ReadonlyMap<string, readonly number[]>;
 
 export const createOrphanCounts = (): OrphanCounts => new Map();
 
-interface ConnectedSystem {
-  readonly nodes: readonly ActorNode[];
-  readonly network: Network;
-}
-
 /** Makes every group of steps keep the orphan counts in `component` up to date, and adds the `reset` steps. */
 export function addConnectionLayer(
   groups: readonly ActorGroup[],
-  system: ConnectedSystem,
+  system: NetworkedNodes,
   component: number,
 ): ActorGroup[] {
   const { nodes } = system;
@@ -66,7 +63,7 @@ function updateOrphanCounts(
   before: OrphanCounts,
   effect: Effect,
   read: LayerReader,
-  system: ConnectedSystem,
+  system: NetworkedNodes,
 ): OrphanCounts {
   const orphans = new Map(before);
   const updateLink = (from: Address, to: Address, after: (counts: readonly number[]) => readonly number[]) => {
@@ -85,7 +82,7 @@ function updateOrphanCounts(
   }
   for (const traffic of listInboxOperations(effect, read, system)) {
     const { to } = traffic;
-    if (traffic.kind === "send") inFlight.set(to, (inFlight.get(to) ?? 0) + 1);
+    if (traffic.kind === "send") incrementCount(inFlight, to);
     else if (traffic.kind === "drop") {
       // In a crash, this drop empties the inbox of the crashing node, `to`, and marks the moment of the crash. The
       // messages from that node that are not orphans yet become those of a newly ended connection.
@@ -106,5 +103,3 @@ function updateOrphanCounts(
   }
   return orphans;
 }
-
-const sum = (counts: readonly number[]) => counts.reduce((total, count) => total + count, 0);

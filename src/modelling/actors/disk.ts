@@ -8,9 +8,10 @@
  * cell independently. For example, if `term` goes from 1 to 2 to 3 without a sync, the earlier contents are 1 and 2,
  * and a crash leaves 1, 2 or 3.
  */
+import { indexBy } from "../../base/group-by.ts";
 import { getOrCompute } from "../../base/memo.ts";
 import type { Update } from "../define/system.ts";
-import { canonicalText, sameValue, type Value } from "../values/value.ts";
+import { canonicalText, sameValue, type Value, type ValueRecord } from "../values/value.ts";
 import type { AnyNodeDefinition } from "./actors.ts";
 import { createOutcomeLimitError, MAX_OUTCOMES } from "./choice-options.ts";
 
@@ -27,12 +28,11 @@ export type UnsyncedCells = readonly DiskCell[];
 
 export const ALL_SYNCED: UnsyncedCells = Object.freeze([]);
 
-type DurableFields = Readonly<Record<string, Value>>;
 type DiskDefinition = Pick<AnyNodeDefinition, "durable" | "unsynced">;
 
 /** Returns the cells that store something in a state, keyed by their location. */
 function toDiskCells({ durable = [], unsynced }: DiskDefinition, local: Value): Map<string, DiskCell> {
-  const fields = durable.map((name) => [name, (local as DurableFields)[name]] as const);
+  const fields = durable.map((name) => [name, (local as ValueRecord)[name]] as const);
   const stored = fields.filter(([, value]) => value !== undefined);
   const cells: DiskCell[] =
     unsynced === "prefix"
@@ -54,11 +54,11 @@ function toFieldCells(name: string, value: Value): DiskCell[] {
 /**
  * The inverse of `toDiskCells`. An array ends at its last surviving element, and lost elements before that are null.
  */
-function toDurableFields(cells: readonly DiskCell[]): DurableFields {
+function toDurableFields(cells: readonly DiskCell[]): ValueRecord {
   const stored = cells.flatMap(([location, content]) => content.map((value) => ({ location, value })));
   // With `unsynced: "prefix"`, one cell holds all fields.
   const whole = stored.find(({ location }) => location.length === 0);
-  if (whole !== undefined) return whole.value as DurableFields;
+  if (whole !== undefined) return whole.value as ValueRecord;
   const rebuildField = (name: string | undefined, base: Value): Value => {
     const listEntries = (of: CollectionKind) =>
       stored
@@ -136,8 +136,7 @@ export function listCrashRemains(
   unsynced: UnsyncedCells,
 ): CrashRemains[] {
   const { durable = [] } = disk;
-  const byLocation = new Map<string, DiskCell[]>();
-  for (const cell of unsynced) getOrCompute(byLocation, canonicalText(cell[0]), () => []).push(cell);
+  const byLocation = indexBy(unsynced, ([location]) => canonicalText(location));
   // Begin with the latest contents. Each unsynced cell multiplies the mixtures by the contents that it may have.
   let mixtures = [toDiskCells(disk, local)];
   for (const [location, earlier] of byLocation) {
@@ -147,8 +146,8 @@ export function listCrashRemains(
   const all = new Map<string, CrashRemains>();
   for (const cells of mixtures) {
     const fields = toDurableFields([...cells.values()]);
-    const lost = durable.filter((name) => !sameValue(fields[name], (local as DurableFields)[name]));
-    const survivor = { ...(local as DurableFields), ...Object.fromEntries(lost.map((name) => [name, fields[name]])) };
+    const lost = durable.filter((name) => !sameValue(fields[name], (local as ValueRecord)[name]));
+    const survivor = { ...(local as ValueRecord), ...Object.fromEntries(lost.map((name) => [name, fields[name]])) };
     const remains = lost.length === 0 ? { local, unsynced, lost } : { local: survivor, unsynced: ALL_SYNCED, lost };
     // Several mixtures may give the same fields. Keep the first.
     getOrCompute(all, canonicalText(fields), () => remains);

@@ -7,39 +7,29 @@
  */
 
 import { tryOrUndefined } from "../../base/try-or-undefined.ts";
-import { createHandlerWarning, type DistinctWarnings } from "../../base/warning.ts";
+import { createHandlerWarning } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
 import type { Address, Message } from "../define/event.ts";
 import type { InboxEnvelope } from "../define/network.ts";
 import type { Component, Effect, Update } from "../define/system.ts";
-import type { DeferredWork } from "../values/deferred/deferred-work.ts";
 import { runWithShiftedClocks } from "../values/purity/ambient.ts";
-import { type AuditMode, callAudited } from "../values/purity/audit.ts";
+import { callAudited } from "../values/purity/audit.ts";
 import { callUserCode, requireFinished } from "../values/purity/call.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import { createUndefinedFieldError } from "../values/purity/message-audit.ts";
 import { type EntryOrder, listOrders, measureLargestCollection } from "../values/purity/orders.ts";
 import { copyMessage } from "../values/purity/plain-copy.ts";
 import { watchBytes } from "../values/purity/private-bytes.ts";
-import { AuditSampler, type SkippedAudits } from "../values/purity/sampling.ts";
+import { AuditSampler } from "../values/purity/sampling.ts";
 import { findWrittenForm } from "../values/purity/sent-forms.ts";
 import { describeUndefinedFields, findUndefinedFields } from "../values/purity/traits.ts";
 import { isKind, sameValue, type Value } from "../values/value.ts";
 import type { AnyObserver, Crash, ObserverInstance } from "./actors.ts";
-import type { EnvelopeReads } from "./envelopes.ts";
 import type { SentMessage } from "./environment.ts";
+import type { SharedActorContext } from "./shared-context.ts";
 
 /** The number of events kept per observer. */
 const MAX_RECEIVED_EVENTS = 16;
-
-interface ObservationContext {
-  readonly deferred: DeferredWork;
-  readonly observers: readonly ObserverInstance[];
-  readonly mode: AuditMode;
-  readonly envelopes: EnvelopeReads;
-  readonly skippedAudits: SkippedAudits;
-  readonly findings: { readonly warnings: DistinctWarnings };
-}
 
 /** What observers may see of a step. */
 interface ObservedActivity {
@@ -109,13 +99,13 @@ export const observesMessages = ({ of, observeMessage }: AnyObserver, node: Addr
 export class Observations {
   private readonly seesMessages: boolean;
   private readonly address: Address;
-  private readonly shared: ObservationContext;
+  private readonly shared: SharedActorContext;
   private readonly observers: readonly ObserverInstance[];
   private readonly callSampler = new AuditSampler<string>();
   private readonly undefinedFieldSampler = new AuditSampler<string>();
   private readonly passageSampler = new AuditSampler<string>();
 
-  constructor(address: Address, shared: ObservationContext) {
+  constructor(address: Address, shared: SharedActorContext) {
     this.address = address;
     this.shared = shared;
     this.observers = shared.observers.filter(({ definition }) => (definition.of ?? address) === address);

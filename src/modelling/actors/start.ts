@@ -5,7 +5,7 @@
 import type { Event } from "../define/event.ts";
 import type { RecordedEvent } from "../define/observer-table.ts";
 import type { CutOff, Group, StartChoice } from "../define/system.ts";
-import { canonicalText, type Value } from "../values/value.ts";
+import { dedupeByValue, type Value } from "../values/value.ts";
 import { createOutcomeLimitError, MAX_OUTCOMES } from "./choice-options.ts";
 import { attachChoices } from "./environment.ts";
 import type { NodeSteps } from "./node-steps.ts";
@@ -60,7 +60,7 @@ export function runStartHandlers(steps: readonly NodeSteps[], before: readonly V
     alsoEnabled: () => handlers,
   };
   // Different choices may lead to the same state. Keep one of each.
-  if (states.length > 1) states = [...new Map(states.map((state) => [canonicalText(state.values), state])).values()];
+  if (states.length > 1) states = dedupeByValue(states, ({ values }) => values);
   return {
     initial: states.map(({ values }) => values),
     choices: states.map(({ choices }) => choices),

@@ -32,7 +32,7 @@ export function createDropUpdate(senders: readonly Address[], count?: number): U
 export function listInboxOperations(
   { event, writes, updates }: Effect,
   read: (component: number) => Value,
-  { nodes, network }: { readonly nodes: readonly ActorNode[]; readonly network: Network },
+  { nodes, network }: NetworkedNodes,
 ): InboxOperation[] {
   const findOwner = (component: number) => nodes.find(({ inbox }) => inbox === component)?.identity.address;
   const traffic: InboxOperation[] = [];
@@ -95,4 +95,10 @@ export function applyMessageFault(fault: MessageFault, inbox: Inbox, index: numb
     case "duplicate":
       return inbox.toSpliced(index, 0, inbox[index] as InboxEnvelope);
   }
+}
+
+/** The nodes of a system, and the network between them. */
+export interface NetworkedNodes {
+  readonly nodes: readonly ActorNode[];
+  readonly network: Network;
 }

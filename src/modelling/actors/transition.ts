@@ -12,7 +12,7 @@ import { callUserCode } from "../values/purity/call.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import { PlainAudit } from "../values/purity/plain-audit.ts";
 import { toSnapshotBytes, watchBytes } from "../values/purity/private-bytes.ts";
-import { asKept, createRootPath, mapParts, requireValue, sameValue, toShortText, type Value } from "../values/value.ts";
+import { asKept, createRootPath, deepCopy, requireValue, sameValue, toShortText, type Value } from "../values/value.ts";
 import type { AnyNodeDefinition, NodeIdentity } from "./actors.ts";
 import { type EnvironmentAnswers, forEachChoicePath, listTakenOptions, requireDeclared } from "./environment.ts";
 import {
@@ -103,9 +103,8 @@ function toTransition({ local, sent, recorded, reached }: NodeReaction): Transit
 /** Handlers need frozen values, and freezing the caller's own would change them. */
 function createFrozenCopy<T>(what: string, value: T): T {
   requireValue(value, createRootPath(what));
-  const copyPart = (part: Value): Value =>
-    typeof part === "object" && part !== null ? mapParts(part, copyPart) : part;
-  return toSnapshotBytes(freeze(asKept(copyPart(value) as T), true));
+
+  return toSnapshotBytes(freeze(asKept(deepCopy(value) as T), true));
 }
 
 function createStandaloneNode(definition: AnyNodeDefinition, options: TransitionOptions): StandaloneNode {

@@ -9,9 +9,7 @@ import { SynodError } from "../../errors.ts";
 import type { Address } from "../define/event.ts";
 import { requireKnown } from "../define/names.ts";
 import { isRecord } from "../define/views.ts";
-import { describeKind, listDefinedKeys, sameValue, type Value } from "../values/value.ts";
-
-type VariantFields = Readonly<Record<string, Value>>;
+import { describeKind, listDefinedKeys, sameValue, type Value, type ValueRecord } from "../values/value.ts";
 
 /** The parts of a node's definition that determine its variants. */
 interface VariantDefinition {
@@ -22,8 +20,8 @@ interface VariantDefinition {
 /** Throws SYN006 unless a declared discriminant is a primitive field of the initial state. */
 export function requireDiscriminant(address: Address, initial: object, { discriminant }: VariantDefinition): void {
   if (typeof discriminant !== "string") return;
-  requireKnown(`${address}: the discriminant is`, discriminant, listDefinedKeys(initial as VariantFields));
-  const value = (initial as VariantFields)[discriminant];
+  requireKnown(`${address}: the discriminant is`, discriminant, listDefinedKeys(initial as ValueRecord));
+  const value = (initial as ValueRecord)[discriminant];
   if (typeof value !== "object" || value === null) return;
   const problem = `the discriminant ${discriminant} is ${describeKind(value)}, not a string, number or boolean`;
   throw new SynodError("badDefinition", `${address}: ${problem}`);
@@ -34,7 +32,7 @@ export function requireDiscriminant(address: Address, initial: object, { discrim
  * same.
  */
 function listChangedDiscriminants(before: object, after: object, { discriminant }: VariantDefinition): string[] {
-  const [old, next] = [before, after] as [VariantFields, VariantFields];
+  const [old, next] = [before, after] as [ValueRecord, ValueRecord];
   if (typeof discriminant === "string")
     return next[discriminant] === undefined || next[discriminant] === old[discriminant] ? [] : [discriminant];
   // Without a declared discriminant, any string field that has changed may be one, unless `after` is a message.
@@ -55,7 +53,7 @@ export function isOtherVariant(before: object, after: object, node: VariantDefin
 
 /** Returns the fields of `state` that `other` lacks. */
 function listFieldsOnlyIn(state: object, other: object): string[] {
-  return listDefinedKeys(state as VariantFields).filter((field) => !Object.hasOwn(other, field));
+  return listDefinedKeys(state as ValueRecord).filter((field) => !Object.hasOwn(other, field));
 }
 
 /**
@@ -83,7 +81,7 @@ export function computeStateAfterCrash(
   { durable = [], discriminant }: VariantDefinition,
 ): Value {
   if (!isRecord(initial)) return initial;
-  const crashed = before as VariantFields;
+  const crashed = before as ValueRecord;
   const survivor: Record<string, Value> = { ...initial };
   for (const field of durable) if (crashed[field] !== undefined) survivor[field] = crashed[field];
   const hasChangedVariant = typeof discriminant === "string" && crashed[discriminant] !== initial[discriminant];

@@ -4,6 +4,7 @@
  * A property is skipped if its `where` rejects the model's parameter values, or if the model's bounds rule it out
  * (`BoundRestrictions`). An exhaustive search also skips the properties that are marked `simulateOnly`.
  */
+import { incrementCount } from "../../base/counts.ts";
 import { createWarning } from "../../base/warning.ts";
 import { SynodError, summariseError } from "../../errors.ts";
 import { describeKind } from "../values/value.ts";
@@ -53,8 +54,7 @@ export function skipInapplicable<State, Model extends ApplicabilitySubject<State
   const counts = new Map<string, number>();
   for (const original of new Set(model.properties)) {
     // Several properties may share a name, so a skip records which of them it refers to.
-    const nth = counts.get(original.name) ?? 0;
-    counts.set(original.name, nth + 1);
+    const nth = incrementCount(counts, original.name) - 1;
     const skipReason = findPropertySkipReason(original, context);
     const property = stripWhere(original, skipReason !== undefined, context);
     if (skipReason === undefined) {

@@ -12,7 +12,7 @@ import type { DeferredWork } from "../values/deferred/deferred-work.ts";
 import type { AuditMode } from "../values/purity/audit.ts";
 import { PlainAudit } from "../values/purity/plain-audit.ts";
 import { SkippedAudits } from "../values/purity/sampling.ts";
-import type { Value } from "../values/value.ts";
+import type { Value, ValueRecord } from "../values/value.ts";
 import { makeGettersPrintable, PRINTED } from "./display.ts";
 import { findNearestName, requireKnown } from "./names.ts";
 import type { ReadComponent } from "./system.ts";
@@ -125,7 +125,7 @@ export class ComponentAudit {
   /** Undefined if the mode turns auditing off. */
   private readonly audit: PlainAudit | undefined;
   /** The most recent state. The actions in a group read the same values, so they can share its copies. */
-  private lastState: Readonly<Record<string, Value>> = {};
+  private lastState: ValueRecord = {};
 
   constructor(mode: AuditMode, initial: readonly object[], deferred: DeferredWork) {
     this.deferred = deferred;
@@ -139,7 +139,7 @@ export class ComponentAudit {
     const { what, definition, names, listWrites, describeDifference, shown } = reader;
     if (audit === undefined) return reader.run;
     // The audit repeats a call through this function, with its own copy of the state.
-    const run = (state: Readonly<Record<string, Value>>) => reader.run(names.map((name) => state[name]));
+    const run = (state: ValueRecord) => reader.run(names.map((name) => state[name]));
     return (values) => {
       const result = reader.run(values);
       const state = this.toState(names, values);

@@ -3,8 +3,11 @@
  * request by its name. Inside model functions, `console.log` prints drafts, proxies and views as their underlying
  * values.
  */
+
 import { type InspectOptions, inspect, types } from "node:util";
 import { current } from "immer";
+import { tryOrUndefined } from "../../base/try-or-undefined.ts";
+import { hasGetters } from "../values/parts.ts";
 import { classifyValue, createRootPath, mapParts, type Value } from "../values/value.ts";
 import type { Address, Answer, Event, Message } from "./event.ts";
 
@@ -27,11 +30,7 @@ type DisplayConverter = (value: Value, to?: Address) => Value;
 
 /** Applies `show` to a value and keeps the value if that throws, since `show` may expect only messages and states. */
 export function tryToDisplay(value: Value, show: DisplayConverter | undefined): Value {
-  try {
-    return show?.(value) ?? value;
-  } catch {
-    return value;
-  }
+  return tryOrUndefined(() => show?.(value)) ?? value;
 }
 
 /** Returns an event with its message, arguments and choices converted for display. */
@@ -66,8 +65,7 @@ export function setPrintedValue<T extends object>(object: T, value: () => unknow
 /** Makes a view print the values of its getters, and returns it. */
 export function makeGettersPrintable<T extends object>(view: T): T {
   if (PRINTED in view || !Object.isExtensible(view)) return view;
-  const hasGetters = Object.values(Object.getOwnPropertyDescriptors(view)).some(({ get }) => get !== undefined);
-  return hasGetters ? setPrintedValue(view, () => (Array.isArray(view) ? [...view] : { ...view })) : view;
+  return hasGetters(view) ? setPrintedValue(view, () => (Array.isArray(view) ? [...view] : { ...view })) : view;
 }
 
 /** The key of an Immer draft's internal state. For objects and arrays, that state is also the proxy's target. */

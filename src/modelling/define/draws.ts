@@ -7,6 +7,7 @@
  */
 
 import { combineHash } from "../../base/hash.ts";
+import { mapValues } from "../../base/map-values.ts";
 import { formatCount } from "../../base/numbers.ts";
 import { SynodError, summariseError } from "../../errors.ts";
 import { describeKind, isObject, requireKind } from "../values/value.ts";
@@ -122,14 +123,13 @@ export function buildDrawnModel<Built extends object>(
 /** Lists and validates the values to draw. Throws SYN003 for an unknown name, and SYN004 for invalid values. */
 export function resolveDrawValues(model: string, parameters: Parameters, draw: Draw): DrawDomain["values"] {
   requireKind(`${model}: draw`, draw, "an object");
-  const entries = Object.entries(draw).map(([name, given]) => {
+  return mapValues(draw, (given, name) => {
     const parse = (value: ParameterValue) => resolveParameters(model, parameters, { [name]: value }, HOW_TO_DRAW)[name];
     const values = expandDrawValues(`${model}: ${name}`, given).map(parse) as ParameterValue[];
     // Numbers and booleans are sorted, lowest first. Strings have no size, so they keep the author's order.
     const hasStrings = values.some((value) => typeof value === "string");
-    return [name, hasStrings ? values : values.sort((a, b) => +a - +b)];
+    return hasStrings ? values : values.sort((a, b) => +a - +b);
   });
-  return Object.fromEntries(entries);
 }
 
 /** Returns the values of an array or a range. Throws SYN004 if there are none, or too many. */
@@ -189,7 +189,7 @@ export function pickCombination(
   values: DrawDomain["values"],
   pick: (list: readonly ParameterValue[], name: string) => ParameterValue | undefined,
 ): ParameterValues {
-  return Object.fromEntries(Object.entries(values).map(([name, list]) => [name, pick(list, name) as ParameterValue]));
+  return mapValues(values, pick) as ParameterValues;
 }
 
 /** Enumerates the combinations by reading `number` as a mixed-radix numeral with one digit per parameter. */

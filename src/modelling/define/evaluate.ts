@@ -27,7 +27,7 @@ import {
   traceEvidence,
 } from "./evidence.ts";
 import { addEventHint, type FaultTest } from "./exempt-faults.ts";
-import { evaluateUnlessCutOff } from "./fault-free-tally.ts";
+import { createFaultFreeTally, evaluateUnlessCutOff, type FaultFreeTally, runWithTally } from "./fault-free-tally.ts";
 import type { Eventual, GoalProperty } from "./liveness.ts";
 import { addObserverHint } from "./missing-observer.ts";
 import type { Always, EvaluableProperty, Sometimes, Step } from "./property.ts";
@@ -199,6 +199,41 @@ export function trackUnchangedVariables<Result>(unchanged: Set<string> | undefin
   } finally {
     shared[UNCHANGED] = undefined;
   }
+}
+
+/** What the evaluations of a property have shown so far. Each engine adds fields of its own. */
+export interface PropertyTally<State> {
+  readonly property: EvaluableProperty<State>;
+  evaluations: number;
+  /** Whether this is a per-member property whose array has been empty in every state so far. */
+  isEmpty: boolean;
+  /** Where the property created a violation in evaluations that returned none, which suggests a missing `return`. */
+  readonly withheld: EvidenceOrigins;
+  /** For a `recovers` property, the statistics of its fault-free runs. */
+  readonly continuations: FaultFreeTally;
+  /** For a refinement, the mapped variables that no step has changed. */
+  readonly unchanged: Set<string>;
+}
+
+export function createPropertyTally<State>(property: EvaluableProperty<State>, initial: State): PropertyTally<State> {
+  return {
+    property,
+    evaluations: 0,
+    isEmpty: hasNoMembers(property, { before: initial, after: initial }),
+    withheld: new Map(),
+    continuations: createFaultFreeTally("verdicts"),
+    unchanged: new Set(property.kind === "step" ? property.variables : []),
+  };
+}
+
+/** Like `decides`, and lets a refinement update `unchanged`, and `recovers` add its runs to `continuations`. */
+export function decideAndTally<State>(
+  { property, withheld, continuations, unchanged }: PropertyTally<State>,
+  span: MemberSpan,
+  views: TrackedViews<State>,
+): boolean {
+  const evaluate = () => runWithTally(continuations, () => decides(property, span, views, withheld));
+  return trackUnchangedVariables(unchanged, evaluate);
 }
 
 /** Calls a property's function. Throws SYN017 unless it returns undefined or evidence. */

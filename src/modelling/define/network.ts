@@ -10,6 +10,7 @@
  * removed (`consume`). Model checkers differ on this, and it affects state counts. A FIFO network always consumes the
  * message, which would otherwise block the ones behind it.
  */
+import { countOccurrences } from "../../base/counts.ts";
 import { SynodError } from "../../errors.ts";
 import { canonicalText } from "../values/value.ts";
 import type { Address, Message } from "./event.ts";
@@ -63,7 +64,7 @@ export function bag(options: { readonly noop: "leave" | "consume" }): Network {
   if (options === undefined) throw new SynodError("badDefinition", 'bag needs an option, as in bag({ noop: "leave" })');
   const warnings = validateFields("bag", options, { isOfModel: true, required: { noop: "a string" } });
   requireKnown("`noop` of a bag is", options.noop, ["leave", "consume"]);
-  return { kind: "bag", noop: options.noop, ...SEMANTICS.bag, ...(warnings.length > 0 && { warnings }) };
+  return createNetwork("bag", options.noop, warnings);
 }
 
 /**
@@ -73,7 +74,7 @@ export function bag(options: { readonly noop: "leave" | "consume" }): Network {
 export function set(): Network;
 export function set(options: object = {}): Network {
   const warnings = validateFields("set", options, { isOfModel: true, harmless: ["noop"] });
-  return { kind: "set", noop: "leave", ...SEMANTICS.set, ...(warnings.length > 0 && { warnings }) };
+  return createNetwork("set", "leave", warnings);
 }
 
 /**
@@ -82,7 +83,11 @@ export function set(options: object = {}): Network {
  */
 export function fifo(options: { readonly noop?: "leave" | "consume" } = {}): Network {
   const warnings = validateFields("fifo", options, { isOfModel: true, harmless: ["noop"] });
-  return { kind: "fifo", noop: "consume", ...SEMANTICS.fifo, ...(warnings.length > 0 && { warnings }) };
+  return createNetwork("fifo", "consume", warnings);
+}
+
+function createNetwork(kind: Network["kind"], noop: Network["noop"], warnings: readonly string[]): Network {
+  return { kind, noop, ...SEMANTICS[kind], ...(warnings.length > 0 && { warnings }) };
 }
 
 /** Returns whether a network has the functions of its kind. A model may have replaced some of them. */
@@ -158,8 +163,7 @@ export function listAddedEnvelopes<Sent extends InboxEnvelope>(
 ): Sent[] {
   const toKey = ({ from, message }: InboxEnvelope) => `${from} ${identify(message)}`;
   // For each message, the number of its copies in `before` that no message in `after` has used up yet.
-  const unmatched = new Map<string, number>();
-  for (const text of before.map(toKey)) unmatched.set(text, (unmatched.get(text) ?? 0) + 1);
+  const unmatched = countOccurrences(before.map(toKey));
   return after.filter((each) => {
     const text = toKey(each);
     const copies = unmatched.get(text) ?? 0;

@@ -4,6 +4,7 @@
  * `<name>-advances`, which can be created only once the system's initial states are known.
  */
 
+import { groupBy } from "../../base/group-by.ts";
 import { iterateWithPolling } from "../../base/long-work.ts";
 import { createWarning } from "../../base/warning.ts";
 import { freeze } from "../values/purity/freeze.ts";
@@ -79,11 +80,9 @@ function addCompanions<State, Model extends PropertyListSubject<State>>(
 function makeNamesUnique<State, Model extends PropertyListSubject<State>>(
   model: Model & PropertyListSubject<State>,
 ): Model {
-  const byName = new Map<string, Set<Property<State>>>();
-  for (const property of model.properties)
-    byName.set(property.name, (byName.get(property.name) ?? new Set()).add(property));
-  if (byName.size === model.properties.length) return model;
-  const groups = [...byName.values()].map((sameNamed) => numberNames(mergeSameNamed([...sameNamed])));
+  const byName = groupBy(model.properties, ({ name }) => name);
+  if (byName.length === model.properties.length) return model;
+  const groups = byName.map((sameNamed) => numberNames(mergeSameNamed([...new Set(sameNamed)])));
   // Witnesses are last in a group, so a group that begins with one has nothing else.
   const clashes = groups.filter(([first, second]) => second !== undefined && first?.kind !== "sometimes");
   const warnings = clashes.map((group) => {

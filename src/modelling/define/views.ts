@@ -11,7 +11,7 @@ import { getOrCompute } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
 import { isBytes } from "../values/bytes.ts";
 import { freeze } from "../values/purity/freeze.ts";
-import { classifyValue, createRootPath, type Value } from "../values/value.ts";
+import { classifyValue, createRootPath, type Value, type ValueRecord } from "../values/value.ts";
 import { requireArguments } from "./arguments.ts";
 import { makeGettersPrintable, PRINTED } from "./display.ts";
 import { requireKnown } from "./names.ts";
@@ -126,7 +126,7 @@ export function createTrackedObject(read: ReadComponent, component: number): obj
   );
 }
 
-export function isRecord(value: Value): value is Readonly<Record<string, Value>> {
+export function isRecord(value: Value): value is ValueRecord {
   return typeof value === "object" && value !== null && classifyValue(value, createRootPath("value")) === "object";
 }
 

@@ -6,7 +6,7 @@
 import type { ObjectHistory } from "./history.ts";
 import { createChangedByViewError } from "./mismatch-errors.ts";
 import { rebuildObject } from "./pool.ts";
-import { computeResultDigest, computeStateKey, type ObjectStepResult, toStepResult } from "./result.ts";
+import { addDigest, repeatInput } from "./result.ts";
 import type { LiveObject, ObjectStepper } from "./stepper.ts";
 
 /** When the engines may have called `view` on an object: after each step, or only since the object was built again. */
@@ -25,10 +25,9 @@ export function buildViewedObject(stepper: ObjectStepper, history: ObjectHistory
 /** Takes the last step of a history on a new object, and returns its result with a digest for comparing it. */
 function repeatLastStep(stepper: ObjectStepper, { before, input }: ObjectHistory, schedule: ViewSchedule) {
   const live = before && buildViewedObject(stepper, before, schedule);
-  const step = stepper.takeStep(live, input.cause, { chose: input.chose, recordsOutputs: true });
-  const result: ObjectStepResult = toStepResult(stepper, step);
-  stepper.dispose(step.after);
-  return { result, digest: computeResultDigest(stepper, result, result.state && computeStateKey(result.state)) };
+  const { after, result } = repeatInput(stepper, live, input);
+  stepper.dispose(after);
+  return addDigest(stepper, result);
 }
 
 /** How often the results must repeat. Otherwise the view would be blamed for an object that is not deterministic. */
@@ -43,6 +42,6 @@ export function requireReadOnlyView(stepper: ObjectStepper, history: ObjectHisto
     const alwaysGives = (schedule: ViewSchedule, digest: string) =>
       Array.from({ length: REPEATS }).every(() => repeatLastStep(stepper, history, schedule).digest === digest);
     if (alwaysGives(when, viewed.digest) && alwaysGives("never", unviewed.digest))
-      throw createChangedByViewError(stepper, history, { when, viewed: viewed.result, unviewed: unviewed.result });
+      throw createChangedByViewError(stepper, history, { when, viewed, unviewed });
   }
 }

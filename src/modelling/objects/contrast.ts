@@ -2,7 +2,7 @@
 import { toPrintable } from "../../base/printable.ts";
 import { excerptAround, findFirstDifference } from "../../base/shorten.ts";
 import { formatDistinctly } from "../trace/distinct-texts.ts";
-import { isComposite, listChildren } from "../values/parts.ts";
+import { isComposite, listChildren, listKeys } from "../values/parts.ts";
 import { sameValue, toPathSegment, type Value } from "../values/value.ts";
 
 /** The path at which two values differ, and the shortened text of each value at that path. */
@@ -54,6 +54,5 @@ export function findOtherOrder(one: Value, other: Value, path = ""): ValueContra
 }
 
 function formatKeyOrder(collection: object): string {
-  const isKeyed = collection instanceof Map || collection instanceof Set;
-  return `[${(isKeyed ? [...collection.keys()].map(toPathSegment) : Object.keys(collection)).join(", ")}]`;
+  return `[${listKeys(collection).map(toPathSegment).join(", ")}]`;
 }

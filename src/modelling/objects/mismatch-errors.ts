@@ -3,11 +3,13 @@
  * is the `view` of its object, so objects with equal views must take every step with the same result. A history is the
  * list of inputs that an object has had. mismatch.ts and changing-view.ts decide which error applies.
  */
+
 import { pluralise } from "../../base/numbers.ts";
 import { toPrintable } from "../../base/printable.ts";
 import { SynodError, summariseError } from "../../errors.ts";
 import type { ViewMutationError } from "../define/host.ts";
 import { showValue } from "../trace/describe.ts";
+import { listDifferingFields } from "../values/parts.ts";
 import { sameValue, type Value } from "../values/value.ts";
 import { abbreviate, contrastValues, findOtherOrder, type ValueContrast } from "./contrast.ts";
 import { getCauseName, listInputs, type ObjectHistory, type ObjectInput } from "./history.ts";
@@ -151,7 +153,7 @@ function describeResult(own: ObjectStepResult, other: ObjectStepResult): string 
   const fields = own.state && other.state ? contrastFields(own.state, other.state) : [];
   const parts = [
     ...fields.map(({ path, own }) => `leaves ${path} = ${own}`),
-    ...outputs.map((output) => describeOutput(output, findCounterpart(output, own, other))),
+    ...outputs.map((output) => describeOutput(output, other.outputs[own.outputs.indexOf(output)])),
   ];
   if (parts.length > 0) return parts.slice(0, 2).join(", and ");
   // This result has nothing that the other lacks. It follows the other's description, as in "sends x" and "does not".
@@ -160,13 +162,6 @@ function describeResult(own: ObjectStepResult, other: ObjectStepResult): string 
   const firstOutputs = own.outputs.slice(0, 3);
   return firstOutputs.map((output) => describeOutput(output)).join(", then ");
 }
-
-/** Returns what the other result has at the position of an output. */
-const findCounterpart = (
-  output: ObjectOutput,
-  own: ObjectStepResult,
-  other: ObjectStepResult,
-): ObjectOutput | undefined => other.outputs[own.outputs.indexOf(output)];
 
 /** Describes a message or another output of a step. A long output is shown where it differs from `other`. */
 function describeOutput(output: ObjectOutput, other?: ObjectOutput): string {
@@ -183,7 +178,5 @@ function formatOutputContent(output: ObjectOutput): string {
 }
 
 function contrastFields(a: object, b: object): ValueContrast[] {
-  return Object.keys({ ...a, ...b })
-    .filter((field) => !sameValue(Reflect.get(a, field), Reflect.get(b, field)))
-    .map((field) => contrastValues(field, Reflect.get(a, field), Reflect.get(b, field)));
+  return listDifferingFields(a, b).map((field) => contrastValues(field, Reflect.get(a, field), Reflect.get(b, field)));
 }

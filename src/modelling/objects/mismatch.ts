@@ -16,7 +16,7 @@ import {
 } from "./mismatch-errors.ts";
 import { createNondeterminismError, requireRepeatable } from "./nondeterminism.ts";
 import { rebuildObject } from "./pool.ts";
-import { computeResultDigest, computeStateKey, toStepResult } from "./result.ts";
+import { addDigest, computeStateKey, repeatInput } from "./result.ts";
 import type { LiveObject, ObjectStepper } from "./stepper.ts";
 
 /** The limit on the attempts to shorten one history. */
@@ -58,10 +58,9 @@ export function diagnoseMismatch(
   function runTrial(history: ObjectHistory): MismatchTrial {
     const before = rebuildObject(stepper, history);
     const view = stepper.readState(before);
-    const step = stepper.takeStep(before, input.cause, { chose: input.chose, recordsOutputs: true });
-    const result = toStepResult(stepper, step);
-    stepper.dispose(step.after);
-    const digest = computeResultDigest(stepper, result, result.state && computeStateKey(result.state));
+    const { after, result } = repeatInput(stepper, before, input);
+    stepper.dispose(after);
+    const { digest } = addDigest(stepper, result);
     return { history, view, result, digest: `${computeStateKey(view)} ${digest}` };
   }
 

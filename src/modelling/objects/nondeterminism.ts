@@ -2,14 +2,16 @@
  * Detects that the object of an object node is not deterministic (SYN013). It gives the same history (list of inputs)
  * to several new objects, and reports the step, the field and the call that make them differ.
  */
+
 import { toPrintable } from "../../base/printable.ts";
 import { type SynodError, summariseError } from "../../errors.ts";
+import { listDifferingFields } from "../values/parts.ts";
 import { findImpurity, suggestFixForObject } from "../values/purity/diagnosis.ts";
 import { sameValue } from "../values/value.ts";
 import { listFakes } from "./fakes.ts";
 import { getCauseName, listInputs, type ObjectHistory, type ObjectInput } from "./history.ts";
 import { ObjectMismatchError } from "./mismatch-errors.ts";
-import { computeResultDigest, computeStateKey, type ObjectStepResult, toStepResult } from "./result.ts";
+import { addDigest, type DigestedStepResult, repeatInput } from "./result.ts";
 import type { LiveObject, ObjectStepper } from "./stepper.ts";
 
 /**
@@ -54,22 +56,14 @@ export function requireRepeatable(stepper: ObjectStepper, history: ObjectHistory
   });
 }
 
-interface DigestedStepResult extends ObjectStepResult {
-  readonly digest: string;
-}
-
 /** Gives the inputs to a new object, and returns the result of each step, up to the first step that throws. */
 function replayInputs(stepper: ObjectStepper, inputs: readonly ObjectInput[]): DigestedStepResult[] {
   const outcomes: DigestedStepResult[] = [];
   let live: LiveObject | undefined;
-  for (const { cause, chose } of inputs) {
-    const step = stepper.takeStep(live, cause, { chose, recordsOutputs: true });
-    const result = toStepResult(stepper, step);
-    outcomes.push({
-      ...result,
-      digest: computeResultDigest(stepper, result, result.state && computeStateKey(result.state)),
-    });
-    live = step.after;
+  for (const input of inputs) {
+    const { after, result } = repeatInput(stepper, live, input);
+    outcomes.push(addDigest(stepper, result));
+    live = after;
     if (result.state === undefined) break;
   }
   stepper.dispose(live);
@@ -84,9 +78,7 @@ function describeDifference(one: DigestedStepResult, other: DigestedStepResult):
   const [first, second] = [one.state, other.state];
   if (first === undefined && second === undefined) return `${step} throws differently`;
   if (first === undefined || second === undefined) return `${step} throws in one case only`;
-  const field = Object.keys({ ...first, ...second }).find(
-    (name) => !sameValue(Reflect.get(first, name), Reflect.get(second, name)),
-  );
+  const [field] = listDifferingFields(first, second);
   if (field !== undefined) return `${step} leaves another value in ${toPrintable(field)}`;
   return `${step} ${sameValue(listSentMessages(one), listSentMessages(other)) ? "uses its context differently" : "sends something else"}`;
 }

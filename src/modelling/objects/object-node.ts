@@ -3,7 +3,9 @@
  * is an ordinary node, whose state is the object's view: the plain data that the user's `view` function returns. Its
  * handlers find the object behind that view (view-table.ts), run the user's code on it, and store the new view.
  */
+
 import { isDraft, original } from "immer";
+import { mapValues } from "../../base/map-values.ts";
 import { getOrCompute } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
 import { requireArguments, warnAboutExtraArgument } from "../define/arguments.ts";
@@ -95,6 +97,8 @@ function validateObjectNode(definition: AnyObjectNode): string[] {
 
 type ObjectNodeState = Record<string, Value>;
 
+const getStateBefore = (self: ObjectNodeState) => (isDraft(self) ? original(self) : self);
+
 /** Builds the ordinary node definition that the engines see. */
 function createNodeDefinition(definition: AnyObjectNode) {
   const { name, on, actions = {}, timers = {}, save, optional = [], hidden = [] } = definition;
@@ -121,7 +125,7 @@ function createNodeDefinition(definition: AnyObjectNode) {
 
   /** Takes a step of the object, and copies its new view into `self`. */
   function step(self: ObjectNodeState, cause: ObjectCause, context: EngineContext): void {
-    const before = isDraft(self) ? (original(self) as ObjectNodeState) : self;
+    const before = getStateBefore(self);
     const after = computeNextState(before, cause, context) as ObjectNodeState;
     for (const field of Object.keys(before)) if (!Object.hasOwn(after, field)) delete self[field];
     for (const field of Object.keys(after)) if (!sameValue(before[field], after[field])) self[field] = after[field];
@@ -130,21 +134,17 @@ function createNodeDefinition(definition: AnyObjectNode) {
   const deliver = (self: ObjectNodeState, message: Message, context: EngineContext & { readonly from: Address }) =>
     step(self, { kind: "deliver", from: context.from, message }, context);
   const wrapSteps = (kind: "act" | "timeout", all: Readonly<Record<string, object>>) =>
-    Object.fromEntries(
-      Object.entries(all).map(([name, each]) => {
-        return [
-          name,
-          { ...each, run: (self: ObjectNodeState, context: EngineContext) => step(self, { kind, name }, context) },
-        ];
-      }),
-    );
+    mapValues(all, (each, name) => ({
+      ...each,
+      run: (self: ObjectNodeState, context: EngineContext) => step(self, { kind, name }, context),
+    }));
   const confirm: NodeConfirmation = (run) => tables.get(run.scope)?.get(run.address)?.confirm(run);
   return {
     name,
     // `create` needs the node's address, and may send messages, so the real state comes from `start`.
     initial: () => ({}),
     start: (self: ObjectNodeState, context: EngineContext) => step(self, { kind: "create" }, context),
-    on: Object.fromEntries(Object.keys(on).map((type) => [type, deliver])),
+    on: mapValues(on, () => deliver),
     actions: wrapSteps("act", actions),
     timers: wrapSteps("timeout", timers),
     optional,
@@ -153,7 +153,7 @@ function createNodeDefinition(definition: AnyObjectNode) {
     ...(save && {
       durable: addedFields,
       restart: (self: ObjectNodeState, context: EngineContext) =>
-        step(self, createLoadCause(definition, isDraft(self) ? (original(self) as ObjectNodeState) : self), context),
+        step(self, createLoadCause(definition, getStateBefore(self)), context),
     }),
     // The engines read these three keys, which define/host.ts explains.
     [CONFIRM]: confirm,

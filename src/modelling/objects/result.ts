@@ -8,7 +8,7 @@ import { SynodError, summariseError } from "../../errors.ts";
 import { sortSends } from "../define/network.ts";
 import { canonicalText } from "../values/value.ts";
 import { isCreation, listInputs, type ObjectHistory, type ObjectInput, serialiseInput } from "./history.ts";
-import type { ObjectStep, ObjectStepper } from "./stepper.ts";
+import type { LiveObject, ObjectStep, ObjectStepper } from "./stepper.ts";
 
 /** A step, with the state that it has left unless it has thrown. */
 export interface ObjectStepResult extends Omit<ObjectStep, "after"> {
@@ -54,4 +54,19 @@ export function computeResultDigest(
   const others = outputs.filter((each) => each.kind !== "sends");
   const sorted = [...others, ...sortSends(sent, stepper.isUnordered)];
   return computeDigest(`${key ?? summariseError(thrown)} ${canonicalText(sorted)}`);
+}
+
+/** The result of a step, with the digest by which it is compared. */
+export interface DigestedStepResult extends ObjectStepResult {
+  readonly digest: string;
+}
+
+/** Gives an input to an object, and returns the object afterwards together with the result. */
+export function repeatInput(stepper: ObjectStepper, live: LiveObject | undefined, { cause, chose }: ObjectInput) {
+  const step = stepper.takeStep(live, cause, { chose, recordsOutputs: true });
+  return { after: step.after, result: toStepResult(stepper, step) };
+}
+
+export function addDigest(stepper: ObjectStepper, result: ObjectStepResult): DigestedStepResult {
+  return { ...result, digest: computeResultDigest(stepper, result, result.state && computeStateKey(result.state)) };
 }

@@ -34,7 +34,7 @@ import { diagnoseMismatch, requireView } from "./mismatch.ts";
 import { ObjectMismatchError } from "./mismatch-errors.ts";
 import { isRejection } from "./object-errors.ts";
 import { acquireObject, addToPool, discardObject, rebuildObject } from "./pool.ts";
-import { computeResultDigest, computeStateKey, type ObjectStepResult, toStepResult } from "./result.ts";
+import { computeResultDigest, computeStateKey, type ObjectStepResult, repeatInput, toStepResult } from "./result.ts";
 import type { EngineContext, LiveObject, ObjectStepper } from "./stepper.ts";
 
 const MAX_HISTORIES = 20_000;
@@ -225,10 +225,9 @@ export class ViewTable {
       if (input === undefined) continue;
       const entry = isCreation(input.cause) ? undefined : this.getEntry(state);
       if (entry === undefined) verifyAndDispose();
-      const step = stepper.takeStep(entry && live, input.cause, { chose: input.chose, recordsOutputs: true });
-      const result = toStepResult(stepper, step);
+      const { after, result } = repeatInput(stepper, entry && live, input);
       const next = this.recordStep(entry, history, result);
-      live = step.after;
+      live = after;
       if (result.state === undefined || result.isCutOff) break;
       history = next ?? extendHistory(history, input, serialiseInput(input));
       state = result.state;
@@ -383,8 +382,8 @@ export class ViewTable {
       const [entry, { history, kind }, { input }] = next;
       this.comparisons++;
       const before = this.acquireVerifiedObject(history, entry.key);
-      const step = this.stepper.takeStep(before, input.cause, { chose: input.chose, recordsOutputs: true });
-      this.release(this.recordStep(entry, history, toStepResult(this.stepper, step), kind), step.after);
+      const { after, result } = repeatInput(this.stepper, before, input);
+      this.release(this.recordStep(entry, history, result, kind), after);
     }
   }
 }

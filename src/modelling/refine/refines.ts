@@ -63,7 +63,7 @@ export function refines<View, Abstract extends object>(
   requireArguments("refines(name, specification, (state) => abstractState)", [name], ["a string"]);
   // A string in place of the options is a harmless description.
   const { constant = [], ...about }: AboutRefinement = typeof options === "string" ? {} : options;
-  requireKind("refines: the name", name, "a string");
+
   const abstract = new Specification(name, specification);
   requireKind(`the mapping of ${name}`, mapping, "a function");
   requireKind(`property ${name}: constant`, constant, "a list");
@@ -123,7 +123,11 @@ export function refines<View, Abstract extends object>(
       ];
     } catch (thrown) {
       // This is reported like any other exception in a property.
-      return [always(`${start.name}-initially`, () => rethrow(thrown))];
+      return [
+        always(`${start.name}-initially`, () => {
+          throw thrown;
+        }),
+      ];
     }
   }
 
@@ -135,10 +139,6 @@ export function refines<View, Abstract extends object>(
   // that an `except` among them is reported as unknown.
   const property = { ...step(name, checkStep, { ...about, except: [] }), ...validatePropertyOptions(name, about) };
   return recordCreatedProperty({ ...property, definedAt, abstractionOf, companionsFor, variables, deferred });
-}
-
-function rethrow(thrown: unknown): never {
-  throw thrown;
 }
 
 /** Describes a mapped initial state in which the specification cannot start. */

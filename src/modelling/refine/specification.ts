@@ -19,6 +19,7 @@ import {
   listEnabledSteps,
   type StateVector,
 } from "../trace/interpret.ts";
+import { hasGetters } from "../values/parts.ts";
 import { runWithFullAudits } from "../values/purity/sampling.ts";
 import { toInternedForm } from "../values/stored-form.ts";
 import {
@@ -32,6 +33,7 @@ import {
   sameValue,
   type Value,
   type ValuePath,
+  type ValueRecord,
 } from "../values/value.ts";
 import { StateSet } from "./state-set.ts";
 
@@ -60,7 +62,7 @@ export class Specification {
   toState(mapped: unknown): StateVector {
     const { variables } = this;
     if (!isKind(mapped, "an object")) throw this.createMappingError(`returns ${describeKind(mapped)}`);
-    const fields = mapped as Readonly<Record<string, Value>>;
+    const fields = mapped as ValueRecord;
     const unknown = Object.keys(fields).find((name) => !variables.includes(name));
     if (unknown !== undefined)
       throw this.createMappingError(`returns the unknown variable ${unknown}${formatDidYouMean(unknown, variables)}`);
@@ -70,7 +72,7 @@ export class Specification {
   }
 
   /** Returns a state as an object, as a mapping would return it. */
-  toFields(state: StateVector): Readonly<Record<string, Value>> {
+  toFields(state: StateVector): ValueRecord {
     return Object.fromEntries(this.variables.map((name, at) => [name, state[at]]));
   }
 
@@ -168,8 +170,4 @@ function takeSnapshot(value: Value, path: ValuePath): Value {
   if (!isConstant) return copy;
   constants.add(object);
   return object;
-}
-
-function hasGetters(object: object): boolean {
-  return Object.values(Object.getOwnPropertyDescriptors(object)).some(({ get }) => get !== undefined);
 }

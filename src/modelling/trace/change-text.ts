@@ -4,6 +4,7 @@
  * `vote: epoch 1 → 2, value a → b`.
  */
 
+import { indexBy } from "../../base/group-by.ts";
 import { toPrintable } from "../../base/printable.ts";
 import { excerptAround, findFirstDifference } from "../../base/shorten.ts";
 import { sendHeartbeat } from "../../base/thread-status.ts";
@@ -11,7 +12,7 @@ import type { Event } from "../define/event.ts";
 import { isRecord } from "../define/views.ts";
 import { canonicalText, sameValue, type Value } from "../values/value.ts";
 import { formatEachField, showValue } from "./describe.ts";
-import { collectIfFew, diffArrays, getItemsByKey, type StateChange } from "./difference.ts";
+import { collectIfFew, diffArrays, formatChangePlace, getItemsByKey, type StateChange } from "./difference.ts";
 import { formatDistinctly } from "./distinct-texts.ts";
 import type { ReplayedStep } from "./replay.ts";
 
@@ -59,12 +60,7 @@ export function describeChanges(
   // watchdog that this thread does not hang.
   sendHeartbeat();
   const actor = event.kind === "action" ? "" : event.node;
-  const changesByParent = new Map<string, StateChange[]>();
-  for (const change of changes) {
-    const parent = getParentPath(change, actor);
-    changesByParent.set(parent, [...(changesByParent.get(parent) ?? []), change]);
-  }
-  return [...changesByParent].flatMap(([parent, members]) => {
+  return [...indexBy(changes, (change) => getParentPath(change, actor))].flatMap(([parent, members]) => {
     if (parent === "") return members.flatMap((change) => describeTopLevelChange(change, form));
     return [describeObjectChanges(parent, form === "brief" ? omitOldVariant(members) : members)];
   });
@@ -94,8 +90,7 @@ function describeTopLevelChange(change: StateChange, form: "full" | "brief"): st
 /** Describes one change by its result alone, as in `leadership.phase = leading`. */
 export function describeChangeResult(event: Event, { component, path, before, after }: StateChange): string[] {
   const isOwn = event.kind !== "action" && event.node === component && path !== "";
-  const place = isOwn ? path : `${component}${path === "" || path.startsWith("[") ? "" : " "}${path}`;
-  return describeNewValue(place, { before, after });
+  return describeNewValue(isOwn ? path : formatChangePlace(component, path), { before, after });
 }
 
 function describeNewValue(place: string, { before, after }: ValueChange): string[] {
@@ -128,8 +123,7 @@ function omitOldVariant(members: readonly StateChange[]): readonly StateChange[]
 function getParentPath({ component, path }: StateChange, actor: string): string {
   if (path === "") return "";
   const parent = path.slice(0, Math.max(0, path.lastIndexOf(".")));
-  const place = component === actor ? "" : component;
-  return place === "" || parent === "" || parent.startsWith("[") ? `${place}${parent}` : `${place} ${parent}`;
+  return component === actor ? parent : formatChangePlace(component, parent);
 }
 
 function getFieldName({ component, path }: StateChange): string {

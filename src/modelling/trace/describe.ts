@@ -4,7 +4,7 @@ import { getOrCompute } from "../../base/memo.ts";
 import { type Answer, type Event, findCall } from "../define/event.ts";
 import { isRecord } from "../define/views.ts";
 import { formatBytes, isBytes } from "../values/bytes.ts";
-import { canonicalText, type Value } from "../values/value.ts";
+import { canonicalText, type Value, type ValueRecord } from "../values/value.ts";
 
 /** The table columns that describe an event. */
 export type EventColumns = { readonly who: string; readonly what: string; readonly details: string };
@@ -25,10 +25,10 @@ export function toEventColumns(event: Event): EventColumns {
 /** Describes an event on one line. */
 export function describeEvent(event: Event): string {
   const { who, what, details } = toEventColumns(event);
-  return [who, what, details].filter((part) => part !== "").join(" ");
+  return [who, what, details].filter(Boolean).join(" ");
 }
 
-const joinClauses = (...parts: readonly string[]): string => parts.filter((part) => part !== "").join("; ");
+const joinClauses = (...parts: readonly string[]): string => parts.filter(Boolean).join("; ");
 
 const describeChoices = ({ chose }: Event): string =>
   chose === undefined ? "" : `chooses ${formatChosenOptions(chose)}`;
@@ -42,9 +42,7 @@ function toLabelColumns(event: Event): EventColumns {
     case "lose":
     case "duplicate": {
       const { type: _, ...rest } = event.message;
-      const details = [formatFields(rest), "answer" in event ? describeAnswer(event.answer) : ""].filter(
-        (part) => part !== "",
-      );
+      const details = [formatFields(rest), "answer" in event ? describeAnswer(event.answer) : ""].filter(Boolean);
       const who = `${event.from} ${ARROWS[event.kind]} ${event.node}`;
       return { who, what: describeMessageEvent(event), details: details.join(" ") };
     }
@@ -126,11 +124,11 @@ export function describeAnswer(answer: Answer = {}): string {
 /** Formats the time of a step, as in `t=9310`. */
 export const formatStepTime = (at: number): string => `t=${at}`;
 
-function formatFields(record: Readonly<Record<string, unknown>>): string {
+function formatFields(record: ValueRecord): string {
   return formatEachField(record).join(", ");
 }
 
-export function formatEachField(record: Readonly<Record<string, unknown>>): string[] {
+export function formatEachField(record: ValueRecord): string[] {
   return Object.entries(record).map(([name, value]) => `${name} ${showValue(value)}`);
 }
 

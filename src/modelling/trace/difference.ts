@@ -127,3 +127,7 @@ export function diffArrays(before: StateVector, after: StateVector) {
   if (!isShorter || !isContiguous || isMoved || isReplaced) return undefined;
   return { lost: removed.map((place) => before[place]), gained: added.map((place) => after[place]), at };
 }
+
+/** Names a part of a component, as in `server 0 log[1]`. */
+export const formatChangePlace = (component: string, path: string): string =>
+  path === "" || path.startsWith("[") ? component + path : `${component} ${path}`;

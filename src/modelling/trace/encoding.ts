@@ -5,6 +5,7 @@
  * only the first three, and bytes need version 5.
  */
 
+import { mapValues } from "../../base/map-values.ts";
 import { summariseError } from "../../errors.ts";
 import { copyBytes, encodeBytes, getBytesClass, isBytes } from "../values/bytes.ts";
 import { isObject } from "../values/value.ts";
@@ -70,7 +71,7 @@ function decodeValue(json: unknown, readBytes: typeof decodeBytes): unknown {
   if (Array.isArray(json["#map"])) return new Map(decodePart(json["#map"]) as [unknown, unknown][]);
   if (Array.isArray(json["#set"])) return new Set(decodePart(json["#set"]) as unknown[]);
   if (Array.isArray(json["#record"])) return Object.fromEntries(decodePart(json["#record"]) as [string, unknown][]);
-  return readBytes(json) ?? Object.fromEntries(Object.entries(json).map(([key, value]) => [key, decodePart(value)]));
+  return readBytes(json) ?? mapValues(json, decodePart);
 }
 
 export const toJson = (value: unknown): string => JSON.stringify(value, isJson(value) ? undefined : replaceForJson);

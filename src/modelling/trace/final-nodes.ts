@@ -3,6 +3,7 @@
  * between nodes usually explain the miss, so equal nodes share a line, and a line may list only the differences, as in
  * `server 2: like server 0, but term 3`. The section also has shorter versions, for a report with little room.
  */
+import { mapValues } from "../../base/map-values.ts";
 import { pluralise } from "../../base/numbers.ts";
 import { roleOf } from "../define/event.ts";
 import type { EvidenceSection } from "../define/evidence.ts";
@@ -52,9 +53,7 @@ function outlineValue(value: Value, levels: number): Value {
   // A record with names such as `client 7` is a table.
   const hasFields = isRecord(value) && [...parts.keys()].every((key) => /^\w+$/.test(key));
   if (!hasFields) return parts.size === 0 ? "…" : `(${pluralise(parts.size, "item")})`;
-  return levels === 0
-    ? "…"
-    : Object.fromEntries([...parts].map(([key, part]) => [key, outlineValue(part, levels - 1)]));
+  return levels === 0 ? "…" : mapValues(value, (part) => outlineValue(part, levels - 1));
 }
 
 function groupEqualNodes(states: ReadonlyMap<string, Value>): EqualNodeGroup[] {

@@ -9,7 +9,7 @@ import type { UnsyncedCells } from "../actors/disk.ts";
 import { parseClockName } from "../define/clocks.ts";
 import { type DurationRange, SCALE, UNBOUNDED } from "../define/durations.ts";
 import type { Component, Effect, System } from "../define/system.ts";
-import { sameValue, type Value } from "../values/value.ts";
+import { sameValue, type ValueRecord } from "../values/value.ts";
 import { applyEffect, computeEventEffects, type EnabledTransition, type StateVector } from "./interpret.ts";
 
 /** Maps each subject (the name of a timer, or `DISK`) to a phrase about what a step does to it. */
@@ -67,17 +67,15 @@ export function listUnsyncedFields(system: System<unknown>, effect: Effect, befo
   const [disk] = effect.updates.find(([at]) => components[at]?.internal === "disk") ?? [];
   if (disk === undefined || sameValue(before[disk], after[disk])) return undefined;
   // A step writes the state of its node first.
-  const [node, local] = effect.writes[0] as readonly [number, NodeStateFields];
+  const [node, local] = effect.writes[0] as readonly [number, ValueRecord];
   const { durable = [] } = (components[node] as Component).definition as AnyNodeDefinition;
   const fields = (after[disk] as UnsyncedCells).flatMap(([[field], [earlier]]) => {
     if (field !== undefined) return [field];
     // A cell without a field stands for the whole disk, so compare each durable field with its earlier value.
-    return durable.filter((name) => !sameValue((earlier as NodeStateFields)[name], local[name]));
+    return durable.filter((name) => !sameValue((earlier as ValueRecord)[name], local[name]));
   });
   return [...new Set(fields)];
 }
-
-type NodeStateFields = Readonly<Record<string, Value>>;
 
 function formatRange([min, max]: DurationRange): string {
   if (max === UNBOUNDED) return `at least ${min / SCALE}`;

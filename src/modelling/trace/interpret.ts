@@ -13,6 +13,7 @@
  * functions call `restoreBuild` before they run the model's code.
  */
 
+import { incrementCount } from "../../base/counts.ts";
 import { sendHeartbeat } from "../../base/thread-status.ts";
 import { SynodError } from "../../errors.ts";
 import { restoreBuild } from "../define/builds.ts";
@@ -59,12 +60,14 @@ export function listEnabledSteps(
 ): EnabledTransition[] {
   restoreBuild(system);
   return system.groups.flatMap((group) =>
-    computeGroupEffects(group, values, filter).map((effect) => ({
-      event: effect.event,
-      after: applyEffect(effect, values),
-    })),
+    computeGroupEffects(group, values, filter).map((effect) => toTransition(effect, values)),
   );
 }
+
+const toTransition = (effect: Effect, values: StateVector) => ({
+  event: effect.event,
+  after: applyEffect(effect, values),
+});
 
 /** Returns the effects of the enabled steps for an event. */
 export function computeEventEffects(system: System<unknown>, values: StateVector, event: Event): Effect[] {
@@ -117,20 +120,15 @@ export function getStepWithChoice<Step extends { readonly event: Event }>(enable
 /** Returns the enabled steps, each with its choice. */
 export function listStepsWithChoices(system: System<unknown>, values: StateVector) {
   const counts = new Map<string, number>();
-  return listEnabledSteps(system, values).map((step) => {
-    const text = canonicalText(step.event);
-    const choice = counts.get(text) ?? 0;
-    counts.set(text, choice + 1);
-    return { ...step, choice };
-  });
+  return listEnabledSteps(system, values).map((step) => ({
+    ...step,
+    choice: incrementCount(counts, canonicalText(step.event)) - 1,
+  }));
 }
 
 /** Returns the enabled steps for an event, indexed by choice. */
 export function listStepsForEvent(system: System<unknown>, values: StateVector, event: Event): EnabledTransition[] {
-  sendHeartbeat();
-  return listTurnVariants(system, event).flatMap((wanted) =>
-    listEnabledSteps(system, values, createFilterForOutcome(wanted)).filter((each) => isSameEvent(each.event, wanted)),
-  );
+  return computeEventEffects(system, values, event).map((effect) => toTransition(effect, values));
 }
 
 /** Returns the initial state with this index. Throws SYN022 if there is none. */

@@ -2,7 +2,7 @@
  * Lists the long strings that each step of a trace shows, each with a focus: the position that a report keeps visible
  * when it has to shorten the string.
  */
-import { toPrintable } from "../../base/printable.ts";
+import { escapeText } from "../../base/printable.ts";
 import { findFirstDifference, mayBeShortened, type StringInText } from "../../base/shorten.ts";
 import { walkDescendants } from "../values/parts.ts";
 import type { Value } from "../values/value.ts";
@@ -21,8 +21,6 @@ function collectLongStrings(value: Value): string[] {
   }
   return [...found];
 }
-
-const escapeText = (text: string): string => toPrintable(text, Number.POSITIVE_INFINITY);
 
 /**
  * Returns a function that lists the long strings of a step. If the step stores a string in place of another, the focus

@@ -4,6 +4,7 @@
  * Equal messages are separate copies, of which the oldest is assumed to leave the inbox first.
  */
 
+import { indexBy } from "../../base/group-by.ts";
 import { getOrCompute } from "../../base/memo.ts";
 import { toPrintable } from "../../base/printable.ts";
 import { toDisplayedEvent } from "../define/display.ts";
@@ -201,10 +202,7 @@ function groupByDescription(
   messages: readonly AddressedMessage[],
   describe: (message: AddressedMessage) => string,
 ): string[] {
-  const receivers = new Map<string, Set<Address>>();
-  for (const each of messages) {
-    const description = describe(each);
-    receivers.set(description, (receivers.get(description) ?? new Set()).add(each.to));
-  }
-  return [...receivers].map(([description, to]) => toPrintable(`${description} to ${[...to].join(", ")}`, 240));
+  return [...indexBy(messages, describe)].map(([description, alike]) =>
+    toPrintable(`${description} to ${[...new Set(alike.map(({ to }) => to))].join(", ")}`, 240),
+  );
 }

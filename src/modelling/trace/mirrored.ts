@@ -5,9 +5,7 @@
  */
 
 import { isRecord } from "../define/views.ts";
-import { sameValue, type Value } from "../values/value.ts";
-
-type StoredFields = Readonly<Record<string, Value>>;
+import { sameValue, type Value, type ValueRecord } from "../values/value.ts";
 
 /**
  * Returns whether a step has stored the fields of an item in one object. One field of the item may be the key under
@@ -29,7 +27,7 @@ function* listStoredFields(
   key: Value,
   before: Value,
   after: Value,
-): Generator<readonly [key: Value, stored: StoredFields]> {
+): Generator<readonly [key: Value, stored: ValueRecord]> {
   if (typeof after !== "object" || after === null || sameValue(before, after)) return;
   if (isRecord(after)) {
     const isChanged = ([name, part]: readonly [string, Value]) => !isRecord(before) || !sameValue(before[name], part);

@@ -19,8 +19,9 @@ import type { Effect, System } from "../define/system.ts";
 import { runWithFullAudits } from "../values/purity/sampling.ts";
 import type { Value } from "../values/value.ts";
 import { findException } from "./catching-system.ts";
+
 import { describeEvent, formatChosenOptions, showValue } from "./describe.ts";
-import { diffStates, diffWithObservers, type StateChange } from "./difference.ts";
+import { diffStates, diffWithObservers, formatChangePlace, type StateChange } from "./difference.ts";
 import { listUnsyncedFields } from "./internal-effects.ts";
 import {
   type AddressedMessage,
@@ -291,7 +292,7 @@ export function describeInitialState(system: System<unknown>, initial: number): 
   const texts = new Map<string, string>();
   for (const number of system.initial.keys()) {
     for (const { component, path, after } of diffStates(system.components, getInitialValues(system, number), own)) {
-      const place = path === "" || path.startsWith("[") ? `${component}${path}` : `${component} ${path}`;
+      const place = formatChangePlace(component, path);
       texts.set(place, `${place}: ${showValue(after)}`);
     }
   }

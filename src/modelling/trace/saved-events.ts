@@ -5,6 +5,8 @@ import { isObject } from "../values/value.ts";
 type SavedEventFields = Readonly<Record<string, unknown>>;
 type FieldTypes = Readonly<Record<string, "string" | "object" | "boolean">>;
 
+const MESSAGE_FIELDS: FieldTypes = { node: "string", from: "string", message: "object" };
+
 /** The field types of the kinds of event that format 4 has added. */
 const FORMAT_4_KINDS = {
   pause: { node: "string" },
@@ -17,9 +19,9 @@ const FORMAT_4_KINDS = {
 
 /** The field types of each kind of event. */
 const FIELDS_BY_KIND: { readonly [Kind in Event["kind"]]: FieldTypes } = {
-  deliver: { node: "string", from: "string", message: "object" },
-  lose: { node: "string", from: "string", message: "object" },
-  duplicate: { node: "string", from: "string", message: "object" },
+  deliver: MESSAGE_FIELDS,
+  lose: MESSAGE_FIELDS,
+  duplicate: MESSAGE_FIELDS,
   timeout: { node: "string", timer: "string" },
   act: { node: "string", action: "string" },
   restart: { node: "string" },

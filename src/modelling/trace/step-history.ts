@@ -7,14 +7,16 @@
  * reads. It also avoids showing one fact twice, as a recorded event and as a change.
  */
 
+import { getOrCompute } from "../../base/memo.ts";
 import { toPrintable } from "../../base/printable.ts";
+import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import { tryToDisplay } from "../define/display.ts";
 import { type Address, type Event, roleOf } from "../define/event.ts";
 import { isRecovery, type Property } from "../define/property.ts";
 import { listComponentOwners, type System } from "../define/system.ts";
 import { isRecord } from "../define/views.ts";
-import { isBytes } from "../values/bytes.ts";
-import { sameValue, type Value } from "../values/value.ts";
+import { listMembers } from "../values/parts.ts";
+import { sameValue, type Value, type ValueRecord } from "../values/value.ts";
 import { describeChanges } from "./change-text.ts";
 import { formatEachField, showValue } from "./describe.ts";
 import { diffArrays, diffStates, type StateChange } from "./difference.ts";
@@ -59,8 +61,6 @@ interface ObservedRecord {
   readonly observers: readonly number[];
 }
 
-type AbstractVariables = Readonly<Record<string, Value>>;
-
 /**
  * Describes the steps of one run. The constructor evaluates the property at the end of `states`, to learn what it
  * reads. An observer that is *hidden* never has its changes shown, so the events that it receives stand in for them.
@@ -75,7 +75,7 @@ export class HistoryDescriber<State> {
   private readonly shows: readonly string[] | undefined;
   /** For a refinement, the function from a state to its abstract state. `abstractions` caches its results. */
   private readonly mapping: ((state: State) => unknown) | undefined;
-  private readonly abstractions = new Map<StateVector, AbstractVariables | undefined>();
+  private readonly abstractions = new Map<StateVector, ValueRecord | undefined>();
 
   constructor(system: System<State>, property: Property<State> | undefined, states: readonly StateVector[]) {
     this.system = system;
@@ -220,17 +220,13 @@ export class HistoryDescriber<State> {
   }
 
   /** Returns the abstract state, or undefined if the property is not a refinement or its mapping throws. */
-  getAbstractState(values: StateVector): AbstractVariables | undefined {
-    if (this.mapping === undefined) return undefined;
-    if (this.abstractions.has(values)) return this.abstractions.get(values);
-    let variables: AbstractVariables | undefined;
-    try {
-      variables = this.mapping(createStepViews(this.system, values, values).after) as AbstractVariables;
-    } catch {
-      // The property reports this exception.
-    }
-    this.abstractions.set(values, variables);
-    return variables;
+  getAbstractState(values: StateVector): ValueRecord | undefined {
+    const { mapping } = this;
+    if (mapping === undefined) return undefined;
+    // If the mapping throws, the property reports that.
+    return getOrCompute(this.abstractions, values, () =>
+      tryOrUndefined(() => mapping(createStepViews(this.system, values, values).after) as ValueRecord),
+    );
   }
 
   readonly isHidden = (observer: number): boolean => Boolean(this.system.components[observer]?.isHidden);
@@ -241,7 +237,7 @@ export class HistoryDescriber<State> {
   private describeRecord(step: Event, { node, event }: ObservedRecord): string {
     const { type, fields } = splitTypeAndFields(this.toDisplayValue(event));
     const who = step.kind !== "action" && step.node === node ? "" : node;
-    return toPrintable([who, "records", type, fields.join(", ")].filter((part) => part !== "").join(" "), 240);
+    return toPrintable([who, "records", type, fields.join(", ")].filter(Boolean).join(" "), 240);
   }
 }
 
@@ -257,7 +253,7 @@ export function describeObserverChanges(event: Event, changes: readonly StateCha
 
 /** Returns how many more copies of an event a value has after a step. The parts that stay the same are skipped. */
 function countGainedCopies(event: Value, before: Value, after: Value): number {
-  const [old, now] = [new Set(listParts(before)), new Set(listParts(after))];
+  const [old, now] = [new Set(listMembers(before)), new Set(listMembers(after))];
   const countInParts = (parts: ReadonlySet<Value>, others: ReadonlySet<Value>) =>
     [...parts].reduce((sum: number, part) => sum + (others.has(part) ? 0 : countCopies(event, part)), 0);
   const copiesAfter = Number(isCopy(event, after)) + countInParts(now, old);
@@ -266,7 +262,7 @@ function countGainedCopies(event: Value, before: Value, after: Value): number {
 }
 
 function countCopies(event: Value, value: Value): number {
-  return isCopy(event, value) ? 1 : listParts(value).reduce((sum: number, part) => sum + countCopies(event, part), 0);
+  return isCopy(event, value) ? 1 : listMembers(value).reduce((sum: number, part) => sum + countCopies(event, part), 0);
 }
 
 /** Returns whether a value equals an event, or has all of its fields apart from the type. */
@@ -274,11 +270,6 @@ function isCopy(event: Value, value: Value): boolean {
   const fields = isRecord(event) ? Object.keys(event).filter((name) => name !== "type") : [];
   if (!isRecord(event) || fields.length === 0) return sameValue(value, event);
   return isRecord(value) && fields.every((name) => sameValue(value[name], event[name]));
-}
-
-function listParts(value: Value): Value[] {
-  if (typeof value !== "object" || value === null || isBytes(value)) return [];
-  return value instanceof Map || value instanceof Set ? [...value.values()] : Object.values(value);
 }
 
 /** Returns the components of an actor system that traces otherwise hide, apart from inboxes and budgets. */

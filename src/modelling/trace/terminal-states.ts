@@ -9,7 +9,7 @@
 import { type Component, type Effect, listCutOffs, type System, type Update } from "../define/system.ts";
 import { toInternedForm } from "../values/stored-form.ts";
 import { canonicalText, sameValue } from "../values/value.ts";
-import { applyEffect, type StateVector } from "./interpret.ts";
+import { applyEffect, computeGroupEffects, type StateVector } from "./interpret.ts";
 
 /** Returns whether a component holds only clocks or sync marks. */
 export const isBookkeeping = ({ internal }: Component): boolean => internal === "zone" || internal === "disk";
@@ -82,8 +82,8 @@ export class TerminalStateDetector {
   private listIdleSuccessors(values: StateVector): StateVector[] | undefined {
     const { system } = this;
     const successors: StateVector[] = [];
-    for (const { reads, expand } of system.groups)
-      for (const effect of expand(reads.map((component) => values[component]))) {
+    for (const group of system.groups)
+      for (const effect of computeGroupEffects(group, values)) {
         if (!this.hasIdleSteps || !mayBeIdle(system, effect, (component) => values[component])) return undefined;
         successors.push(applyEffect(effect, values));
       }

@@ -3,7 +3,7 @@
 import { combineHash, hashText } from "../../base/hash.ts";
 import { getOrCompute } from "../../base/memo.ts";
 import { isBytes, toCanonicalBytesText } from "./bytes.ts";
-import { canonicalText, type Value } from "./value.ts";
+import { dedupeByValue, type Value, type ValueRecord } from "./value.ts";
 
 const MAX_UNCACHED_LENGTH = 8;
 
@@ -23,7 +23,7 @@ function hashObject(value: object): number {
   if (Array.isArray(value)) return hashItems(value);
   if (value instanceof Set || value instanceof Map) return hashCollection(value);
   if (isBytes(value)) return hashText(toCanonicalBytesText(value));
-  const record = value as Readonly<Record<string, Value>>;
+  const record = value as ValueRecord;
   // A sum does not depend on the order. The constants 1 to 4 in this file keep the kinds of values apart.
   let sum = 1;
   for (const name of Object.keys(record))
@@ -59,7 +59,6 @@ function hashCollection(collection: ReadonlySet<Value> | ReadonlyMap<Value, Valu
 
 /** Returns the entries of a Map without duplicates. If several keys of a Map are equal, the last one wins. */
 function listDistinctEntries(map: ReadonlyMap<Value, Value>): Iterable<readonly [Value, Value]> {
-  for (const key of map.keys())
-    if (typeof key === "object") return new Map([...map].map((entry) => [canonicalText(entry[0]), entry])).values();
+  for (const key of map.keys()) if (typeof key === "object") return dedupeByValue(map, ([each]) => each);
   return map;
 }

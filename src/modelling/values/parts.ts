@@ -49,3 +49,20 @@ export function locateDifference(
   );
   return place === undefined ? { path, texts } : locateDifference(firstParts.get(place), secondParts.get(place), place);
 }
+
+/** Returns the values of an object or a Map, or the members of an array or a Set. Any other value has none. */
+export function listMembers(value: Value): Value[] {
+  if (!isComposite(value)) return [];
+  return value instanceof Map || value instanceof Set ? [...value.values()] : Object.values(value);
+}
+
+/** Returns the keys of an object or a Map, or the members of a Set. */
+export const listKeys = (collection: object): Value[] =>
+  collection instanceof Map || collection instanceof Set ? [...collection.keys()] : Object.keys(collection);
+
+/** Returns the fields in which two objects differ. */
+export const listDifferingFields = (one: object, other: object): string[] =>
+  Object.keys({ ...one, ...other }).filter((field) => !sameValue(Reflect.get(one, field), Reflect.get(other, field)));
+
+export const hasGetters = (object: object): boolean =>
+  Object.values(Object.getOwnPropertyDescriptors(object)).some(({ get }) => get !== undefined);

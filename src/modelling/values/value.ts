@@ -7,12 +7,16 @@
  */
 
 import { isDraft, isDraftable } from "immer";
+import { mapValues } from "../../base/map-values.ts";
 import { SynodError } from "../../errors.ts";
 import { areSameBytes, copyBytes, isBytes, isSnapshot, toCanonicalBytesText } from "./bytes.ts";
 import { FROZEN_DRAFT_HINT } from "./frozen-drafts.ts";
 
 /** TypeScript has no plain-data type that accepts interfaces, so values are validated at run time when first seen. */
 export type Value = unknown;
+
+/** A plain object, by its fields. */
+export type ValueRecord = Readonly<Record<string, Value>>;
 
 export type ValueShape = "primitive" | "bytes" | "array" | "object" | "map" | "set";
 
@@ -181,7 +185,7 @@ export function toPathSegment(key: Value): string {
 }
 
 /** Returns an object's keys in canonical order. As in JSON, undefined properties are treated as absent. */
-export function listDefinedKeys(record: Readonly<Record<string, Value>>): string[] {
+export function listDefinedKeys(record: ValueRecord): string[] {
   return Object.keys(record)
     .filter((key) => record[key] !== undefined)
     .sort();
@@ -239,7 +243,7 @@ function haveSameItems(a: readonly Value[], b: readonly Value[]): boolean {
   return true;
 }
 
-function haveSameFields(a: Readonly<Record<string, Value>>, b: Readonly<Record<string, Value>>): boolean {
+function haveSameFields(a: ValueRecord, b: ValueRecord): boolean {
   // An undefined property counts as absent, so `b` must have just as many defined ones.
   let unmatched = 0;
   for (const name in a) {
@@ -330,15 +334,25 @@ function createTooManyPartsError(path: ValuePath): SynodError {
   });
 }
 
+/** Returns whether some objects are equal by value. A Set or Map itself merges only equal primitives. */
+export function hasEqualObjects(members: Iterable<Value>): boolean {
+  const objects = [...members].filter((each) => typeof each === "object");
+  return objects.length > 1 && new Set(objects.map((each) => canonicalText(each))).size < objects.length;
+}
+
+/** Returns one item for each distinct key. The last of them wins, in the position of the first. */
+export function dedupeByValue<Item>(items: Iterable<Item>, getKey: (item: Item) => Value = (item) => item): Item[] {
+  return [...new Map([...items].map((item) => [canonicalText(getKey(item)), item])).values()];
+}
+
 function requireDistinct(members: Iterable<Value>, what: string, path: ValuePath): void {
-  const objects = [...members].filter((each) => typeof each === "object" && each !== null);
-  if (objects.length < 2 || new Set(objects.map((each) => canonicalText(each))).size === objects.length) return;
+  if (!hasEqualObjects(members)) return;
   const hint = "Objects are compared by value. Store them in an array, or use a name or number as the key.";
   throw createNotAValueError(what, path, hint);
 }
 
 /** Returns whether an untyped value, such as one from a module or a file, is an object other than an array. */
-export function isObject(something: unknown): something is Readonly<Record<string, unknown>> {
+export function isObject(something: unknown): something is ValueRecord {
   return typeof something === "object" && something !== null && !Array.isArray(something);
 }
 
@@ -389,8 +403,7 @@ export function mapParts(value: object, mapPart: (item: Value) => Value): object
   if (value instanceof Set) return new Set([...value].map(mapPart));
   if (isBytes(value)) return copyBytes(value);
   // `Object.fromEntries` is several times slower, but assignment cannot create a field named `__proto__`.
-  if (Object.hasOwn(value, "__proto__"))
-    return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, mapPart(item)]));
+  if (Object.hasOwn(value, "__proto__")) return mapValues(value as ValueRecord, (item) => mapPart(item));
   const copy: Record<string, Value> = {};
   for (const key of Object.keys(value)) copy[key] = mapPart((value as Record<string, Value>)[key]);
   return copy;
@@ -449,7 +462,7 @@ function arePartsNormalised(value: object): boolean {
   }
   // Leave values that are not plain data for `requireValue` to report.
   if (!isDraftable(value)) return true;
-  const record = value as Readonly<Record<string, Value>>;
+  const record = value as ValueRecord;
   for (const name of Object.keys(record)) if (record[name] === undefined || !isNormalised(record[name])) return false;
   return true;
 }

@@ -3,6 +3,7 @@
  * fault-free run of `recovers`, no state would repeat, and neither cycles nor stuck runs could be detected.
  */
 
+import { incrementCount } from "../../base/counts.ts";
 import type { InternedEvent } from "../walk/interned-event.ts";
 import { WalkMailbox } from "../walk/mailbox.ts";
 import type { RunState } from "./run-state.ts";
@@ -23,11 +24,7 @@ function dropSurplusMessages(mailbox: WalkMailbox): WalkMailbox {
   const { network, arrivals } = mailbox;
   if (arrivals.length <= MAX_IGNORED.copies) return mailbox;
   const counts = new Map<unknown, number>();
-  function hasRoom(group: unknown, limit: number): boolean {
-    const count = counts.get(group) ?? 0;
-    counts.set(group, count + 1);
-    return count < limit;
-  }
+  const hasRoom = (group: unknown, limit: number) => incrementCount(counts, group) <= limit;
   const isKept = (move: InternedEvent) =>
     hasRoom(move, MAX_IGNORED.copies) && hasRoom(`${move.sender} ${move.eventType}`, MAX_IGNORED.ofType);
   const retained = arrivals.filter(isKept);

@@ -10,9 +10,11 @@
  *   indices, which skipping may confuse. A goal that skips the down nodes itself always passes it.
  */
 
+import { mapValues } from "../../base/map-values.ts";
 import type { Address } from "../../modelling/define/event.ts";
 import { isRecord } from "../../modelling/define/views.ts";
 import { isBytes } from "../../modelling/values/bytes.ts";
+import type { ValueRecord } from "../../modelling/values/value.ts";
 import { createLiveView, DOWN_NODE_LOOKUP, type LiveViewLength } from "./live-view.ts";
 
 /** A role with a node that is down. */
@@ -39,7 +41,7 @@ export function reliesOnDownNode<State>(
   down: readonly Address[],
   hasReadDownNode: boolean,
 ): boolean {
-  const { nodes } = state as { readonly nodes: Readonly<Record<string, readonly unknown[]>> };
+  const nodes = getNodeStates(state);
   const roles = Object.entries(nodes).flatMap(([name, members]): RoleWithDownNode[] => {
     const isDown = (index: number) => down.includes(`${name} ${index}`);
     const live = members.filter((_, index) => !isDown(index));
@@ -138,8 +140,7 @@ function mapDownNodes(transform: (node: unknown) => unknown): RoleTransform {
 }
 
 /** Returns a node state in which every truthy field is falsy, and every falsy field is truthy. */
-const negateFields = (node: unknown) =>
-  Object.fromEntries(Object.entries(node as object).map(([field, value]) => [field, value ? null : 1]));
+const negateFields = (node: unknown) => mapValues(node as ValueRecord, (value) => (value ? null : 1));
 
 /**
  * Inverts the truthiness or emptiness of each part of a value. It keeps the shape, so that a goal which looks into a
@@ -151,7 +152,7 @@ function negateDeeply(value: unknown): unknown {
   if (isBytes(value)) return value.length > 0 ? value.subarray(0, 0) : Uint8Array.of(1);
   if (value instanceof Set) return new Set(value.size > 0 ? [] : [1]);
   if (value instanceof Map) return new Map(value.size > 0 ? [] : [[1, 1]]);
-  return Object.fromEntries(Object.entries(value).map(([field, part]) => [field, negateDeeply(part)]));
+  return mapValues(value as ValueRecord, negateDeeply);
 }
 
 /** Returns a proxy that records in `reads` how the goal itself reads the array. Reads by array methods do not count. */
@@ -189,3 +190,7 @@ function* trackDestructuring(members: readonly unknown[], reads: Set<ArrayReadKi
     if (!mayBeLoop) reads.add("by destructuring");
   }
 }
+
+/** Returns the states of the nodes by role. The state must be that of an actor system. */
+export const getNodeStates = (state: unknown) =>
+  (state as { readonly nodes: Readonly<Record<string, readonly unknown[]>> }).nodes;

@@ -3,6 +3,7 @@
  * recover. A rule such as `{ minorityOf: "server" }` expands to all the sets of nodes that it allows. In each state,
  * `isQuorum` and `recovering` then rule some of those sets out.
  */
+
 import { formatCount } from "../../base/numbers.ts";
 import { SynodError } from "../../errors.ts";
 import { type Address, parseNodeIndex, roleOf } from "../../modelling/define/event.ts";
@@ -11,6 +12,7 @@ import { type RecoveryDefinition, violation } from "../../modelling/define/prope
 import type { System } from "../../modelling/define/system.ts";
 import { describeKind, requireKind } from "../../modelling/values/value.ts";
 import { listAddresses } from "../walk/interned-event.ts";
+import { getNodeStates } from "./down-node-reliance.ts";
 import { validateGoalResult } from "./goal.ts";
 
 type AddressList = readonly Address[];
@@ -108,14 +110,11 @@ export function leavesQuorum(
   state: unknown,
   absent: AddressList,
 ): boolean {
-  const locals = (state as { readonly nodes: Readonly<Record<string, readonly unknown[]>> }).nodes[of]!;
+  const locals = getNodeStates(state)[of]!;
   const all = Array.from({ length: locals.length }, (_, index): Address => `${of} ${index}`);
   const present = all.filter((node) => !absent.includes(node));
-  function isQuorumFor(index: number, nodes: AddressList): boolean {
-    const result: unknown = isQuorum(locals[index], nodes);
-    if (typeof result === "boolean") return result;
-    throw new SynodError("badReturn", `\`isQuorum\` of ${name} returns ${describeKind(result)}, not true or false`);
-  }
+  const isQuorumFor = (index: number, nodes: AddressList) =>
+    requireBoolean(`\`isQuorum\` of ${name}`, isQuorum(locals[index], nodes));
   const voters = [...all.keys()].filter((index) => !absent.includes(all[index]!) && isQuorumFor(index, all));
   return voters.length === 0 ? absent.length === 0 : voters.every((index) => isQuorumFor(index, present));
 }
@@ -140,15 +139,10 @@ export function listRecoveringNodes(
   const { recovering } = downRule;
   if (recovering === undefined) return [];
   const role = getDownRole(downRule);
-  const { nodes } = state as { readonly nodes: Readonly<Record<string, readonly unknown[]>> };
-  const members = nodes[role]!;
-  return [...members.keys()].flatMap((index): AddressList => {
-    const result: unknown = !down.includes(`${role} ${index}`) && recovering(members[index]);
-    if (typeof result === "boolean") return result ? [`${role} ${index}`] : [];
-    throw new SynodError(
-      "badReturn",
-      `\`recovering\` of ${property} returns ${describeKind(result)}, not true or false`,
-    );
+  const members = getNodeStates(state)[role]!;
+  return members.flatMap((local, index): AddressList => {
+    const node: Address = `${role} ${index}`;
+    return !down.includes(node) && requireBoolean(`\`recovering\` of ${property}`, recovering(local)) ? [node] : [];
   });
 }
 
@@ -188,4 +182,9 @@ export function addRecoveryToGoal<State>(
         : violation(`${node} is still recovering`);
     },
   };
+}
+
+function requireBoolean(what: string, result: unknown): boolean {
+  if (typeof result === "boolean") return result;
+  throw new SynodError("badReturn", `${what} returns ${describeKind(result)}, not true or false`);
 }

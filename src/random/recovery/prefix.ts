@@ -2,6 +2,7 @@
  * Describes the *prefix* of a fault-free run that has missed the goal of `recovers`: the steps between the end of the
  * trace and the steps that repeat. stuck.ts adds this section to the report.
  */
+import { countOccurrences } from "../../base/counts.ts";
 import { formatCount, pluralise } from "../../base/numbers.ts";
 import type { Event } from "../../modelling/define/event.ts";
 import type { EvidenceSection } from "../../modelling/define/evidence.ts";
@@ -43,8 +44,8 @@ function changesItsNode({ cells, before, taken }: RunState): boolean {
 }
 
 function formatCounts(names: readonly string[]): string {
-  const counts = new Map<string, number>();
-  for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
-  const texts = [...counts].map(([name, times]) => (times === 1 ? name : `${name} ×${formatCount(times)}`));
+  const texts = [...countOccurrences(names)].map(([name, times]) =>
+    times === 1 ? name : `${name} ×${formatCount(times)}`,
+  );
   return (texts.length > SUMMARY.kinds ? [...texts.slice(0, SUMMARY.kinds), "…"] : texts).join(", ");
 }

@@ -32,7 +32,6 @@ import { requireKnown } from "../../modelling/define/names.ts";
 import type { Always, RecoveryAssumptions, RecoveryDefinition } from "../../modelling/define/property.ts";
 import { type Component, findZoneComponent, type System } from "../../modelling/define/system.ts";
 import { isKind, requireKind } from "../../modelling/values/value.ts";
-import { toValues } from "../walk/step.ts";
 import { RecoveryAttempt, type RecoveryDeadlines } from "./attempt.ts";
 import { Cluster, MAX_BYTES } from "./cluster.ts";
 import {
@@ -49,7 +48,6 @@ import {
 import { type ComponentStart, createRunLauncher, type FaultFreeRunner, type RunnerSetup } from "./fault-free-runner.ts";
 import { createRecoveryGoal, validateGoalResult } from "./goal.ts";
 import { type ClientLoad, createLoadAdditions } from "./load.ts";
-import { listEventsUpTo, listStepsUpTo } from "./run-state.ts";
 import { explainMiss, type MissedRun } from "./stuck.ts";
 import { DEFAULT_WITHIN } from "./synchronous-run.ts";
 import { findMissUnderLoad } from "./under-load.ts";
@@ -345,10 +343,7 @@ function buildEvidence<State>(
 ): Evidence {
   const { run, down } = missedRun;
   const { runner } = run;
-  const { system } = runner.cluster;
-  // If nodes are hosted objects, the states only stand for them, so the run must be confirmed on real objects.
-  system.confirmation?.confirm(toValues(runner.start.cells), listEventsUpTo(run.runState), "continuation");
-  getCurrentTally().onMiss?.(system, listStepsUpTo(run.runState));
+  run.reportMiss();
   const missing = (state: State) => recovery.missing(state, down);
   const reason = explainMissingGoal({ name, missing }, runner.viewState(run.runState));
   const miss = { ...missedRun, isEditable: lasting === 0 && !isInBundledModel(definedAt) };

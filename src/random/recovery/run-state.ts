@@ -3,17 +3,8 @@
  * one, and to the step between them. The values of a state are its *cells*, one interned value for each component.
  */
 
-import type { Event } from "../../modelling/define/event.ts";
-import type { AttemptedStep } from "../../modelling/define/fault-free-tally.ts";
 import type { InternedEvent } from "../walk/interned-event.ts";
-import {
-  computeFingerprint,
-  isSameState,
-  toValues,
-  type WalkCell,
-  type WalkCells,
-  type WalkStep,
-} from "../walk/step.ts";
+import { computeFingerprint, isSameState, type WalkCell, type WalkCells, type WalkStep } from "../walk/step.ts";
 
 /** An interned event (the move) with its effect (the step), or with one outcome of that effect. */
 export interface EnabledMove {
@@ -37,22 +28,6 @@ export function listStatesBetween(first: RunState, last: RunState): RunState[] {
   const runStates: RunState[] = [];
   for (let each = last; each !== first; each = each.before!) runStates.push(each);
   return runStates.reverse();
-}
-
-/** Returns the steps that have led to a run state, with plain values. */
-export function listStepsUpTo(last: RunState): AttemptedStep[] {
-  const steps: AttemptedStep[] = [];
-  for (let each = last; each.before !== undefined; each = each.before)
-    if (each.taken !== undefined) steps.push({ before: toValues(each.before.cells), event: each.taken.move.event });
-  return steps.reverse();
-}
-
-/** Returns the events that have led to a run state, with their choices. */
-export function listEventsUpTo(last: RunState): Event[] {
-  const events: Event[] = [];
-  for (let each = last; each.before !== undefined; each = each.before)
-    if (each.taken !== undefined) events.push(each.taken.step.traced?.event ?? each.taken.move.event);
-  return events.reverse();
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 
 import { isRecord } from "../../modelling/define/views.ts";
-import { getPartsByKey, listDifferingKeys } from "../../modelling/trace/excerpt.ts";
+import { listDifferingFields } from "../../modelling/values/parts.ts";
 import { isSameState, UpdateChange } from "../walk/step.ts";
 import { listStatesBetween, type RunState } from "./run-state.ts";
 import type { SynchronousRun } from "./synchronous-run.ts";
@@ -18,8 +18,7 @@ export interface StallSummary {
 }
 
 /** Returns a sentence such as "In the end, the nodes change only `term`, and no longer record `decided`". */
-export function describeStall<State>({ runner, periodStarts, first, runState }: SynchronousRun<State>): StallSummary {
-  const middle = periodStarts[Math.floor(periodStarts.length / 2)] ?? first;
+export function describeStall<State>({ runner, middle, runState }: SynchronousRun<State>): StallSummary {
   const early = listStatesBetween(runner.start, middle);
   const late = listStatesBetween(middle, runState);
   const { components } = runner.cluster.system;
@@ -49,7 +48,7 @@ function describeFacts(facts: readonly string[], ceased: readonly string[]): str
 function listChangedFields({ cells, before }: RunState, node: number): string[] {
   const [old, now] = [before!.cells[node]!.value, cells[node]!.value];
   if (old === now) return [];
-  return isRecord(old) && isRecord(now) ? listDifferingKeys(getPartsByKey(old), getPartsByKey(now)) : ["state"];
+  return isRecord(old) && isRecord(now) ? listDifferingFields(old, now) : ["state"];
 }
 
 /** Returns the types of the events that reach observers. The key of such an update is the node, then its events. */

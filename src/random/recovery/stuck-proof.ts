@@ -19,12 +19,12 @@ export const isFair = ({ move }: EnabledMove) => move.fairness !== undefined;
  * that were always reset in time.
  */
 export function tryProveStuck<State>(run: SynchronousRun<State>, isGoal: (runState: RunState) => boolean): StuckProof {
-  const { runner, periodStarts } = run;
+  const { runner, middle } = run;
   const { postponedTimers } = run.clocks!;
   // The run has shown that those timers are reset in time, but only for the states of its second half. In any other
   // state, they may fire.
   const lateStates = new StateMap<boolean>();
-  const middle = periodStarts[Math.floor(periodStarts.length / 2)] ?? run.first;
+
   for (const { cells } of listStatesBetween(middle, run.runState)) lateStates.getOrCreate(cells, () => true);
   const isResetInTime = ({ move }: EnabledMove, { cells }: RunState) =>
     postponedTimers.includes(move) && lateStates.getOrCreate(cells, () => false);

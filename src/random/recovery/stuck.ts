@@ -4,7 +4,7 @@
  * final states of the nodes.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
+import { groupBy } from "../../base/group-by.ts";
 import { formatCount } from "../../base/numbers.ts";
 import { toDisplayedEvent, tryToDisplay } from "../../modelling/define/display.ts";
 import type { Address, Event } from "../../modelling/define/event.ts";
@@ -142,27 +142,22 @@ function listInFlightTypes<State>({ runState, runner }: SynchronousRun<State>): 
 /** Returns a line for each kind of these steps. */
 export function describeSteps<State>({ cluster }: FaultFreeRunner<State>, steps: readonly EnabledMove[]): string[] {
   const joined = joinSenders(joinReceivers(listDistinctSteps(steps)));
-  return joined.map(({ event }) => describeEvent(toDisplayedEvent(event, cluster.system.show)));
+  return joined.map((event) => describeEvent(toDisplayedEvent(event, cluster.system.show)));
 }
 
 /** Returns one step for each timer, action, and type of message on a link. */
 function listDistinctSteps(steps: readonly EnabledMove[]): EnabledMove[] {
-  const getKey = ({ eventType, sender, actor }: EnabledMove["move"]) => `${eventType} ${sender} ${actor}`;
-  const distinct = new Map<string, EnabledMove>();
-  for (const step of steps) getOrCompute(distinct, getKey(step.move), () => step);
-  return [...distinct.values()];
+  return groupBy(steps, ({ move }) => `${move.eventType} ${move.sender} ${move.actor}`).map(([first]) => first!);
 }
 
 /** Joins the deliveries of one message into one event, which names all receivers. It is only good for display. */
-function joinReceivers(steps: readonly EnabledMove[]): { readonly event: Event }[] {
-  const groups = new Map<unknown, Event[]>();
-  for (const { move, step } of steps) {
-    const isMessage = move.event.kind === "deliver" && step.traced === undefined;
-    getOrCompute(groups, isMessage ? move.internedEnvelope : move, () => []).push((step.traced ?? move).event);
-  }
-  return [...groups.values()].map((events) => {
+function joinReceivers(steps: readonly EnabledMove[]): Event[] {
+  const getKey = ({ move, step }: EnabledMove) =>
+    move.event.kind === "deliver" && step.traced === undefined ? move.internedEnvelope : move;
+  return groupBy(steps, getKey).map((alike) => {
+    const events = alike.map(({ move, step }) => (step.traced ?? move).event);
     const receivers = events.flatMap((event) => ("node" in event ? [event.node] : []));
-    return { event: { ...events[0], node: receivers.sort().join(", ") } as Event };
+    return { ...events[0], node: receivers.sort().join(", ") } as Event;
   });
 }
 
@@ -170,12 +165,10 @@ function joinReceivers(steps: readonly EnabledMove[]): { readonly event: Event }
  * Joins the deliveries of equal messages from several senders into one event, which makes a different message stand
  * out.
  */
-function joinSenders(steps: readonly { readonly event: Event }[]): { readonly event: Event }[] {
-  const groups = new Map<string, Event[]>();
-  for (const { event } of steps) getOrCompute(groups, canonicalText({ ...event, from: "" }), () => []).push(event);
-  return [...groups.values()].map((events) => {
+function joinSenders(all: readonly Event[]): Event[] {
+  return groupBy(all, (event) => canonicalText({ ...event, from: "" })).map((events) => {
     const senders = events.flatMap((event) => ("from" in event ? [event.from] : []));
-    return { event: { ...events[0], from: senders.sort().join(", ") } as Event };
+    return { ...events[0], from: senders.sort().join(", ") } as Event;
   });
 }
 

@@ -6,17 +6,19 @@
  * Durations and choices are drawn from a seed that depends only on the first state, so the outcome is a function of
  * that state. Under load, messages take time instead (`passDelay`).
  */
+
 import { formatCount } from "../../base/numbers.ts";
+import { getCurrentTally } from "../../modelling/define/fault-free-tally.ts";
 import type { InternedEvent } from "../walk/interned-event.ts";
 import { WalkMailbox } from "../walk/mailbox.ts";
 import { deriveRunSeed, Random, SEED_LIMIT } from "../walk/random.ts";
-import { computeFingerprint, drawStepOutcome, listOutcomes } from "../walk/step.ts";
+import { computeFingerprint, drawStepOutcome, listOutcomes, toValues } from "../walk/step.ts";
 import { thinBacklog } from "./backlog.ts";
 import { BurstScheduler, MAX_BURST_STEPS } from "./bursts.ts";
 import { Clocks, type DueTimer, type TimerOptions } from "./clocks.ts";
 import type { FaultFreeRunner } from "./fault-free-runner.ts";
 import { IdleCycleDetector, MIN_CYCLE_TIMEOUTS } from "./idle-cycles.ts";
-import type { EnabledMove, RunState } from "./run-state.ts";
+import { type EnabledMove, listStatesBetween, type RunState } from "./run-state.ts";
 
 /** The default deadline, in periods (clocks.ts). */
 export const DEFAULT_WITHIN = 20;
@@ -156,6 +158,30 @@ export class SynchronousRun<State> {
   /** Whether the deadline comes before the timers that back off have had all their turns. */
   get discountsBackoff(): boolean {
     return this.periods > this.clocks!.periods;
+  }
+
+  /** The run state in the middle of the periods so far. */
+  get middle(): RunState {
+    return this.periodStarts[Math.floor(this.periodStarts.length / 2)] ?? this.first;
+  }
+
+  /** Confirms a run that has missed its goal, and passes its steps to the `onMiss` of the current tally. */
+  reportMiss(): void {
+    const {
+      cluster: { system },
+      start,
+    } = this.runner;
+    const runStates = listStatesBetween(start, this.runState);
+    // If nodes are hosted objects, the states only stand for them, so the run must be confirmed on real objects.
+    system.confirmation?.confirm(
+      toValues(start.cells),
+      runStates.map(({ taken }) => (taken!.step.traced ?? taken!.move).event),
+      "continuation",
+    );
+    getCurrentTally().onMiss?.(
+      system,
+      runStates.map(({ before, taken }) => ({ before: toValues(before!.cells), event: taken!.move.event })),
+    );
   }
 
   private get steps(): number {

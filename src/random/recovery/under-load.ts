@@ -9,13 +9,12 @@ import { createWarning } from "../../base/warning.ts";
 import type { Evidence, EvidenceSection } from "../../modelling/define/evidence.ts";
 import { getCurrentTally } from "../../modelling/define/fault-free-tally.ts";
 import { describeFinalNodes, outlineFinalNodes } from "../../modelling/trace/final-nodes.ts";
-import { toValues } from "../walk/step.ts";
 import { MAX_BURST_STEPS } from "./bursts.ts";
 import type { Cluster } from "./cluster.ts";
 import type { FaultFreeRunner, RecoveryOutcome } from "./fault-free-runner.ts";
 import { LoadClients } from "./load.ts";
 import { LoadedAttempt, type LoadedMiss, type LoadedTask } from "./loaded-attempt.ts";
-import { type EnabledMove, listEventsUpTo, listStatesBetween, listStepsUpTo, type RunState } from "./run-state.ts";
+import { type EnabledMove, listStatesBetween, type RunState } from "./run-state.ts";
 import { collectLiveStates, describeSteps } from "./stuck.ts";
 import { SynchronousRun } from "./synchronous-run.ts";
 
@@ -61,10 +60,7 @@ export function findMissUnderLoad<State>(
   const miss = cutOff === undefined && tally.needsEvidence && new LoadedAttempt(runner, task).findMiss(settled);
   if (!miss) return { evidence: { message: "the fault-free run under load does not finish", details: {} }, cutOff };
 
-  const { system } = cluster;
-  // If nodes are hosted objects, the states only stand for them, so the run must be confirmed on real objects.
-  system.confirmation?.confirm(toValues(runner.start.cells), listEventsUpTo(miss.run.runState), "continuation");
-  tally.onMiss?.(system, listStepsUpTo(miss.run.runState));
+  miss.run.reportMiss();
   const { down } = task;
   const details = {
     isStuckForGood: false,

@@ -10,6 +10,7 @@
  * The *passes* are Synod's own shrinker (passes.ts), which runs here in short *stages* (stages.ts). A *detour* is a
  * part of a run between two equal states.
  */
+import { getOrCompute } from "../../base/memo.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { isEvaluable, type Property } from "../../modelling/define/property.ts";
 import { type EventSequence, serialiseEvents } from "../../modelling/trace/replay-to-violation.ts";
@@ -214,6 +215,7 @@ function getOrCreateStages<State>(
   property: ShrinkableProperty<State>,
   from: EventSequence,
 ): ShrinkStages<State> | undefined {
-  if (!stagesByRun.has(from)) stagesByRun.set(from, ShrinkStages.create(model, property, from));
-  return stagesByRun.get(from) as ShrinkStages<State> | undefined;
+  return getOrCompute(stagesByRun, from, () => ShrinkStages.create(model, property, from)) as
+    | ShrinkStages<State>
+    | undefined;
 }

@@ -3,7 +3,7 @@
  * sent, and so on. That takes a whole request or leader change out of a long run, in which its steps are interleaved
  * with those of many others. long-runs.ts calls it.
  */
-import { getOrCompute } from "../../base/memo.ts";
+import { groupBy } from "../../base/group-by.ts";
 import type { Event } from "../../modelling/define/event.ts";
 import { getEventType } from "../../search/engine/event-attributes.ts";
 import { getSimilarityKey } from "../walk/similarity.ts";
@@ -70,9 +70,9 @@ const groupByEventType = (steps: CausedStepGroup) => groupStepsBy(getEventType, 
 const groupByLink = (steps: CausedStepGroup) => groupStepsBy(getSimilarityKey, steps);
 
 function groupStepsBy(getKey: (event: Event) => string, steps: CausedStepGroup): CausedStepGroup[] {
-  const groups = new Map<string, CausedStep[]>();
-  for (const step of steps) getOrCompute(groups, getKey(step.event), () => []).push(step);
-  return [...groups.values()].filter(({ length }) => length > 2).sort((a, b) => b.length - a.length);
+  return groupBy(steps, ({ event }) => getKey(event))
+    .filter(({ length }) => length > 2)
+    .sort((a, b) => b.length - a.length);
 }
 
 /**

@@ -3,8 +3,8 @@
  * *detour* is a part of a run between two equal states, and a *shortcut* is another, shorter run to the same last
  * state.
  */
-import { computeFingerprint, isSameState, listOutcomes, type WalkCells } from "../walk/step.ts";
-import { type RandomWalk, toSchedule, type WalkPosition } from "../walk/walk.ts";
+import { computeFingerprint, isSameState, listOutcomes } from "../walk/step.ts";
+import { copyPosition, type RandomWalk, toSchedule, type WalkPosition } from "../walk/walk.ts";
 import type { CandidateRunner, ShrinkStep } from "./candidate-runner.ts";
 
 /** Returns the steps, which must be enabled, without the parts between equal states. It executes them only once. */
@@ -42,19 +42,13 @@ export function* searchShortcut(
     const successors = runs.runGuarded(() => listSuccessors(walk, position)) ?? [];
     for (const successor of successors) {
       if (isSameState(successor.cells, goal)) return runs.internSteps(toSchedule(successor).steps);
-      if (addIfNew(seen, successor.cells)) queue.push(successor);
+      const { size } = seen;
+      if (seen.add(computeFingerprint(successor.cells)).size > size) queue.push(successor);
     }
     yield successors.length;
   }
   return undefined;
 }
-
-const copyPosition = ({ cells, initial, trail, depth }: WalkPosition): WalkPosition => ({
-  cells,
-  initial,
-  trail,
-  depth,
-});
 
 function listSuccessors(walk: RandomWalk<unknown>, position: WalkPosition): WalkPosition[] {
   const successors: WalkPosition[] = [];
@@ -68,9 +62,4 @@ function listSuccessors(walk: RandomWalk<unknown>, position: WalkPosition): Walk
     }
   });
   return successors;
-}
-
-function addIfNew(seen: Set<number>, cells: WalkCells): boolean {
-  const { size } = seen;
-  return seen.add(computeFingerprint(cells)).size > size;
 }

@@ -10,7 +10,7 @@ import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import type { Configuration } from "../../modelling/define/configuration.ts";
 import type { Checkable, Model } from "../../modelling/define/model.ts";
 import { type ParameterValues, resolveParameters } from "../../modelling/define/parameters.ts";
-import { canonicalText, sameValue } from "../../modelling/values/value.ts";
+import { dedupeByValue, sameValue } from "../../modelling/values/value.ts";
 import { listAddresses } from "../walk/interned-event.ts";
 
 export const countNodes = ({ system }: Checkable): number => listAddresses(system).length;
@@ -25,8 +25,7 @@ export function buildSmallerClusters(model: Model, original: Checkable, pinned: 
   const mayBecome = ([name, value]: [string, number]) =>
     value === original.parameters[name] || (value < Number(original.parameters[name]) && !pinned.includes(name));
   const lower = listPassingSizes(model).filter((sizes) => Object.entries(sizes).every(mayBecome));
-  const distinct = [...new Map(lower.map((sizes) => [canonicalText(sizes), sizes])).values()];
-  return distinct
+  return dedupeByValue(lower)
     .filter((sizes) => Object.entries(sizes).some(([name, value]) => value !== original.parameters[name]))
     .flatMap((sizes) => tryBuildInstance(model, original, sizes) ?? [])
     .filter((cluster) => countNodes(cluster) < countNodes(original) && !isPlantedBug(model, cluster))

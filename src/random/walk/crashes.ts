@@ -8,12 +8,13 @@
  * those it favours the ones that tear the step.
  */
 
+import { countOccurrences } from "../../base/counts.ts";
 import { getOrCompute } from "../../base/memo.ts";
 import type { Event } from "../../modelling/define/event.ts";
 import { areSameEffects } from "../../modelling/define/same-effects.ts";
 import { createEventFilter, type EventFilter } from "../../modelling/define/system.ts";
 import { createAuditMismatchError } from "../../modelling/values/purity/diagnosis.ts";
-import { countBefore, type InternedEvent } from "./interned-event.ts";
+import type { InternedEvent } from "./interned-event.ts";
 import { LayerReads } from "./layer-reads.ts";
 import type { Random } from "./random.ts";
 import { ReadTree, type ReadTreeSource } from "./read-tree.ts";
@@ -157,11 +158,7 @@ export class CrashSteps implements GroupSteps, ReadTreeSource<number> {
     const spends =
       kind === "timeout" && timeouts !== undefined ? [new SpendChange(timeouts, tables.interner)] : NOTHING;
     const consumption = kind === "deliver" ? [new ReceiveChange(this.inbox, cause!)] : spends;
-    const moves = effects.map(({ event }) => tables.moves.intern(event));
-    return effects.map((effect, at) => ({
-      ...tables.toStep(effect, cells, consumption, timeouts),
-      traced: { event: moves[at]!.event, choice: countBefore(moves, at) },
-    }));
+    return tables.toOutcomes(effects, (effect) => tables.toStep(effect, cells, consumption, timeouts));
   }
 
   /** Returns a filter that selects the crashes within the step of `cause`, or else those between two steps. */
@@ -208,8 +205,7 @@ function weighOutcomes(outcomes: readonly WalkStep[], between: readonly WalkStep
 
   // Outcomes that leave the same state share one weight.
   const getOutcomeKey = (each: WalkStep) => `${getLocalStateAfter(each).hash} ${tears(each)} ${isRepeated(each)}`;
-  const counts = new Map<string, number>();
-  for (const key of outcomes.map(getOutcomeKey)) counts.set(key, (counts.get(key) ?? 0) + 1);
+  const counts = countOccurrences(outcomes.map(getOutcomeKey));
   const weights = outcomes.map((each) => {
     const sharedWeight = (tears(each) ? TORN_WEIGHT : 1) * (isRepeated(each) ? REPEATED_WEIGHT : 1);
     return sharedWeight / counts.get(getOutcomeKey(each))!;

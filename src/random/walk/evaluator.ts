@@ -15,16 +15,18 @@
 import { getOrCompute } from "../../base/memo.ts";
 import {
   ALL_MEMBERS,
+  createPropertyTally,
+  decideAndTally,
   decides,
   hasNoMembers,
   type MemberSpan,
+  type PropertyTally,
   splitIntoSpans,
   type TrackedViews,
-  trackUnchangedVariables,
 } from "../../modelling/define/evaluate.ts";
-import { type EvidenceOrigins, getEvidenceCount } from "../../modelling/define/evidence.ts";
+import { getEvidenceCount } from "../../modelling/define/evidence.ts";
 import { createFaultTest } from "../../modelling/define/exempt-faults.ts";
-import { createFaultFreeTally, type FaultFreeTally, runWithTally } from "../../modelling/define/fault-free-tally.ts";
+import { runWithTally } from "../../modelling/define/fault-free-tally.ts";
 import { type EvaluableProperty, isRecovery, isUnderLoad } from "../../modelling/define/property.ts";
 import type { Projection, ReadComponent } from "../../modelling/define/system.ts";
 import { freezeView, requireNotConstructingView } from "../../modelling/define/views.ts";
@@ -38,22 +40,13 @@ import { ReadTree, type ReadTreeSource } from "./read-tree.ts";
 import { NOTHING, type WalkCell, type WalkCells } from "./step.ts";
 import type { RandomWalk } from "./walk.ts";
 
-/** What is known about a property so far. */
-export interface WalkPropertyStatus<State> {
-  readonly property: EvaluableProperty<State>;
-  evaluations: number;
+/** The status of a property during random runs. */
+export interface WalkPropertyStatus<State> extends PropertyTally<State> {
   /** A few of its evaluations, which the warnings about likely mistakes examine afterwards. */
   readonly examples: { readonly span: MemberSpan; readonly ends: readonly WalkCells[] }[];
   /** The fields of nodes that it has read. */
   readonly fields: Set<string>;
-  /** Where it has created evidence (the description of a violation) in evaluations that did not return any. */
-  readonly withheld: EvidenceOrigins;
-  /** For a `recovers` property, the statistics of its fault-free runs. */
-  readonly continuations: FaultFreeTally;
-  /** For a refinement, the mapped variables that no step has changed. */
-  readonly unchanged: Set<string>;
-  /** Whether this is a per-member property whose array has been empty in every state so far. */
-  isEmpty: boolean;
+
   /** Whether a run has violated the property or satisfied the witness. */
   isDecided: boolean;
 }
@@ -129,14 +122,9 @@ export class WalkEvaluator<State> implements ReadTreeSource<PlaceAtStepEnd<State
     this.byProjection = system.components.map(() => new Map());
     this.places = system.components.map(() => []);
     this.properties = properties.map((property) => ({
-      property,
-      isEmpty: hasNoMembers(property, { before: initial, after: initial }),
-      evaluations: 0,
+      ...createPropertyTally(property, initial),
       examples: [],
       fields: new Set(),
-      withheld: new Map(),
-      continuations: createFaultFreeTally("verdicts"),
-      unchanged: new Set(property.kind === "step" ? property.variables : []),
       isDecided: false,
     }));
     this.recoveries = this.properties.filter(({ property }) => isRecovery(property));
@@ -297,8 +285,7 @@ export class WalkEvaluator<State> implements ReadTreeSource<PlaceAtStepEnd<State
     this.evaluation++;
     const knownFields = status.fields.size;
     const isExample = EXAMPLE_EVALUATIONS.has(++status.evaluations);
-    const decide = () => decides(property, span, this.views, status.withheld);
-    const result = trackUnchangedVariables(status.unchanged, () => runWithTally(status.continuations, decide));
+    const result = decideAndTally(status, span, this.views);
     // A violation comes with evidence. An evaluation that passes may have created some and then discarded it.
     const hasEvidence = result ? property.kind !== "sometimes" : getEvidenceCount() !== evidenceBefore;
     status.isEmpty &&= hasNoMembers(property, this.views);

@@ -167,3 +167,9 @@ export function countBefore(moves: readonly InternedEvent[], index: number, move
   for (let earlier = 0; earlier < index; earlier++) if (moves[earlier] === move) count++;
   return count;
 }
+
+/** A move, and the group in which it is pending. */
+export interface PendingMove {
+  readonly group: number;
+  readonly move: InternedEvent;
+}

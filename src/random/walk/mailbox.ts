@@ -88,11 +88,9 @@ export class WalkMailbox {
   /** Returns the mailbox without the messages of some senders, or only without the oldest `count` of them. */
   dropFrom(senders: readonly string[], count = Number.POSITIVE_INFINITY): WalkMailbox {
     let remaining = count;
-    const survivors = this.arrivals.filter(({ event }) => {
-      const isDropped = senders.includes((event as InboxEnvelope).from) && remaining > 0;
-      if (isDropped) remaining--;
-      return !isDropped;
-    });
+    const survivors = this.arrivals.filter(
+      ({ event }) => !senders.includes((event as InboxEnvelope).from) || remaining-- <= 0,
+    );
     return survivors.length === this.arrivals.length ? this : new WalkMailbox(this.network, survivors);
   }
 

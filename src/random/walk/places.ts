@@ -9,11 +9,8 @@ import type { Projection } from "../../modelling/define/system.ts";
 import type { InternedEvent } from "./interned-event.ts";
 import type { InternedValue } from "./interned-value.ts";
 import { WalkMailbox } from "./mailbox.ts";
-import type { WalkCell } from "./step.ts";
+import { MAP_ENTRY_BYTES, type WalkCell } from "./step.ts";
 import type { WalkTables } from "./tables.ts";
-
-/** The rough size of an entry of a Map, in bytes. */
-const MAP_ENTRY_BYTES = 50;
 
 export class TrackedPlace {
   readonly component: number;

@@ -167,7 +167,7 @@ export interface CellStorage extends CacheUsage {
 }
 
 /** The rough size of an entry of a Map, in bytes. */
-const MAP_ENTRY_BYTES = 50;
+export const MAP_ENTRY_BYTES = 50;
 
 /** Applies a function of the model, such as an observer, once to each value. */
 export class UpdateChange implements CellChange {

@@ -178,12 +178,17 @@ export class WalkTables implements CellStorage {
   selectStep(effects: readonly Effect[], convert: (effect: Effect) => WalkStep, nth = 0): WalkStep | null {
     const hasOutcomes = effects.some(({ event }) => stripOutcome(event) !== event);
     if (!hasOutcomes) return effects[nth] === undefined ? null : convert(effects[nth]);
+    const outcomes = this.toOutcomes(effects, convert);
+    return { ...outcomes[0]!, outcomes };
+  }
+
+  /** Converts the effects of one move to steps that say how a trace records them. */
+  toOutcomes(effects: readonly Effect[], convert: (effect: Effect) => WalkStep): WalkStep[] {
     const moves = effects.map(({ event }) => this.moves.intern(event));
-    const outcomes = effects.map((effect, at) => ({
+    return effects.map((effect, at) => ({
       ...convert(effect),
       traced: { event: moves[at]!.event, choice: countBefore(moves, at) },
     }));
-    return { ...outcomes[0]!, outcomes };
   }
 }
 

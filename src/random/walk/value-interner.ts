@@ -13,6 +13,7 @@ import {
   MAX_PARTS,
   requireValue,
   type Value,
+  type ValueRecord,
 } from "../../modelling/values/value.ts";
 import {
   ARRAY,
@@ -151,11 +152,7 @@ export class ValueInterner {
     return old !== undefined && areSame(parts, known) ? old : this.internComposite(ARRAY, NONE, parts);
   }
 
-  private internFields(
-    fields: Readonly<Record<string, Value>>,
-    old: InternedValue | undefined,
-    depth: number,
-  ): InternedValue {
+  private internFields(fields: ValueRecord, old: InternedValue | undefined, depth: number): InternedValue {
     const shape = old !== undefined && hasShape(fields, old.shape!) ? old.shape! : this.getShape(fields);
     const { names, places, keys } = shape;
     // The old parts help only if the old object has the same fields, in any order.
@@ -169,7 +166,7 @@ export class ValueInterner {
   }
 
   /** Returns the shape of an object: its field names in order. As in JSON, undefined fields count as absent. */
-  private getShape(fields: Readonly<Record<string, Value>>): InternedShape {
+  private getShape(fields: ValueRecord): InternedShape {
     let node = this.shapeTrie;
     for (const name in fields)
       if (fields[name] !== undefined) node = node.next.get(name) ?? this.extendTrie(node, name);
@@ -290,7 +287,7 @@ export function areSame<Item>(some: readonly Item[], others: readonly Item[]): b
   return true;
 }
 
-function hasShape(fields: Readonly<Record<string, Value>>, { names }: InternedShape): boolean {
+function hasShape(fields: ValueRecord, { names }: InternedShape): boolean {
   let at = 0;
   for (const name in fields) if (name !== names[at++] || fields[name] === undefined) return false;
   return at === names.length;

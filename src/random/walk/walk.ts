@@ -376,3 +376,11 @@ const changesState = (step: WalkStep, cells: WalkCells) =>
  */
 const mayChooseNothing = ({ outcomes = NOTHING }: WalkStep, cells: WalkCells) =>
   outcomes.some((each) => each.traced?.event.chose !== undefined && !changesState(each, cells));
+
+/** Returns the position of a walk, which its later steps leave as it is. */
+export const copyPosition = ({ cells, initial, trail, depth }: WalkPosition): WalkPosition => ({
+  cells,
+  initial,
+  trail,
+  depth,
+});

@@ -128,10 +128,7 @@ export class DistanceMap<State> {
 
   /** Returns the number of a state, or -1 if it was not visited. */
   private find(values: readonly Value[]): number {
-    const { space } = this.search;
-    // A value whose id does not fit a packed row has never been stored.
-    const ids = space.toIds(values);
-    return ids.every((id, component) => space.layout.fits(component, id)) ? findStateNumber(this.search, ids) : -1;
+    return findStateNumber(this.search, this.search.space.toIds(values));
   }
 }
 

@@ -7,16 +7,24 @@
  * that it has taken. A fault *budget* is a component that counts how many faults may still happen.
  */
 
+import { countOccurrences } from "../../base/counts.ts";
 import { getOrCompute } from "../../base/memo.ts";
 import { formatCount } from "../../base/numbers.ts";
 import { roleOf } from "../../modelling/define/event.ts";
 import type { Inbox } from "../../modelling/define/network.ts";
-import { type Component, findZoneComponent, type ModelBound, type System } from "../../modelling/define/system.ts";
+import {
+  type Component,
+  findZoneComponent,
+  hasNodes,
+  type ModelBound,
+  type System,
+} from "../../modelling/define/system.ts";
 import { isRecord } from "../../modelling/define/views.ts";
 import { canonicalText, type Value } from "../../modelling/values/value.ts";
 import { InboxDomain } from "../engine/inboxes.ts";
 import type { InternedDomain } from "../engine/interner.ts";
 import type { ExpansionStatistics, StateSpace } from "../engine/state-space.ts";
+import { sizeOf } from "./recorded-reads.ts";
 import type { Growth } from "./result.ts";
 
 /** The minimum number of distinct values worth reporting: for a field, and for a whole node, inbox or variable. */
@@ -73,22 +81,25 @@ export function diagnoseGrowth<State>(space: StateSpace<State>): Growth | undefi
 function listSuggestions<State>(space: StateSpace<State>, growth: GrowthCandidate, at: number): string[] {
   const { system, listSeenValues, expansionStatistics } = space;
   const { components } = system;
-  const hasNodes = components.some(({ inboxOf }) => inboxOf !== undefined);
+
   const internal = components[at]?.internal;
   const suggestShrinking = () => {
     if (internal !== undefined) return INTERNAL_ADVICE[internal];
     if (components[at]?.isHidden) return FEWER_EVENTS;
     const wrapsObject = system.confirmation?.roles.includes(roleOf(components[at]?.inboxOf ?? growth.component));
     if (wrapsObject) return FEWER_EDITS;
-    return hasNodes ? suggestForNodes(growth, components, listSeenValues(at).at(-1)) : suggestForVariables(growth);
+    return hasNodes(system)
+      ? suggestForNodes(growth, components, listSeenValues(at).at(-1))
+      : suggestForVariables(growth);
   };
-  const timeouts = hasNodes && hasEndlessTimers(space) ? "limit timeouts, as in faults: { timeout: 2 }" : undefined;
+  const timeouts =
+    hasNodes(system) && hasEndlessTimers(space) ? "limit timeouts, as in faults: { timeout: 2 }" : undefined;
   const advice = [
     // A report may show only the first suggestion, and a timer without a budget is the likeliest to fill an inbox.
     ...(growth.message === undefined ? [suggestShrinking(), timeouts] : [timeouts, suggestShrinking()]),
     ...(internal === "zone" && system.assumptions?.delay !== undefined ? [NO_DELAY] : []),
     suggestBounds("lower a bound", system, (isBudget, limit) => !isBudget && Number(limit) > 1),
-    hasNodes
+    hasNodes(system)
       ? // Each unit of a budget multiplies the states.
         suggestBounds("allow fewer faults", system, (isBudget, limit) => isBudget && limit !== 0)
       : suggestFewerReads(system, expansionStatistics.busiest),
@@ -118,10 +129,11 @@ export class AdviceSchedule {
 
 /** Returns the most common message type. */
 function findCommonestMessage(inboxes: readonly Inbox[]): string | undefined {
-  const counts = new Map<string, number>();
-  for (const inbox of inboxes.slice(-SAMPLED_INBOXES))
-    for (const { message } of inbox) counts.set(message.type, (counts.get(message.type) ?? 0) + 1);
-  return [...counts].sort(([, a], [, b]) => b - a)[0]?.[0];
+  const types = inboxes
+    .slice(-SAMPLED_INBOXES)
+    .flat()
+    .map(({ message }) => message.type);
+  return [...countOccurrences(types)].sort(([, a], [, b]) => b - a)[0]?.[0];
 }
 
 /** Returns a component as a whole if it took many distinct values. */
@@ -140,7 +152,7 @@ function measureFields({ name }: Component, domain: InternedDomain): GrowthCandi
   // The values that each field has taken. A component that is not an object counts as one field without a name.
   const fields = new Map<string | undefined, Value[]>();
   for (const value of values)
-    for (const [field, part] of isRecord(value) ? Object.entries(value as object) : [[undefined, value] as const])
+    for (const [field, part] of isRecord(value) ? Object.entries(value) : [[undefined, value] as const])
       getOrCompute(fields, field, () => []).push(part);
   const isString = ([first]: readonly Value[]) => typeof first === "string";
   // Collections are normally measured by their lengths. But a string with many values, such as a document, is often
@@ -157,9 +169,7 @@ function measureFields({ name }: Component, domain: InternedDomain): GrowthCandi
 
 /** Returns the length of a collection. */
 function lengthOf(value: Value): number | undefined {
-  if (Array.isArray(value)) return value.length;
-  if (value instanceof Map || value instanceof Set) return value.size;
-  return isRecord(value) ? Object.keys(value as object).length : undefined;
+  return isRecord(value) ? Object.keys(value).length : sizeOf(value);
 }
 
 function suggestForNodes(
@@ -171,7 +181,7 @@ function suggestForNodes(
   const isNode = components.some(({ inboxOf }) => inboxOf === name);
   if (!isNode) return `store less in ${name}: keep only what properties read`;
   if (field === undefined) return `reset the fields that ${name} no longer needs`;
-  const value = isRecord(last) ? (last as Readonly<Record<string, Value>>)[field] : undefined;
+  const value = isRecord(last) ? last[field] : undefined;
   if (took === "lengths" || lengthOf(value) !== undefined)
     return `store less in ${field}: drop entries that are no longer needed`;
   return typeof value === "number"

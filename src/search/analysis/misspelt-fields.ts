@@ -5,6 +5,7 @@
  * are the fields that its holder does have.
  */
 
+import { computeOnce } from "../../base/memo.ts";
 import { FieldUsage } from "../../base/rewrite/field-names.ts";
 import { collectWithImports, readSourceText } from "../../base/rewrite/source-files.ts";
 import {
@@ -24,9 +25,6 @@ import type { MissingField } from "./recorded-reads.ts";
  * the call stacks that created them, beginning with that of the model.
  */
 export class ModelSource {
-  private cachedUserCode: FieldUsage | undefined;
-  private cachedAllCode: FieldUsage | undefined;
-  private cachedModelCode: FieldUsage | undefined;
   private readonly definitions: readonly (LazyCallStack | undefined)[];
 
   constructor(definitions: readonly (LazyCallStack | undefined)[]) {
@@ -34,17 +32,15 @@ export class ModelSource {
   }
 
   /** How the files that the user has written use field names. */
-  private get userCode(): FieldUsage {
-    this.cachedUserCode ??= new FieldUsage(collectWithImports(this.definitions.flatMap(listStackFiles), isProjectFile));
-    return this.cachedUserCode;
-  }
+  private readonly getUserCode = computeOnce(
+    () => new FieldUsage(collectWithImports(this.definitions.flatMap(listStackFiles), isProjectFile)),
+  );
 
-  /** Like `userCode`, but includes the models and properties that come with Synod. */
-  private get allCode(): FieldUsage {
-    const files = () => this.definitions.flatMap(listDefiningSites).map(({ file }) => file);
-    this.cachedAllCode ??= new FieldUsage(collectWithImports(files(), () => true));
-    return this.cachedAllCode;
-  }
+  /** Like `getUserCode`, but includes the models and properties that come with Synod. */
+  private readonly getAllCode = computeOnce(() => {
+    const files = this.definitions.flatMap(listDefiningSites).map(({ file }) => file);
+    return new FieldUsage(collectWithImports(files, () => true));
+  });
 
   /** Returns whether a missing field can never exist. `isAbsent` is set if a complete search has never seen it. */
   isImpossible({ path, holders, siblings }: MissingField, isAbsent = false): boolean {
@@ -57,41 +53,40 @@ export class ModelSource {
     const isCreatedIn = (code: FieldUsage, name: string) =>
       type === undefined ? code.creates(name) : code.createsInMessage(name, type);
     // The user's code creates the field, or never names it, so that it is a computed key or is read by a library.
-    if (isCreatedIn(this.userCode, field) || !this.userCode.reads(field)) return false;
+    if (isCreatedIn(this.getUserCode(), field) || !this.getUserCode().reads(field)) return false;
     const others = [...siblings];
     // The user's code creates all fields of this object, and the missing one is not among them.
-    if (others.every((name) => this.userCode.creates(name))) return true;
+    if (others.every((name) => this.getUserCode().creates(name))) return true;
     const isSimilar = findNearestName(field, others) !== undefined || others.some((name) => name.startsWith(field));
     // The object comes from other code, some of which may not have been found. So demand more evidence: a complete
     // search that never saw the field, or a sibling with a similar name.
-    return (isAbsent || isSimilar) && !this.userCode.isIncomplete && !isCreatedIn(this.allCode, field);
+    return (isAbsent || isSimilar) && !this.getUserCode().isIncomplete && !isCreatedIn(this.getAllCode(), field);
   }
 
   /** Returns whether no code creates a field or a message type with this name. */
   lacks(name: string): boolean {
-    const hasAllSource = listStackFiles(this.definitions[0]).length > 0 && !this.userCode.isIncomplete;
+    const hasAllSource = listStackFiles(this.definitions[0]).length > 0 && !this.getUserCode().isIncomplete;
     // A name with a digit may be generated.
-    return hasAllSource && /^\D+$/.test(name) && !this.userCode.creates(name) && !this.allCode.creates(name);
+    return hasAllSource && /^\D+$/.test(name) && !this.getUserCode().creates(name) && !this.getAllCode().creates(name);
   }
 
   /** How the code that contains the model's handlers uses field names. */
-  private get modelCode(): FieldUsage {
+  private readonly getModelCode = computeOnce((): FieldUsage => {
     const [model] = this.definitions;
-    this.cachedModelCode ??= isProjectDefinition(model) ? this.userCode : new ModelSource([model]).allCode;
-    return this.cachedModelCode;
-  }
+    return isProjectDefinition(model) ? this.getUserCode() : new ModelSource([model]).getAllCode();
+  });
 
   /** Returns whether a missing field is unlikely to exist, because the code gives its name at most to other objects. */
   isUnlikely({ path, holders, siblings }: MissingField): boolean {
     const field = path.at(-1) as string;
     if (!holders.has("object")) return true;
-    const mayBeKey = holders.has("empty object") || /\d/.test(field) || !this.userCode.reads(field);
-    return !mayBeKey && !this.modelCode.createsBeside(field, siblings);
+    const mayBeKey = holders.has("empty object") || /\d/.test(field) || !this.getUserCode().reads(field);
+    return !mayBeKey && !this.getModelCode().createsBeside(field, siblings);
   }
 
   /** Returns whether a handler may change a field. */
   changes(field: string): boolean {
-    return this.modelCode.changes(field);
+    return this.getModelCode().changes(field);
   }
 
   /**
@@ -105,7 +100,7 @@ export class ModelSource {
 
   /** Returns whether the user's view provides `meant`, and cannot provide `field`. */
   hasInstead(field: string, meant: string): boolean {
-    return !this.userCode.creates(field) && this.userCode.creates(meant);
+    return !this.getUserCode().creates(field) && this.getUserCode().creates(meant);
   }
 }
 

@@ -19,6 +19,7 @@ import {
   toPathSegment,
   type Value,
   type ValuePath,
+  type ValueRecord,
   type ValueShape,
 } from "../../modelling/values/value.ts";
 import { allocateHashTable, growArray } from "./memory.ts";
@@ -100,7 +101,7 @@ export class Interner {
 
   private internComposite(object: object, shape: Exclude<ValueShape, "primitive" | "bytes">, path: ValuePath): number {
     if (shape === "array") return this.internArray(object as readonly Value[], path);
-    if (shape === "object") return this.internRecord(object as Readonly<Record<string, Value>>, path);
+    if (shape === "object") return this.internRecord(object as ValueRecord, path);
     return object instanceof Map ? this.internMap(object, path) : this.internSet(object as ReadonlySet<Value>, path);
   }
 
@@ -113,7 +114,7 @@ export class Interner {
     return this.addComposite(parts.map((part) => this.values[part]));
   }
 
-  private internRecord(fields: Readonly<Record<string, Value>>, path: ValuePath): number {
+  private internRecord(fields: ValueRecord, path: ValuePath): number {
     const { keys, number: shapeNumber } = this.getRecordShape(fields);
     const list = [RECORD, shapeNumber];
     for (const name of keys) list.push(this.internPart(fields[name], path, name));
@@ -124,7 +125,7 @@ export class Interner {
   }
 
   /** Returns the shape of an object. Undefined properties are treated as absent. */
-  private getRecordShape(fields: Readonly<Record<string, Value>>): RecordShape {
+  private getRecordShape(fields: ValueRecord): RecordShape {
     let node = this.shapes;
     for (const name of Object.keys(fields))
       if (fields[name] !== undefined) node = getOrCompute(node.next, name, createTrieNode);
@@ -135,11 +136,7 @@ export class Interner {
   }
 
   /** Builds the canonical object, preserving the original field order because reports display it. */
-  private buildCanonicalRecord(
-    fields: Readonly<Record<string, Value>>,
-    keys: readonly string[],
-    parts: readonly number[],
-  ) {
+  private buildCanonicalRecord(fields: ValueRecord, keys: readonly string[], parts: readonly number[]) {
     const defined = Object.keys(fields).filter((name) => fields[name] !== undefined);
     return Object.fromEntries(defined.map((name) => [name, this.values[parts[keys.indexOf(name)]!]]));
   }

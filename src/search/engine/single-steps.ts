@@ -46,12 +46,10 @@ export class SingleSteps<State> {
     this.after = new Int32Array(space.domains.length);
   }
 
-  /** Appends the steps that a group enables in a state to `list`, and returns the list. */
-  collectEnabled(group: number, ids: Int32Array, list: number[] = []): number[] {
+  /** Returns the steps that a group enables in a state. */
+  collectEnabled(group: number, ids: Int32Array): number[] {
     const block = this.getBlock(group, ids);
-    const { code } = this;
-    for (let at = block + 1; at <= block + code[block]!; at++) list.push(code[at]!);
-    return list;
+    return [...this.code.subarray(block + 1, block + 1 + this.code[block]!)];
   }
 
   getEvent(step: number): EventWithFairness {

@@ -37,6 +37,6 @@ test.each([
   );
   const { run, propagation, take } = guidedRunOf({ system, properties: [good as never] });
   take("append");
-  sweep(run, propagation, run.save());
+  sweep(propagation, run.save());
   expect([run.checked.end, run.walk.depth, run.walk.last?.eventType]).toEqual(["violated", 2, action]);
 });

@@ -18,16 +18,14 @@ import {
 } from "../../define/clocks.ts";
 import { UNBOUNDED } from "../../define/durations.ts";
 import { type Address, type Event, unwrapInterrupted } from "../../define/event.ts";
-import { computeSortKey, type Network } from "../../define/network.ts";
+import { computeSortKey } from "../../define/network.ts";
 import type { Effect, TimerChanges } from "../../define/system.ts";
 import type { ActorNode } from "../actors.ts";
 import { type ActorGroup, applyLayer, type LayerReader } from "../layer.ts";
-import { type InboxOperation, listInboxOperations } from "../traffic.ts";
+import { type InboxOperation, listInboxOperations, type NetworkedNodes } from "../traffic.ts";
 import { createClockUpdate } from "./zone.ts";
 
-export interface TimedSystem {
-  readonly nodes: readonly ActorNode[];
-  readonly network: Network;
+export interface TimedSystem extends NetworkedNodes {
   /** The longest delay of a message, in millionths of the model's time unit. */
   readonly delay: number;
   /** The component that holds the zone. */

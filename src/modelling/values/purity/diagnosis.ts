@@ -14,7 +14,7 @@
 import { formatUserSite, type LazyCallStack } from "../../../base/site.ts";
 import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
 import { SynodError } from "../../../errors.ts";
-import { isComposite, listChildren, locateDifference, type ValuePart } from "../parts.ts";
+import { isComposite, listChildren, listKeys, locateDifference, type ValuePart } from "../parts.ts";
 import { mapParts, sameValue, toShortText, type Value } from "../value.ts";
 import {
   type AmbientRead,
@@ -25,14 +25,7 @@ import {
   type SteadyRun,
 } from "./ambient.ts";
 import { freeze } from "./freeze.ts";
-import {
-  type EntryOrder,
-  listOrders,
-  measureLargestCollection,
-  reorderEntries,
-  reorderKeys,
-  reorderValue,
-} from "./orders.ts";
+import { type EntryOrder, listOrders, measureLargestCollection, reorderCollection, reorderValue } from "./orders.ts";
 import { type FakedSourceKind, letTimePass } from "./stand-ins.ts";
 
 /** A call of a model's function that can be repeated. */
@@ -117,15 +110,18 @@ interface ResultDifference<T> {
 
 /** Returns SYN013 with the cause that changes the result of a call. `known` is what the audit has seen. */
 export function diagnoseImpurity<T, Input>(call: RepeatableCall<T, Input>, known?: ResultDifference<T>): SynodError {
-  const steady = tryOrUndefined(() => runWithSteadySources(() => call.run(call.state)));
+  const steady = trySteadyRun(call);
   return (steady && findCause(call, steady)) ?? blameOutside(call, known, steady);
 }
 
 /** Like `diagnoseImpurity`, for a call that may be deterministic after all. Returns undefined if no cause is found. */
 export function findImpurity<T, Input>(call: RepeatableCall<T, Input>): SynodError | undefined {
-  const steady = tryOrUndefined(() => runWithSteadySources(() => call.run(call.state)));
+  const steady = trySteadyRun(call);
   return steady && findCause(call, steady);
 }
+
+const trySteadyRun = <T, Input>(call: RepeatableCall<T, Input>, input = call.state, variation?: AmbientVariation) =>
+  tryOrUndefined(() => runWithSteadySources(() => call.run(input), variation));
 
 /** Repeats the steady run, then varies each read, then each order. Returns the error for the first difference. */
 function findCause<T, Input>(call: RepeatableCall<T, Input>, steady: SteadyRun<T>): SynodError | undefined {
@@ -186,8 +182,9 @@ function blameUnsteady<T, Input>(
   const repeats = steady.fakes === undefined ? 0 : repeatsForObject;
   const first = listCryptoReads(steady);
   for (let time = 0; time < Math.min(repeats, call.mostRepeats ?? repeats); time++) {
-    const again = tryOrUndefined(() => listCryptoReads(runWithSteadySources(() => call.run(call.state))));
-    if (again === undefined) break;
+    const rerun = trySteadyRun(call);
+    if (rerun === undefined) break;
+    const again = listCryptoReads(rerun);
     const isIn = (reads: readonly AmbientRead[], read: AmbientRead) => reads.some((each) => isSameRead(read, each));
     const refill = [...first, ...again].find((read) => isIn(first, read) !== isIn(again, read));
     if (refill?.fake === "random") return blameRead(call, [refill], known, HINTS.pool);
@@ -211,7 +208,7 @@ function runExperiment<T, Input>(
 ): ResultDifference<T> | undefined {
   for (let time = 0; time < times; time++) {
     // An exception shows nothing about the difference that the audit has found.
-    const other = tryOrUndefined(() => runWithSteadySources(() => call.run(input), variation));
+    const other = trySteadyRun(call, input, variation);
     const text = other && call.describeDifference(expected, other.result);
     if (other !== undefined && text !== undefined) return { text, results: [expected, other.result] };
   }
@@ -315,20 +312,10 @@ function* generateSingleReorderings(part: ValuePart, order: EntryOrder): Generat
     }
 }
 
-function reorderCollection(collection: object, order: EntryOrder): object {
-  if (collection instanceof Map) return new Map(reorderEntries([...collection], order));
-  if (collection instanceof Set) return new Set(reorderEntries([...collection], order));
-  const fields = collection as Readonly<Record<string, Value>>;
-  return Object.fromEntries(reorderKeys(fields, order).map((key) => [key, fields[key]]));
-}
-
 function describeCollection(collection: object, name: string): string {
   if (collection instanceof Map) return `the Map ${name}`;
   return collection instanceof Set ? `the Set ${name}` : `the keys of ${name}`;
 }
-
-const listKeys = (collection: object): Value[] =>
-  collection instanceof Map || collection instanceof Set ? [...collection.keys()] : Object.keys(collection);
 
 /** The number of keys that the text of an order lists. */
 const MAX_LISTED_KEYS = 4;

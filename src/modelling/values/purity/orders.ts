@@ -11,8 +11,8 @@
  */
 
 import { getOrCompute } from "../../../base/memo.ts";
-import { isBytes } from "../bytes.ts";
-import type { Value } from "../value.ts";
+import { isComposite, listMembers } from "../parts.ts";
+import type { Value, ValueRecord } from "../value.ts";
 import { freeze } from "./freeze.ts";
 
 /** `REVERSED`, `MIXED`, or the number of positions by which entries are rotated. */
@@ -38,8 +38,7 @@ export function listOrders(size: number): readonly EntryOrder[] {
 
 /** Returns whether a value contains an object, Map or Set with several entries. */
 export function hasOrder(value: Value): boolean {
-  if (typeof value !== "object" || value === null || isBytes(value)) return false;
-  const parts: Value[] = value instanceof Map || value instanceof Set ? [...value.values()] : Object.values(value);
+  const parts = listMembers(value);
   return (parts.length > 1 && !Array.isArray(value)) || parts.some(hasOrder);
 }
 
@@ -48,7 +47,7 @@ const largestSizes = new WeakMap<object, number>();
 
 /** Returns the size of the largest Map, Set or dictionary in a value. */
 export function measureLargestCollection(value: Value): number {
-  if (typeof value !== "object" || value === null || isBytes(value)) return 0;
+  if (!isComposite(value)) return 0;
   return Object.isFrozen(value) ? getOrCompute(largestSizes, value, measure) : measure(value);
 }
 
@@ -123,7 +122,7 @@ export function reorderEntries<T>(entries: T[], order: EntryOrder): T[] {
 }
 
 /** Returns an object's keys in the given order, skipping undefined fields. */
-export function reorderKeys(object: Readonly<Record<string, Value>>, order: EntryOrder): string[] {
+export function reorderKeys(object: ValueRecord, order: EntryOrder): string[] {
   const keys = reorderEntries(
     Object.keys(object).filter((key) => object[key] !== undefined),
     order,
@@ -141,17 +140,21 @@ const reorderedCache = new Map<EntryOrder, WeakMap<object, object>>();
 
 /** Returns a frozen, equal value in which every object, Map and Set is arranged in the given order. */
 export function reorderValue(value: Value, order: EntryOrder): Value {
-  if (typeof value !== "object" || value === null || isBytes(value)) return value;
+  if (!isComposite(value)) return value;
   const known = getOrCompute(reorderedCache, order, () => new WeakMap());
   return getOrCompute(known, value, () => freeze(createReorderedCopy(freeze(value, true), order)));
 }
 
 function createReorderedCopy(value: object, order: EntryOrder): object {
   const reorderPart = (item: Value) => reorderValue(item, order);
-  if (Array.isArray(value)) return Array.from(value, reorderPart);
-  if (value instanceof Map)
-    return new Map(reorderEntries([...value], order).map(([key, item]) => [key, reorderPart(item)]));
-  if (value instanceof Set) return new Set(reorderEntries([...value], order).map(reorderPart));
-  const object = value as Readonly<Record<string, Value>>;
-  return Object.fromEntries(reorderKeys(object, order).map((key) => [key, reorderPart(object[key])]));
+  return Array.isArray(value) ? Array.from(value, reorderPart) : reorderCollection(value, order, reorderPart);
+}
+
+/** Returns a copy of a Map, a Set or an object in another order. Its values or members pass through `mapPart`. */
+export function reorderCollection(collection: object, order: EntryOrder, mapPart = (part: Value) => part): object {
+  if (collection instanceof Map)
+    return new Map(reorderEntries([...collection], order).map(([key, item]) => [key, mapPart(item)]));
+  if (collection instanceof Set) return new Set(reorderEntries([...collection], order).map(mapPart));
+  const fields = collection as ValueRecord;
+  return Object.fromEntries(reorderKeys(fields, order).map((key) => [key, mapPart(fields[key])]));
 }

@@ -10,13 +10,15 @@
 
 import { getOrCompute } from "../../../base/memo.ts";
 import { copyBytes, isBytes } from "../bytes.ts";
-import { mapParts, sameValue, type Value } from "../value.ts";
+import { isComposite } from "../parts.ts";
+import { mapParts, sameValue, type Value, type ValueRecord } from "../value.ts";
 import { freeze } from "./freeze.ts";
 import {
   type EntryOrder,
   isDictionary,
   MIXED,
   REVERSED,
+  reorderCollection,
   reorderEntries,
   reorderKeys,
   UNCHANGED,
@@ -113,7 +115,7 @@ export class PlainCopy {
       const members = reorderEntries([...value], this.chooseOrder(value, value.size));
       return watchIteration(new Set(members.map((each) => copyPart(each, each))));
     }
-    if (!(value instanceof Map)) return this.copyObject(value as Readonly<Record<string, Value>>, place);
+    if (!(value instanceof Map)) return this.copyObject(value as ValueRecord, place);
     const entries = reorderEntries([...value], this.chooseOrder(value, value.size));
     const copyKey = (key: Value) =>
       typeof key === "object" ? this.copy(key, place?.children.get(toMapKeyPathKey(key))) : key;
@@ -126,7 +128,7 @@ export class PlainCopy {
     return this.views.copy(bytes, place);
   }
 
-  private copyObject(fields: Readonly<Record<string, Value>>, place: StatePath | undefined): object {
+  private copyObject(fields: ValueRecord, place: StatePath | undefined): object {
     const copy: Record<string, Value> = {};
     const size = isDictionary(fields) ? Object.keys(fields).length : 0;
     this.largestDictionary = Math.max(this.largestDictionary, size);
@@ -173,10 +175,9 @@ const messageCopies = new WeakMap<object, Map<EntryOrder, object>>();
  */
 export function copyMessage<M extends object>(message: M, order: EntryOrder): M {
   const copyValue = (value: Value): Value => {
-    if (typeof value !== "object" || value === null || isBytes(value)) return value;
+    if (!isComposite(value)) return value;
     const copy = mapParts(value, copyValue);
-    if (copy instanceof Set) return new Set(reorderEntries([...copy], order));
-    if (copy instanceof Map) return new Map(reorderEntries([...copy], order));
+    if (copy instanceof Set || copy instanceof Map) return reorderCollection(copy, order);
     if (Array.isArray(copy) || !isDictionary(copy)) return copy;
     return Object.fromEntries(reorderEntries(Object.entries(copy), order));
   };

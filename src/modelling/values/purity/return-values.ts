@@ -10,6 +10,7 @@ import { current, isDraft, isDraftable } from "immer";
 import { getOrCompute } from "../../../base/memo.ts";
 import { SynodError } from "../../../errors.ts";
 import { isBytes, toBytesSnapshot } from "../bytes.ts";
+import { listMembers } from "../parts.ts";
 import { listDefinedKeys, mapParts, type Value } from "../value.ts";
 import { requireFinished } from "./call.ts";
 import { freeze } from "./freeze.ts";
@@ -103,10 +104,7 @@ function isPartialState(state: object, copy: object): boolean {
 }
 
 function containsObject(whole: unknown, part: object): boolean {
-  if (whole === part) return true;
-  if (typeof whole !== "object" || whole === null || isBytes(whole)) return false;
-  const parts = whole instanceof Map || whole instanceof Set ? [...whole.values()] : Object.values(whole);
-  return parts.some((each) => containsObject(each, part));
+  return whole === part || listMembers(whole).some((each) => containsObject(each, part));
 }
 
 /** Returns a frozen copy without drafts, which are revoked when the reducer returns, or bytes that it could change. */

@@ -12,6 +12,7 @@
  * `Object.create(null)` is stored as an ordinary object and `-0` as `0`, without a warning. Derived values stay sampled
  * even in a small search.
  */
+import { incrementCount } from "../../../base/counts.ts";
 import { mixHash } from "../../../base/hash.ts";
 
 /**
@@ -57,9 +58,7 @@ export class AuditSampler<Key> {
 
   /** Counts a call, and returns whether it is audited. */
   shouldAudit(key: Key): boolean {
-    const call = (this.calls.get(key) ?? 0) + 1;
-    this.calls.set(key, call);
-    return isSampled(call, this.rate);
+    return isSampled(incrementCount(this.calls, key), this.rate);
   }
 }
 

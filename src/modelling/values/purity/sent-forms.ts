@@ -10,7 +10,7 @@
 
 import { getOrCompute } from "../../../base/memo.ts";
 import { isBytes } from "../bytes.ts";
-import { asKept, canonicalText, type Value } from "../value.ts";
+import { asKept, canonicalText, type Value, type ValueRecord } from "../value.ts";
 import { freeze } from "./freeze.ts";
 import { computeMargins } from "./memory.ts";
 import { detached } from "./return-values.ts";
@@ -142,7 +142,7 @@ function findLostDetails(value: Value): LostDetail[] | undefined {
     for (const member of value) found = appendLostDetails(member, member, found);
   } else {
     for (const name in value) {
-      const field = (value as Readonly<Record<string, Value>>)[name];
+      const field = (value as ValueRecord)[name];
       if (field !== undefined) found = appendLostDetails(field, name, found);
       else {
         found ??= [];

@@ -10,7 +10,7 @@
 import { hashText } from "../../../base/hash.ts";
 import { getOrCompute } from "../../../base/memo.ts";
 import { isBytes, isSnapshot, toCanonicalBytesText } from "../bytes.ts";
-import { canonicalText, deepCopy, sameValue, type Value } from "../value.ts";
+import { canonicalText, deepCopy, sameValue, type Value, type ValueRecord } from "../value.ts";
 import { type BufferMargins, computeMargins, findOverlaps, sharesMemory } from "./memory.ts";
 import { measureLargestCollection } from "./orders.ts";
 import { holdsBytes } from "./private-bytes.ts";
@@ -52,7 +52,7 @@ const MAX_CONTENTS = 64;
 
 /** A cheap, temporary path used while walking a state. It becomes a `StatePath` only if something is recorded there. */
 interface TraitRoute {
-  readonly up: TraitRoute | undefined;
+  readonly parent: TraitRoute | undefined;
   readonly key: Value;
 }
 
@@ -82,9 +82,9 @@ export class TraitRecorder {
   record(by: string, state: Value, rerun: Value, before: Value): Trait[] {
     const found: Trait[] = [];
     // The first location of each object in this state. Meeting an object again reveals that it is shared.
-    const seen = new Map<object, TraitRoute | undefined>();
+    const seen = new Map<object, TraitRoute>();
     // Records a trait, if it is new. One that connects two locations is listed at both.
-    const add = (route: TraitRoute | undefined, detail: TraitDetail) => {
+    const add = (route: TraitRoute, detail: TraitDetail) => {
       const place = this.getOrCreatePath(route);
       if (place === undefined || !isNewAt(place, detail)) return;
       const trait = { ...detail, place, by };
@@ -92,8 +92,8 @@ export class TraitRecorder {
       if ("other" in detail) detail.other.traits.push(trait);
       found.push(trait);
     };
-    const views: { readonly bytes: Uint8Array; readonly route: TraitRoute | undefined }[] = [];
-    const visitBytes = (bytes: Uint8Array, other: Value, route: TraitRoute | undefined) => {
+    const views: { readonly bytes: Uint8Array; readonly route: TraitRoute }[] = [];
+    const visitBytes = (bytes: Uint8Array, other: Value, route: TraitRoute) => {
       if (!seen.has(bytes)) views.push({ bytes, route });
       const margins = computeMargins(bytes);
       if (margins !== undefined) {
@@ -101,7 +101,7 @@ export class TraitRecorder {
         found.push(...recordView(this.getOrCreatePath(route), bytes));
       }
       // Bytes that the step has not changed are a copy of the audit's, which says nothing about the original.
-      else if (!sameValue(bytes, getValueAtRoute(route, before)))
+      else if (!sameValue(bytes, getValueAtPath(route, before)))
         recordContent(this.getOrCreatePath(route), bytes, "whole");
       // If both runs have stored views of the same memory, that memory outlives the step.
       const isReused = isBytes(other) && !isSnapshot(bytes) && sharesMemory(bytes, other);
@@ -109,35 +109,36 @@ export class TraitRecorder {
       if (place !== undefined) this.onReused?.(by, place, bytes);
     };
     // `other` is the value at the same location in `rerun`.
-    const visit = (value: object, other: Value, route: TraitRoute | undefined) => {
+    const visit = (value: object, other: Value, route: TraitRoute) => {
       if (value === other) {
         this.constants.add(value);
         // Unless it was there before, this step has stored it.
-        if (value !== getValueAtRoute(route, before)) this.assigned.set(value, by);
+        if (value !== getValueAtPath(route, before)) this.assigned.set(value, by);
       }
       const property = findNamedProperty(value);
-      const named = property === undefined ? undefined : this.getOrCreatePath({ up: route, key: property });
+      const named = property === undefined ? undefined : this.getOrCreatePath({ parent: route, key: property });
       if (named !== undefined) this.onUnstored(by, formatStatePath(named));
       // Constants are never reordered, so track only those that contain no collection to reorder. Nor may they
       // contain bytes, which the audit would let a handler change permanently.
-      if (route !== undefined && this.constants.has(value) && measureLargestCollection(value) < 2 && !holdsBytes(value))
+      if (route !== this.root && this.constants.has(value) && measureLargestCollection(value) < 2 && !holdsBytes(value))
         add(route, { kind: "constant", constant: value });
       if (isBytes(value)) visitBytes(value, other, route);
-      if (seen.has(value)) {
-        const first = this.getOrCreatePath(seen.get(value));
+      const earlier = seen.get(value);
+      if (earlier !== undefined) {
+        const first = this.getOrCreatePath(earlier);
         if (first !== undefined) add(route, { kind: "shared", other: first });
         return;
       }
       seen.set(value, route);
       forEachPart(value, (part, key) => {
-        if (typeof part === "object" && part !== null) visit(part, getPart(other, key), { up: route, key });
+        if (typeof part === "object" && part !== null) visit(part, getPart(other, key), { parent: route, key });
         // A Map or Set keeps an undefined part when it is stored. An object loses the field, and an array its hole.
         if (part !== undefined || value instanceof Map || value instanceof Set) return;
-        if (!Array.isArray(value)) add({ up: route, key }, { kind: "undefined field" });
-        else if (!((key as number) in value)) add({ up: route, key }, { kind: "hole" });
+        if (!Array.isArray(value)) add({ parent: route, key }, { kind: "undefined field" });
+        else if (!((key as number) in value)) add({ parent: route, key }, { kind: "hole" });
       });
     };
-    if (typeof state === "object" && state !== null) visit(state, rerun, undefined);
+    if (typeof state === "object" && state !== null) visit(state, rerun, this.root);
     for (const { first, second, shift } of findOverlaps(views)) {
       const other = this.getOrCreatePath(first.route);
       if (other !== undefined) add(second.route, { kind: "overlap", other, shift });
@@ -146,9 +147,9 @@ export class TraitRecorder {
   }
 
   /** Returns the location for a route, or undefined if it is new and `MAX_PLACES` has been reached. */
-  private getOrCreatePath(route: TraitRoute | undefined): StatePath | undefined {
-    if (route === undefined) return this.root;
-    const parent = this.getOrCreatePath(route.up);
+  private getOrCreatePath(route: TraitRoute): StatePath | undefined {
+    if (route.parent === undefined) return this.root;
+    const parent = this.getOrCreatePath(route.parent);
     if (parent === undefined || this.pathCount >= MAX_PLACES) return parent?.children.get(route.key);
     return getOrCompute(parent.children, route.key, (key) => {
       this.pathCount++;
@@ -235,8 +236,7 @@ function forEachPart(value: object, visit: (part: Value, key: Value) => void): v
       visit(item, toPathKey(key));
     }
   else if (value instanceof Set) for (const member of value) visit(member, toPathKey(member));
-  else if (!isBytes(value))
-    for (const key of Object.keys(value)) visit((value as Readonly<Record<string, Value>>)[key], key);
+  else if (!isBytes(value)) for (const key of Object.keys(value)) visit((value as ValueRecord)[key], key);
 }
 
 /** Returns the child of a value that has this `StatePath` key, or undefined if there is none. */
@@ -244,14 +244,10 @@ function getPart(value: Value, key: Value): Value {
   if (typeof value !== "object" || value === null) return undefined;
   if (value instanceof Set) return [...value].find((member) => toPathKey(member) === key);
   if (value instanceof Map) return value.get(key) ?? [...value].find(([each]) => toPathKey(each) === key)?.[1];
-  return (value as Readonly<Record<string, Value>>)[key as string];
+  return (value as ValueRecord)[key as string];
 }
 
-function getValueAtRoute(route: TraitRoute | undefined, state: Value): Value {
-  return route === undefined ? state : getPart(getValueAtRoute(route.up, state), route.key);
-}
-
-export function getValueAtPath({ parent, key }: StatePath, state: Value): Value {
+export function getValueAtPath({ parent, key }: TraitRoute, state: Value): Value {
   return parent === undefined ? state : getPart(getValueAtPath(parent, state), key);
 }
 

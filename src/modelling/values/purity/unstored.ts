@@ -3,7 +3,7 @@
  * This runs on the result of every call, and avoids `Reflect.ownKeys`, which takes longer than a small action.
  */
 import { isBytes } from "../bytes.ts";
-import type { Value } from "../value.ts";
+import type { Value, ValueRecord } from "../value.ts";
 
 /**
  * Frozen values that are known to be fully storable. States share most of their parts, though not always in the same
@@ -45,9 +45,9 @@ function findUnstoredInObject(object: object, before: Value, path: string, seen:
   const [symbol] = Object.getOwnPropertySymbols(object);
   if (symbol !== undefined) return describeUnstoredProperty(`${path}${String(symbol)}`);
   for (const key of Array.isArray(object) ? object.keys() : Object.keys(object)) {
-    const part = (object as Readonly<Record<string, Value>>)[key];
+    const part = (object as ValueRecord)[key];
     if (typeof part !== "object") continue;
-    const old = (before as Readonly<Record<string, Value>> | undefined)?.[key];
+    const old = (before as ValueRecord | undefined)?.[key];
     const found = needsInspection(part, old) ? findUnstored(part, old, `${path}${key}.`, seen) : undefined;
     if (found !== undefined) return found;
   }

@@ -7,7 +7,13 @@
  * when it fires, and its duration is its *period*.
  */
 
-import { type ClockName, parseClockName, toTimerClock, type Zone } from "../../../modelling/define/clocks.ts";
+import {
+  type ClockName,
+  getMaxRemainingTime,
+  parseClockName,
+  toTimerClock,
+  type Zone,
+} from "../../../modelling/define/clocks.ts";
 import { UNBOUNDED } from "../../../modelling/define/durations.ts";
 import { findZoneComponent } from "../../../modelling/define/system.ts";
 import type { Random } from "../../walk/random.ts";
@@ -84,8 +90,7 @@ export class ModelTime {
       this.longest = Math.max(this.longest, remaining);
     }
     // If the timer that has just fired is running again, its duration is a period.
-    const restartedClock = zone.clocks.indexOf(toTimerClock(event.node, event.timer));
-    const period = restartedClock < 0 ? UNBOUNDED : getMaxRemaining(zone, restartedClock);
+    const period = getMaxRemainingTime(zone, toTimerClock(event.node, event.timer));
     this.period = Math.min(this.period, period);
     // A periodic timer that is about as long as the longest timer is a timeout, and not a heartbeat.
     const hasShortPeriod = this.longest / TIMEOUT_PERIODS >= period;
@@ -114,8 +119,8 @@ export class ModelTime {
       const remaining = getMaxRemaining(before, at);
       if (remaining === UNBOUNDED) continue;
       soonest = Math.min(soonest, remaining);
-      if (after.clocks.includes(clock))
-        shrunk = Math.max(shrunk, remaining - getMaxRemaining(after, after.clocks.indexOf(clock)));
+      // A clock that has stopped counts as unbounded, and so has not shrunk.
+      shrunk = Math.max(shrunk, remaining - getMaxRemainingTime(after, clock));
     }
     if (shrunk > 0) return shrunk;
     // If no other clock shows the time, the timer counts as having fired as late as it could.

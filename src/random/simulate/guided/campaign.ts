@@ -85,8 +85,8 @@ export class Campaign<State> {
     this.corpora = new Corpora(run, comparisons);
     this.inversions = new Inversions(run);
     this.forgottenStates = new ForgottenStates(run, comparisons);
-    this.focus = new GuidedFocus(run, this.propagation, this.forgottenStates);
-    this.nearTrace = options.near && new NearTraceRuns(run, this.propagation, this.waves, options.near);
+    this.focus = new GuidedFocus(this.propagation, this.forgottenStates);
+    this.nearTrace = options.near && new NearTraceRuns(this.propagation, this.waves, options.near);
   }
 
   /** The number of states that have been found unusual. */
@@ -110,7 +110,7 @@ export class Campaign<State> {
     const forgottenState = this.mayFocus ? this.forgottenStates.pick() : undefined;
     if (forgottenState !== undefined) return this.runAndCharge("focuses", () => focus.begin(forgottenState));
     const inverted = this.hasStepsLeft("sweeps") ? this.inversions.pick() : undefined;
-    if (inverted !== undefined) return this.runAndCharge("sweeps", () => sweep(run, propagation, inverted));
+    if (inverted !== undefined) return this.runAndCharge("sweeps", () => sweep(propagation, inverted));
     this.runAndCharge("runs", () => this.playRun(random));
   }
 

@@ -10,7 +10,7 @@
 import type { ForgottenState, ForgottenStates } from "./forgotten-state.ts";
 import { playPhases } from "./phases.ts";
 import type { Propagation } from "./propagation.ts";
-import type { GuidedCheckpoint, GuidedRun } from "./run.ts";
+import type { GuidedCheckpoint } from "./run.ts";
 import { sweep, takeEachBranch } from "./sweeps.ts";
 import { trimRun } from "./trimming.ts";
 
@@ -19,7 +19,6 @@ const RUNS_PER_FOCUS = 96;
 const MAX_ROOTS = 8;
 
 export class GuidedFocus {
-  private readonly run: GuidedRun;
   private readonly propagation: Propagation;
   private readonly forgottenStates: ForgottenStates;
   /** The states just after a forgetting step, and how many of them have been tried for further forgetting steps. */
@@ -27,8 +26,7 @@ export class GuidedFocus {
   private triedRoots = 0;
   private runsLeft = 0;
 
-  constructor(run: GuidedRun, propagation: Propagation, forgottenStates: ForgottenStates) {
-    this.run = run;
+  constructor(propagation: Propagation, forgottenStates: ForgottenStates) {
     this.propagation = propagation;
     this.forgottenStates = forgottenStates;
   }
@@ -39,8 +37,9 @@ export class GuidedFocus {
 
   /** Shortens the run for as long as it ends with the same kind of forgetting step, and makes that the first root. */
   begin({ key, schedule }: ForgottenState): void {
-    this.run.onStep = undefined;
-    const root = trimRun(this.run, schedule, () => this.forgottenStates.probeLastStep().includes(key));
+    const { run } = this.propagation;
+    run.onStep = undefined;
+    const root = trimRun(run, schedule, () => this.forgottenStates.probeLastStep().includes(key));
     if (root === undefined) return;
     this.roots = [root];
     this.triedRoots = 0;
@@ -49,7 +48,8 @@ export class GuidedFocus {
 
   /** Spreads the loss from the next untried root or, if that is done, plays one run of phases. */
   play(): void {
-    const { run, propagation, roots } = this;
+    const { propagation, roots } = this;
+    const { run } = propagation;
     if (this.triedRoots < roots.length && roots.length < MAX_ROOTS) return this.spreadFrom(roots[this.triedRoots++]!);
     this.runsLeft--;
     run.onStep = undefined;
@@ -64,12 +64,13 @@ export class GuidedFocus {
 
   /** Delivers each message of the node that has just forgotten, and then tries each next step of its receiver. */
   private spreadFrom(root: GuidedCheckpoint): void {
-    const { run, propagation, roots, forgottenStates } = this;
+    const { propagation, roots, forgottenStates } = this;
+    const { run } = propagation;
     run.onStep = () => {
       if (roots.length < MAX_ROOTS && forgottenStates.probeLastStep().length > 0) roots.push(run.save());
     };
     // In each iteration, the run is in the state just after one such delivery.
-    for (const _ of takeEachBranch(run, propagation, root, ({ sender }) => sender === root.actor))
-      sweep(run, propagation, run.save());
+    for (const _ of takeEachBranch(propagation, root, ({ sender }) => sender === root.actor))
+      sweep(propagation, run.save());
   }
 }

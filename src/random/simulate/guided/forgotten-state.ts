@@ -14,8 +14,7 @@ import { combineHash, hashText } from "../../../base/hash.ts";
 import type { InternedEvent } from "../../walk/interned-event.ts";
 import { type InternedValue, LEAF } from "../../walk/interned-value.ts";
 import { NOTHING, type WalkCells } from "../../walk/step.ts";
-import type { CellMigration } from "../../walk/walk.ts";
-import { type Schedule, toSchedule, type WalkPosition } from "../../walk/walk.ts";
+import { type CellMigration, copyPosition, type Schedule, toSchedule, type WalkPosition } from "../../walk/walk.ts";
 import type { ComparisonCache } from "./comparisons.ts";
 import type { FieldWrite, HandledEvent } from "./handled-events.ts";
 import { findChangedLocal } from "./participants.ts";
@@ -126,14 +125,10 @@ export class ForgottenStates {
 
   private captureLastStep(): ShrinkingStep {
     const { walk, participants, handled } = this.run;
-    const { cells, cellsBefore, initial, trail, depth, last } = walk;
     return {
-      cells,
-      cellsBefore,
-      initial,
-      trail,
-      depth,
-      last: last!,
+      ...copyPosition(walk),
+      cellsBefore: walk.cellsBefore,
+      last: walk.last!,
       local: findChangedLocal(walk, participants)!,
       handled,
     };

@@ -5,10 +5,10 @@
  * memoised.
  */
 
+import type { PendingMove } from "../../walk/interned-event.ts";
 import type { Random } from "../../walk/random.ts";
 import { toSchedule } from "../../walk/walk.ts";
 import type { CheckedWalk } from "../checking/checked-walk.ts";
-import type { PendingMove } from "./propagation.ts";
 
 /**
  * Tries to put a random message that was delivered earlier in flight again, and returns its pending delivery. If that

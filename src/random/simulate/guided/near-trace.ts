@@ -8,7 +8,6 @@
 import type { EventSequence } from "../../../modelling/trace/replay-to-violation.ts";
 import { TraceMatcher } from "../../walk/trace-matcher.ts";
 import type { Propagation } from "./propagation.ts";
-import type { GuidedRun } from "./run.ts";
 import type { Waves } from "./waves.ts";
 
 /** The most detours before the end of the trace, and the most waves in a detour. */
@@ -16,24 +15,22 @@ const MAX_DETOURS = 2;
 const MAX_WAVES = 2;
 
 export class NearTraceRuns {
-  private readonly run: GuidedRun;
   private readonly propagation: Propagation;
   private readonly waves: Waves;
   private readonly steps: EventSequence["steps"];
   private readonly matcher: TraceMatcher;
 
-  constructor(run: GuidedRun, propagation: Propagation, waves: Waves, trace: EventSequence) {
-    this.run = run;
+  constructor(propagation: Propagation, waves: Waves, trace: EventSequence) {
     this.propagation = propagation;
     this.waves = waves;
     this.steps = trace.steps;
-    this.matcher = new TraceMatcher(run.walk, trace);
+    this.matcher = new TraceMatcher(propagation.run.walk, trace);
   }
 
   /** Follows the trace from its start to its end, and goes a little further. */
   play(): void {
-    const { run, steps, matcher } = this;
-    const { random } = this.propagation;
+    const { steps, matcher } = this;
+    const { run, random } = this.propagation;
     const detours = Array.from({ length: random.below(MAX_DETOURS + 1) }, () => random.below(steps.length + 1));
     run.start(matcher.initial);
     this.waves.begin();
@@ -48,10 +45,10 @@ export class NearTraceRuns {
 
   /** Plays a few waves. In half of the detours, every message arrives, as it does in normal operation. */
   private makeDetour(): void {
-    const { random } = this.propagation;
+    const { run, random } = this.propagation;
     const deliversAll = random.oneIn(2);
     if (deliversAll) this.deliverAll();
-    for (let left = random.below(MAX_WAVES) + 1; left > 0 && this.run.isOpen; left--) {
+    for (let left = random.below(MAX_WAVES) + 1; left > 0 && run.isOpen; left--) {
       this.waves.play();
       if (deliversAll) this.deliverAll();
     }

@@ -7,7 +7,7 @@
 import { groupBy } from "../../../base/group-by.ts";
 import type { AnyNodeDefinition } from "../../../modelling/actors/actors.ts";
 import { roleOf } from "../../../modelling/define/event.ts";
-import { indexLocalComponents, type System } from "../../../modelling/define/system.ts";
+import { hasNodes, indexLocalComponents, type System } from "../../../modelling/define/system.ts";
 import { listAddresses } from "../../walk/interned-event.ts";
 import { ARRAY, type InternedValue } from "../../walk/interned-value.ts";
 import type { WalkCells } from "../../walk/step.ts";
@@ -50,14 +50,12 @@ export function listParticipants(system: System<unknown>, initial: WalkCells): r
  * and clocks. These describe a state's context (corpora.ts). Without them, a state with an overdue timer would look
  * like one that was reached at a lower cost.
  */
-export function listHistoryComponents({ components }: System<unknown>): number[] {
-  const hasNodes = components.some(({ inboxOf }) => inboxOf !== undefined);
+export function listHistoryComponents(system: System<unknown>): number[] {
+  if (!hasNodes(system)) return [];
   // The history is what remains without the nodes' states (which have a `definition`), the inboxes and the budgets.
-  const isHistory = (component: number) => {
-    const { definition, inboxOf, isBudget } = components[component]!;
-    return hasNodes && definition === undefined && inboxOf === undefined && !isBudget;
-  };
-  return [...components.keys()].filter(isHistory);
+  return system.components.flatMap(({ definition, inboxOf, isBudget }, component) =>
+    definition === undefined && inboxOf === undefined && !isBudget ? component : [],
+  );
 }
 
 export function groupNodesByRole(participants: readonly GuidedParticipant[]): number[][] {

@@ -5,34 +5,14 @@
  *
  * A *move* is an interned event, and a *group* is a set of steps that read the same state (walk/walk.ts).
  */
+
 import type { Event } from "../../../modelling/define/event.ts";
 import type { GroupWiring } from "../../../modelling/define/system.ts";
-import type { InternedEvent } from "../../walk/interned-event.ts";
+import type { InternedEvent, PendingMove } from "../../walk/interned-event.ts";
 import type { WalkMailbox } from "../../walk/mailbox.ts";
 import type { Random } from "../../walk/random.ts";
-import type { RandomWalk } from "../../walk/walk.ts";
-import type { ModelTime } from "../checking/model-time.ts";
-import { type GuidedParticipant, groupNodesByRole } from "./participants.ts";
-
-/** What this file needs of the run that it extends (run.ts). */
-export interface DrivenRun {
-  readonly walk: RandomWalk<unknown>;
-  readonly time: ModelTime;
-  readonly participants: readonly GuidedParticipant[];
-  /** Whether the run may take another step. */
-  readonly isOpen: boolean;
-  /** Set while the run lets time pass. Meanwhile, heartbeats and deliveries do not count towards its length. */
-  isWaiting: boolean;
-  /** Takes a random outcome of a pending move, and returns false if it has none. */
-  tryMove(group: number, index: number, random: Random): boolean;
-  /** Arranges for a message that was delivered earlier to be in flight again, if it can, and returns its delivery. */
-  duplicateLate(random: Random): PendingMove | undefined;
-}
-
-export interface PendingMove {
-  readonly group: number;
-  readonly move: InternedEvent;
-}
+import { groupNodesByRole } from "./participants.ts";
+import type { GuidedRun } from "./run.ts";
 
 /** The most hops by which the consequences of a step are followed. */
 export const MAX_HOPS = 12;
@@ -45,7 +25,7 @@ const ORDERED_FAULT_CHANCE = 0.2;
 const UNORDERED_FAULT_CHANCE = 0.005;
 
 export class Propagation {
-  readonly run: DrivenRun;
+  readonly run: GuidedRun;
   /** The groups other than those that lose and duplicate messages. */
   readonly groups: readonly number[];
   /** The nodes of each role. A transition system has none. */
@@ -59,7 +39,7 @@ export class Propagation {
   /** The groups whose new moves do not follow from the sent messages, and must be found by listing them again. */
   private readonly opaqueGroups: readonly number[];
 
-  constructor(run: DrivenRun) {
+  constructor(run: GuidedRun) {
     const { system, tables } = run.walk;
     const inboxes = tables.wiring?.inboxes ?? [];
     const faults = inboxes.flatMap((inbox) => inbox.faults.map(({ group }) => group));

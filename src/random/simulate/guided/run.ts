@@ -3,6 +3,7 @@
  * (campaign.ts). This class takes the steps on the checked walk, enforces the limits, and can save a state and return
  * to it later.
  */
+import type { PendingMove } from "../../walk/interned-event.ts";
 import type { Random } from "../../walk/random.ts";
 import { drawStepOutcome, type WalkStep } from "../../walk/step.ts";
 import type { RandomWalk } from "../../walk/walk.ts";
@@ -12,7 +13,6 @@ import type { CorpusState } from "./corpus.ts";
 import { appendLastStep, type HandledEvent } from "./handled-events.ts";
 import { insertLateDuplicate } from "./late-duplicates.ts";
 import { type GuidedParticipant, listParticipants } from "./participants.ts";
-import type { DrivenRun, PendingMove } from "./propagation.ts";
 
 /** The limits on each run. */
 export interface GuidedRunLimits {
@@ -29,7 +29,7 @@ export interface GuidedCheckpoint extends Checkpoint, CorpusState {
   readonly handled: HandledEvent | undefined;
 }
 
-export class GuidedRun implements DrivenRun {
+export class GuidedRun {
   readonly checked: CheckedWalk<unknown>;
   readonly walk: RandomWalk<unknown>;
   readonly time: ModelTime;

@@ -5,23 +5,23 @@
  */
 import type { InternedEvent } from "../../walk/interned-event.ts";
 import type { Propagation } from "./propagation.ts";
-import type { GuidedCheckpoint, GuidedRun } from "./run.ts";
+import type { GuidedCheckpoint } from "./run.ts";
 
 /** The most steps that are tried from one state. */
 const MAX_BRANCHES = 8;
 
 /** Takes each step of the node that has just acted, and delivers all messages that follow from it. */
-export function sweep(run: GuidedRun, propagation: Propagation, from: GuidedCheckpoint): void {
-  for (const _ of takeEachBranch(run, propagation, from, ({ actor }) => actor === from.actor)) propagation.settle();
+export function sweep(propagation: Propagation, from: GuidedCheckpoint): void {
+  for (const _ of takeEachBranch(propagation, from, ({ actor }) => actor === from.actor)) propagation.settle();
 }
 
 /** Takes the wanted steps from a state in a random order, and yields after each. It stops where the run ends. */
 export function* takeEachBranch(
-  run: GuidedRun,
   propagation: Propagation,
   from: GuidedCheckpoint,
   isWanted: (move: InternedEvent) => boolean,
 ): Generator<void> {
+  const { run } = propagation;
   run.resume(from);
   const candidates = run.isOpen ? propagation.listPending(isWanted) : [];
   let remaining = MAX_BRANCHES;

@@ -5,10 +5,9 @@
  * choices of single steps hardly ever do. The other messages stay in flight for later waves.
  */
 
-import type { InternedEvent } from "../../walk/interned-event.ts";
-import type { Random } from "../../walk/random.ts";
+import type { InternedEvent, PendingMove } from "../../walk/interned-event.ts";
 import { drawNodeGroup, getMajoritySize } from "../majority.ts";
-import { type DrivenRun, MAX_HOPS, type PendingMove, type Propagation } from "./propagation.ts";
+import { MAX_HOPS, type Propagation } from "./propagation.ts";
 import { shouldWait, wait } from "./waiting.ts";
 
 /** The most draws for the first step of a wave. */
@@ -31,22 +30,17 @@ const CHANCE = {
 };
 
 export class Waves {
-  private readonly run: DrivenRun;
   private readonly propagation: Propagation;
-  private readonly roles: Propagation["roles"];
-  private random!: Random;
+
   /** The nodes that may receive messages. */
   private members: boolean[] = [];
 
   constructor(propagation: Propagation) {
-    this.run = propagation.run;
     this.propagation = propagation;
-    this.roles = propagation.roles;
   }
 
   /** Prepares for a new run. */
   begin(): void {
-    this.random = this.propagation.random;
     this.members = [];
   }
 
@@ -55,15 +49,12 @@ export class Waves {
     const { propagation } = this;
     propagation.nextHop = [];
     // Some waves let time pass instead (waiting.ts). If no timer fires meanwhile, an ordinary wave follows.
-    if (shouldWait(propagation)) {
-      const hasFired = wait(propagation);
-      if (hasFired) return true;
-    }
-    return this.playOrdinary();
+    const hasFired = shouldWait(propagation) && wait(propagation);
+    return hasFired || this.playOrdinary();
   }
 
   private playOrdinary(): boolean {
-    const { random } = this;
+    const { random, run, roles } = this.propagation;
     const first = this.takeFirst();
     if (first === undefined) return false;
     // A partition sends nothing. The next wave shows its effect.
@@ -73,9 +64,9 @@ export class Waves {
     const origin = sender < 0 || random.chance(0.5) ? actor : sender;
     if (!this.members[origin] || !random.chance(CHANCE.sameGroup)) this.members = this.drawGroupAround(origin);
     // A transition system has no roles, and no nodes.
-    if (this.roles.length > 0) {
+    if (roles.length > 0) {
       this.members[actor] = true;
-      if (this.run.isOpen && random.chance(CHANCE.oldMessages)) this.addOldMessagesTo(actor);
+      if (run.isOpen && random.chance(CHANCE.oldMessages)) this.addOldMessagesTo(actor);
     }
     this.spread();
     return true;
@@ -93,16 +84,17 @@ export class Waves {
 
   /** Delivers the consequences of the first step within the group, hop by hop, and may stop at random before each. */
   private spread(): void {
-    const { random, run, propagation } = this;
+    const { propagation } = this;
+    const { random, run, roles } = propagation;
     for (let hop = 0; hop < MAX_HOPS && propagation.nextHop.length > 0 && run.isOpen; hop++) {
       if (random.chance(CHANCE.end)) return;
-      propagation.deliverHop(this.roles.length === 0 ? undefined : this.members);
+      propagation.deliverHop(roles.length === 0 ? undefined : this.members);
     }
   }
 
   /** Draws a group that includes a node: usually a bare majority of each role, or else any number. */
   private drawGroupAround(origin: number): boolean[] {
-    const { random } = this;
+    const { random, roles } = this.propagation;
     const drawSize = (nodes: readonly number[]) => {
       const { length } = nodes;
       // A small role is often one of clients.
@@ -110,12 +102,13 @@ export class Waves {
       if (random.chance(CHANCE.majority)) return getMajoritySize(length);
       return 1 + Math.max(random.below(length), random.below(length));
     };
-    return drawNodeGroup(random, this.roles, { sizeOf: drawSize, centre: origin });
+    return drawNodeGroup(random, roles, { sizeOf: drawSize, centre: origin });
   }
 
   /** Takes the first step of a wave, and returns its move. A type is drawn first, so rare types get their share. */
   private takeFirst(): InternedEvent | undefined {
-    const { random, run, propagation } = this;
+    const { propagation } = this;
+    const { random, run } = propagation;
     let eventTypes = this.groupPendingByType();
     for (let tries = 0; tries < MAX_TRIES && run.isOpen; tries++) {
       const { spontaneous, others } = eventTypes;
@@ -138,7 +131,7 @@ export class Waves {
 
   /** Picks a random type of event, and removes and returns a random move of that type. */
   private drawPendingMove(eventTypes: PendingMove[][]): PendingMove {
-    const { random } = this;
+    const { random } = this.propagation;
     const eventType = random.below(eventTypes.length);
     const alike = eventTypes[eventType]!;
     const pending = random.remove(alike);
@@ -153,7 +146,7 @@ export class Waves {
     const spontaneous: PendingMove[][] = [];
     const others: PendingMove[][] = [];
     for (const group of this.propagation.groups)
-      for (const move of this.run.walk.listMoves(group)) {
+      for (const move of this.propagation.run.walk.listMoves(group)) {
         const eventTypes = move.isSpontaneous ? spontaneous : others;
         let at = 0;
         while (at < eventTypes.length && eventTypes[at]![0]!.move.typeHash !== move.typeHash) at++;

@@ -3,8 +3,9 @@
  * is the simulator's hottest code.
  */
 
-import { copyBytes, isBytes } from "../../../modelling/values/bytes.ts";
-import { canonicalText, classifyValue, createRootPath, type Value } from "../../../modelling/values/value.ts";
+import { copyBytes } from "../../../modelling/values/bytes.ts";
+import { isComposite } from "../../../modelling/values/parts.ts";
+import { classifyValue, createRootPath, dedupeByValue, type Value } from "../../../modelling/values/value.ts";
 
 const PATH = createRootPath("value");
 
@@ -50,20 +51,15 @@ function copyMap(map: ReadonlyMap<Value, Value>): Map<Value, Value> {
   const result = new Map<Value, Value>();
   for (const [key, item] of map) {
     // Object keys may be equal without being identical, so such a Map is copied again, with one entry for each.
-    if (typeof key === "object") return new Map(dedupeBy(deepCopy([...map]), ([each]) => each));
+    if (typeof key === "object") return new Map(dedupeByValue(deepCopy([...map]), ([each]) => each));
     result.set(key, deepCopy(item));
   }
   return result;
 }
 
 function copySet(set: ReadonlySet<Value>): Set<Value> {
-  for (const member of set)
-    if (typeof member === "object") return new Set(dedupeBy(deepCopy([...set]), (each) => each));
+  for (const member of set) if (typeof member === "object") return new Set(dedupeByValue(deepCopy([...set])));
   return new Set(set);
-}
-
-function dedupeBy<Item>(items: readonly Item[], getKey: (item: Item) => Value): Iterable<Item> {
-  return new Map(items.map((item) => [canonicalText(getKey(item)), item])).values();
 }
 
 /**
@@ -71,7 +67,7 @@ function dedupeBy<Item>(items: readonly Item[], getKey: (item: Item) => Value): 
  * be in that form, are skipped.
  */
 export function needsNormalising(value: Value, old: Value): boolean {
-  if (value === old || typeof value !== "object" || value === null || isBytes(value)) return false;
+  if (value === old || !isComposite(value)) return false;
   if (value instanceof Set || value instanceof Map) {
     for (const [key, item] of value.entries()) {
       if (typeof key === "object") return true;

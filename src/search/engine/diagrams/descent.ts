@@ -13,7 +13,9 @@
  *
  * A set is the number of its root node (store.ts). `makePath` turns a state into a set, and `pickPath` picks a state.
  */
+
 import { getOrCompute } from "../../../base/memo.ts";
+import { sum } from "../../../base/numbers.ts";
 import type { Coroutine } from "./coroutine.ts";
 import { NodeHandle } from "./gc-roots.ts";
 import { KnownSteps } from "./known-steps.ts";
@@ -92,8 +94,7 @@ class Descent {
       if (next === EMPTY) return undefined;
       const arrived = store.intersection(next, initial.node);
       const lowest = findLowestState(store, arrived === EMPTY ? next : arrived);
-      if (arrived !== EMPTY || computeHeight(lowest) < computeHeight(start))
-        return this.traceThroughLayers(layers.slice(1), lowest);
+      if (arrived !== EMPTY || sum(lowest) < sum(start)) return this.traceThroughLayers(layers.slice(1), lowest);
       layers.push(new NodeHandle(next));
       visited.node = store.union(visited.node, next);
     }
@@ -109,10 +110,6 @@ class Descent {
     }
     return forwards.reverse();
   }
-}
-
-function computeHeight(path: LabelPath): number {
-  return path.reduce((sum, label) => sum + label, 0);
 }
 
 /** Returns a state with the least height in a set that is not empty. */

@@ -8,6 +8,7 @@
  * that counts how many more faults of some kind may happen. A *mailbox* describes a node's inbox, with the components
  * and groups of steps that belong to it (reactions.ts). Local states and inboxes are passed as their interned ids.
  */
+import { incrementCount } from "../../../base/counts.ts";
 import { getOrCompute } from "../../../base/memo.ts";
 import type { Inbox, InboxEnvelope } from "../../../modelling/define/network.ts";
 import type { Effect } from "../../../modelling/define/system.ts";
@@ -68,8 +69,8 @@ export class InertMessages {
   /** Starts a new round, forgetting which messages were considered inert. */
   beginRound(): void {
     const { prematureRounds, prematureTypes } = this;
-    for (const type of prematureTypes) prematureRounds.set(type, (prematureRounds.get(type) ?? 0) + 1);
-    for (const [type, rounds] of prematureRounds) if (rounds >= MAX_PREMATURE_ROUNDS) this.keptTypes.add(type);
+    for (const type of prematureTypes)
+      if (incrementCount(prematureRounds, type) >= MAX_PREMATURE_ROUNDS) this.keptTypes.add(type);
     for (const { withFaults, withoutFaults } of this.nodes) {
       withFaults.beginRound();
       withoutFaults.beginRound();
