@@ -48,7 +48,8 @@ export function makePreliminaryRuns(model: Checkable, { strict, depth }: Prelimi
     if (result.verdict === "violated") return { advice: [], failure: result.failures[0]?.counterexample };
     const advice = requireNoDoubt(listLabelledWarnings(result), strict);
     if (result.asExpected) return { advice };
-    throw new SynodError("undecided", `${model.name}: ${describeInconclusive(result)}`);
+    const hint = model.definedAt === undefined ? "To declare anything, wrap the system in `defineModel`." : undefined;
+    throw new SynodError("undecided", `${model.name}: ${describeInconclusive(result)}`, { hint });
   } catch (thrown) {
     if (thrown instanceof ModelError) return { advice: [], failure: thrown };
     throw thrown;

@@ -17,6 +17,9 @@ import type { CommonResult } from "./result.ts";
 
 export const hasDoubt = ({ namedWarnings = [] }: ResultWarnings): boolean => !namedWarnings.every(isAdvice);
 
+export const hasUnrelatedViolation = ({ namedWarnings = [] }: ResultWarnings): boolean =>
+  namedWarnings.some(({ name }) => name === "unrelated-violation");
+
 /** Returns the error with which warnings end a check that would otherwise pass, if they do. */
 function findError(namedWarnings: readonly NamedWarning[], strict: boolean): SynodError | undefined {
   for (const each of namedWarnings) {
@@ -61,8 +64,7 @@ export function withholdPass<Result extends CommonResult>(result: Result, strict
   const error = findError(namedWarnings, strict);
   if (error !== undefined) throw error;
   // A planted bug has been found, whatever else may be hidden. But it does not count if the protocol fails without it.
-  if (result.expected !== undefined)
-    return namedWarnings.some(({ name }) => name === "unrelated-violation") ? { ...result, asExpected: false } : result;
+  if (result.expected !== undefined) return hasUnrelatedViolation(result) ? { ...result, asExpected: false } : result;
   if (namedWarnings.every(isAdvice)) return result;
   const properties = result.properties.map((each) => ({ ...each, status: "unknown" }));
   return { ...result, verdict: "inconclusive", inconclusive: { kind: "warning" }, asExpected: false, properties };

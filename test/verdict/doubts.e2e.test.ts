@@ -103,11 +103,11 @@ const SLIPS: [slip: string, message: RegExp, parts: object][] = [
   [
     "rarely acts on a random number",
     /calls Math\.random/,
-    { shop: afterSelling((self) => Math.random() < 1e-12 && self.left++) },
+    { shop: afterSelling((self) => Math.floor(Math.random() * 1e9) === 123_456_789 && self.left++) },
   ],
   [
     "never takes a step",
-    /never enabled|vacuous/,
+    /never enabled|no handler changes/,
     { buyer: { actions: { order: { enabled: () => false, run() {} } } } },
   ],
   [
@@ -229,7 +229,7 @@ describe("a short test of schedules does not miss what its first simulation has 
 
 test("follow gives up on a log that a model in doubt explains", () => {
   const followWith = (model: Model) =>
-    follow(defineLog({ model: () => model(), tells: () => ({ event: { kind: "deliver" } }) }), [{}]);
+    follow(defineLog({ model: () => model(), tells: (kind) => ({ event: { kind } }) }), ["act", "deliver"]);
   expect(followWith(defineShop()).verdict).toBe("explained");
   expect(followWith(defineShop({ shop: afterSelling((self) => setTimeout(() => self.left++)) }))).toMatchObject({
     verdict: "gave up",

@@ -79,7 +79,7 @@ describe("a property that a named configuration does not exercise", () => {
   test("gets the same verdict from schedules", () => {
     const properties = [bounded, ringsOnce];
     expect(() => schedules(defineCounter({ properties }).configured("small"))).not.toThrow();
-    expect(() => schedules(defineCounter({ properties, ringsAt: 5 }).configured("small"))).toThrow("constant-field");
+    expect(() => schedules(defineCounter({ properties, ringsAt: 5 }).configured("small"))).toThrow("ring");
   });
 
   test("cannot be the only one", async () => {

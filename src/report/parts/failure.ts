@@ -24,6 +24,7 @@ import type { Replay } from "../../modelling/trace/replay.ts";
 import type { Trace } from "../../modelling/trace/trace-file.ts";
 import type { SimulationResult } from "../../random/simulate/results/result.ts";
 import { type CheckResult, isFromDiagrams } from "../../search/analysis/result.ts";
+import { hasUnrelatedViolation } from "../../verdict/doubts.ts";
 import type { Counterexample } from "../../verdict/result.ts";
 import { describeGuidedRuns } from "../inconclusive.ts";
 import { describeMatch } from "../near.ts";
@@ -76,7 +77,7 @@ export function renderFailure(
   const { shrunk, counterexample: original } = failure;
   const { counterexample, explanation, replay, picture } = getShownFailure(outcome, failure);
   // `expected` names the property that a planted bug must violate.
-  const isExpected = original.property === result.expected;
+  const isExpected = original.property === result.expected && !hasUnrelatedViolation(result);
   const isShorter = counterexample.steps.length < original.steps.length;
   const trace = traces?.get(original.property);
   const { parameters = result.parameters, changed = result.changed, needs = result.needs } = counterexample;

@@ -1,4 +1,5 @@
-// A property in the file of a model or in its invariants.ts gets a warning if nothing in the project uses it.
+// A property in the file of a model, or in one that supplies its properties, gets a warning if nothing in the project
+// uses it.
 import { join } from "node:path";
 import { always, check, defineModel, type Model, simulate, violation } from "synod";
 import { schedules } from "synod/fast-check";
@@ -9,6 +10,7 @@ import { type Form, UNLISTED, USED, writeProject } from "./unlisted-forms.ts";
 
 const OF_MODEL = "model.ts defines property overlooked, but it is never checked; add it to the properties of the model";
 const OF_LIST = "invariants.ts defines property forgotten, but it is never checked; add it to its list of invariants";
+const OF_LIBRARY = "library.ts defines property tiny, but it is never checked; add it to the properties of the model";
 
 test.each([
   ["a search", () => check(counter())],
@@ -19,16 +21,17 @@ test.each([
   expect((await run()).namedWarnings).toEqual([
     { name: "unchecked-property", subject: "overlooked", message: OF_MODEL },
     { name: "unchecked-property", subject: "forgotten", message: OF_LIST },
+    { name: "unchecked-property", subject: "tiny", message: OF_LIBRARY },
   ]);
 });
 
 test("a property that is added without being imported, as by --with, is not named", async () => {
   const added = counter.withProperties(always("overlooked", () => undefined));
-  expect((await check(added())).warnings).toEqual([OF_LIST]);
+  expect((await check(added())).warnings).toEqual([OF_LIST, OF_LIBRARY]);
 });
 
-test("strict schedules names them before the first run", () => {
-  expect(() => schedules(counter(), { strict: true })).toThrow(OF_MODEL);
+test("schedules names them before the first run", () => {
+  expect(() => schedules(counter())).toThrow(OF_MODEL);
 });
 
 const root = temporaryFolder("unlisted", IN_REPOSITORY);
@@ -49,7 +52,7 @@ test.each(Object.entries(USED))("a property that is used is not named: %s", asyn
 test("looking at the other configurations leaves a variable that `build` sets as it was", async () => {
   const before = 'let bound;\nalways("p", isSmall);';
   const model = await load({ before, listed: '(bound = limit, always("bounded", ({ n }) => assert(n <= bound)))' });
-  expect((await check(model({ limit: 5 }))).verdict).toBe("held");
+  expect((await check(model({ limit: 5 }))).inconclusive).toEqual({ kind: "warning" });
 });
 
 // A test file may define a model, and keep properties for its matchers.
@@ -60,6 +63,6 @@ const local = defineModel({ name: "local", about: "of this file", build: () => (
 
 test.each([always("of-a-table", isSmall)])("the properties of a test file are not named", async (ofTable) => {
   const { warnings } = await check(local.withProperties(always("of-a-test", isSmall))());
-  expect(warnings).toEqual([OF_LIST]);
-  expect((await check(local.withProperties(ofTable, ofMatcher)())).verdict).toBe("held");
+  expect(warnings).toEqual([OF_LIST, OF_LIBRARY]);
+  expect((await check(local.withProperties(ofTable, ofMatcher)())).warnings).toEqual(warnings);
 });
