@@ -13,6 +13,7 @@ import { addResultWarnings } from "../modelling/define/accepted-warnings.ts";
 import { restoreBuild } from "../modelling/define/builds.ts";
 import type { Configuration } from "../modelling/define/configuration.ts";
 import { isRoutine } from "../modelling/define/exercises.ts";
+import { filterProperties } from "../modelling/define/instances.ts";
 import type { Checkable } from "../modelling/define/model.ts";
 import type { SeenFacts } from "../modelling/define/tentative-warnings.ts";
 import type { SimulationResult } from "../random/simulate/results/result.ts";
@@ -105,7 +106,9 @@ function* consult<Result extends EngineResult>(
     build({ name, set, draw }) {
       // The user's settings describe the protocol in question, but each configuration keeps its own bounds.
       const settings = Object.entries(family.overrides).filter(([key]) => !Object.hasOwn({ ...set, ...draw }, key));
-      return keepProperties(family.model.configured(name, Object.fromEntries(settings)), names);
+      const other = family.model.configured(name, Object.fromEntries(settings));
+      // Other properties would cost time, and their violation would end the look.
+      return filterProperties(other, (each) => names.includes(each.name));
     },
     record: ({ basis }) => seenElsewhere.push(...(basis?.seen ?? [])),
   });
@@ -120,7 +123,7 @@ function* consult<Result extends EngineResult>(
     exempted.includes(action) && !known.has(action) && !isInBundledModel(model.definedAt);
   yield* lookAt(owners, {
     isWanted: (each) => listExercises(each).some(isOpen),
-    build: ({ name }) => keepProperties(family.model.configured(name), []),
+    build: ({ name }) => filterProperties(family.model.configured(name), () => false),
     record(found) {
       for (const action of listEnabled(found)) known.add(action);
     },
@@ -162,14 +165,4 @@ function* lookAt(configurations: readonly Configuration[], look: Look): Consulta
         if (!(thrown instanceof SynodError)) throw thrown;
       }
     }
-}
-
-/** Drops the other properties, which would cost time, and whose violation would end a look. */
-function keepProperties(model: Checkable, names: readonly string[]): Checkable {
-  const { properties, draws } = model;
-  return {
-    ...model,
-    properties: properties.filter(({ name }) => names.includes(name)),
-    ...(draws && { draws: { ...draws, build: (values) => keepProperties(draws.build(values), names) } }),
-  };
 }

@@ -6,6 +6,7 @@
 import { consultOtherConfigurationsSync } from "../check/other-configurations.ts";
 import { SynodError } from "../errors.ts";
 import { listLabelledWarnings } from "../modelling/define/accepted-warnings.ts";
+import { filterProperties } from "../modelling/define/instances.ts";
 import { type Checkable, NO_PROPERTIES } from "../modelling/define/model.ts";
 import { ModelError } from "../modelling/trace/exception.ts";
 import { simulateSync } from "../random/simulate/simulate.ts";
@@ -34,10 +35,9 @@ interface PreliminaryOutcome {
 /** Throws if random runs of the model could pass without having checked it. */
 export function makePreliminaryRuns(model: Checkable, { strict, depth }: PreliminaryOptions): PreliminaryOutcome {
   // The test passes even if no run reaches a witness, and a predicate of one's own needs no property.
-  const { expect: _, ...unplanted } = model;
-  const properties = model.properties.filter(({ kind }) => kind !== "sometimes");
+  const { expect: _, ...unplanted } = filterProperties(model, ({ kind }) => kind !== "sometimes");
   const acceptWarnings = { ...model.acceptWarnings, "no-properties": NO_PROPERTIES };
-  const subject = { ...unplanted, properties, acceptWarnings };
+  const subject = { ...unplanted, acceptWarnings };
   const simulate = (work: number) =>
     concludeResult(
       consultOtherConfigurationsSync(subject, simulateSync(subject, { seed: 1, runs: RUNS, depth }, work)),
@@ -47,9 +47,9 @@ export function makePreliminaryRuns(model: Checkable, { strict, depth }: Prelimi
     const result = quick.verdict === "inconclusive" && quick.runs < RUNS ? simulate(WORK.thorough) : quick;
     if (result.verdict === "violated") return { advice: [], failure: result.failures[0]?.counterexample };
     const advice = requireNoDoubt(listLabelledWarnings(result), strict);
-    if (result.asExpected) return { advice };
-    const hint = model.definedAt === undefined ? "To declare anything, wrap the system in `defineModel`." : undefined;
-    throw new SynodError("undecided", `${model.name}: ${describeInconclusive(result)}`, { hint });
+    if (result.asExpected && result.steps > 0) return { advice };
+    if (result.asExpected) throw new SynodError("undecided", `${model.name} never takes a step`);
+    throw new SynodError("undecided", `${model.name}: ${describeInconclusive(result)}`);
   } catch (thrown) {
     if (thrown instanceof ModelError) return { advice: [], failure: thrown };
     throw thrown;

@@ -46,10 +46,12 @@ function listWarnings(
   acceptances: WarningAcceptances | undefined,
 ): string[] {
   if (open.length === 0) return [];
-  const isAccepted = triageWarnings([tentative.warning], acceptances).warnings.length === 0;
-  if (isAccepted || open.length === tentative.lacks.length) return [tentative.warning];
+  if (isAccepted(tentative, acceptances) || open.length === tentative.lacks.length) return [tentative.warning];
   return open.map((each) => each.warning ?? tentative.warning);
 }
+
+const isAccepted = ({ warning }: TentativeWarning, acceptances: WarningAcceptances | undefined): boolean =>
+  triageWarnings([warning], acceptances).warnings.length === 0;
 
 /** Splits a warning into one for each of its missing facts, except the `dropped` ones. */
 function splitWithout(tentative: TentativeWarning, dropped: readonly MissingFact[]): TentativeWarning[] {
@@ -137,9 +139,12 @@ export function findVacuities(ledgers: readonly Ledger[]): FalsePass[] {
   // A planted bug says nothing about the protocol. Its own warnings matter only if nothing else was selected.
   const counted = sound.length === 0 ? ledgers : sound;
   const seen = [...collectSeenFacts(counted), ...counted.flatMap(({ seenElsewhere = [] }) => seenElsewhere)];
+  const assumed = counted.flatMap(listAssumedFacts);
   const falsePasses = counted.flatMap((ledger) =>
     ledger.records.flatMap(getTentativeWarnings).flatMap((tentative) => {
-      const texts = listWarnings(tentative, listMissingFacts(tentative, seen), ledger.acceptWarnings);
+      // An accepted warning about several fields also covers another configuration's warning about one of them.
+      const known = isAccepted(tentative, ledger.acceptWarnings) ? seen : [...seen, ...assumed];
+      const texts = listWarnings(tentative, listMissingFacts(tentative, known), ledger.acceptWarnings);
       return texts.map((text) => createFalsePass(ledger, tentative, text));
     }),
   );
@@ -147,6 +152,13 @@ export function findVacuities(ledgers: readonly Ledger[]): FalsePass[] {
   const isFirst = (falsePass: FalsePass) =>
     falsePass === falsePasses.find((each) => each.warning === falsePass.warning);
   return falsePasses.filter((falsePass) => falsePass.vacuous !== undefined || isFirst(falsePass));
+}
+
+function listAssumedFacts({ records, acceptWarnings }: Ledger): SeenFacts[] {
+  return records
+    .flatMap(getTentativeWarnings)
+    .filter((each) => each.of === "property" && each.lacks.length > 1 && isAccepted(each, acceptWarnings))
+    .map(({ name, lacks }) => ({ properties: [name], facts: lacks.flatMap(({ facts }) => facts) }));
 }
 
 function createFalsePass(ledger: Ledger, { name, isFatal }: TentativeWarning, text: string): FalsePass {

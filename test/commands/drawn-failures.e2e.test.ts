@@ -191,9 +191,10 @@ describe("a saved failure", () => {
     expect((await synod(`check ${model} --near SHRUNK`, projectWith(definition))).code).toBe(1);
   });
 
-  test("does not belong to a configuration with another fixed value", async () => {
+  test("is replayed with its own values beside a configuration with another fixed value", async () => {
     const folder = projectWith('{ set: { repair: "full" }, draw: { requests: [2, 3] } }');
-    expect((await synod("simulate edited.ts/drawn --runs 16 --seed 1 --strict", folder)).code).toBe(0);
+    const { code, stdout } = await synod("simulate edited.ts/drawn --runs 16 --seed 1", folder);
+    expect([code, stdout]).toEqual([1, expect.stringMatching(/✓ \S+\/drawn +no failure/)]);
   });
 
   test("gets a warning if the model refuses its values", async () => {

@@ -107,9 +107,9 @@ describe("the reports", () => {
 describe("--strict", () => {
   const configurations = [{ name: "" }, { name: "warns", ...{ set: { flaw: "warns" } } }];
 
-  test.each(["check", "simulate --seed 1 --runs 5"])("makes %s fail on a warning", async (command) => {
+  test.each(["check", "simulate --seed 1 --runs 5"])("makes a warning of %s an error", async (command) => {
     const synod = projectWith(configurations);
-    expect((await synod(command)).code).toBe(0);
+    expect((await synod(command)).code).toBe(3);
     expect(await synod(`${command} counter/ --strict`)).toMatchObject({ code: 0, stderr: "" });
     const { code, stderr } = await synod(`${command} --strict`);
     expect(code).toBe(2);
@@ -119,7 +119,7 @@ describe("--strict", () => {
   test("applies to the results that are merged", async () => {
     const synod = projectWith(configurations);
     await synod("check --shard 1/1");
-    expect((await synod("merge reports/shard-1-of-1.json")).code).toBe(0);
+    expect((await synod("merge reports/shard-1-of-1.json")).code).toBe(3);
     expect((await synod("merge reports/shard-1-of-1.json --strict")).code).toBe(2);
   });
 });
@@ -204,15 +204,15 @@ describe("--with", () => {
     [`export const make = () => ${BROKEN};`, "ignores make"],
     [`export const makers = [() => ${BROKEN}];`, "ignores makers"],
     [`export default () => { ${BROKEN}; return []; };`, "creates broken, but does not return it"],
-  ])("names the property in %s, which fails a strict check", async (text, message) => {
-    expect(await checkedWith(text, " --strict")).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
+  ])("names the property in %s, and gives no verdict", async (text, message) => {
+    expect(await checkedWith(text)).toMatchObject({ code: 3, stdout: expect.stringContaining(message) });
   });
 
   test.each([
     "export const make = (name) => always(name, () => undefined); export const mine = make('mine');",
     "export const make = (name) => always(name, () => undefined); export default () => [make('mine')];",
     "const part = always('part', () => undefined); export const both = always('both', (state) => part.check(state));",
-    "export const helper = () => process.exit(9);",
+    "export const helper = () => process.exit(9); export const mine = always('mine', ({ n }) => (n < 0 ? helper() : undefined));",
   ])("accepts %s", async (text) => {
     expect((await checkedWith(text)).code).toBe(0);
   });

@@ -61,6 +61,7 @@ describe("the details of a model", () => {
 
 describe("--set without a model name", () => {
   const project = temporaryFolder("one-model");
+  const several = temporaryFolder("several-models");
   const lock = join(import.meta.dirname, "../fixtures/lock.ts");
   writeFileSync(join(project, "lock.ts"), `export * from ${JSON.stringify(lock)};\n`);
   writeFileSync(join(project, "package.json"), JSON.stringify({ type: "module", synod: { models: "./lock.ts" } }));
@@ -72,7 +73,8 @@ describe("--set without a model name", () => {
   });
 
   test("is refused if there are several, with the example of one that has the parameter", async () => {
-    const { code, stderr } = await run(empty, ["simulate", "--set", "rms=4"]);
+    writeFileSync(join(several, "package.json"), JSON.stringify({ synod: { models: ["paxos", "two-phase-commit"] } }));
+    const { code, stderr } = await run(several, ["simulate", "--set", "rms=4"]);
     expect(stderr).toContain("two-phase-commit --set rms=4");
     expect(code).toBe(2);
   });

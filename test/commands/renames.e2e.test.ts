@@ -171,15 +171,15 @@ test("a model can accept the warning", async () => {
     "[safe()]": '[safe()], acceptWarnings: { "stale-trace": "known" }',
   });
   const { code, stdout } = await run(folder, [...CHECK, "--strict", "--verbose"]);
-  expect([code, stdout]).toEqual([0, expect.stringContaining("accepted warning: [stale-trace: traces/")]);
+  expect([code, stdout]).toEqual([0, expect.stringContaining("assumes: [stale-trace: traces/")]);
 });
 
 describe.each([[CHECK], [SIMULATE]])("the warning of %j", (command) => {
   const folder = saved.invariant({ ...FIX, server: "bank" });
 
-  test("is in every report, and changes no exit code", async () => {
+  test("is in every report, and withholds the pass", async () => {
     const { code, stdout } = await run(folder, [...command, "--reporter", "text,github,junit", "--quiet"]);
-    expect(code).toBe(0);
+    expect(code).toBe(3);
     expect(oneLine(stdout)).toMatch(
       /warning: traces\S+ no longer tests anything.*::warning .*no longer tests anything/,
     );

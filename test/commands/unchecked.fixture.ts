@@ -31,6 +31,7 @@ export default defineModel({
       actions: [{ name: "add", reads: ["count"], next: ({ count }) => ({ count: Math.min(3, count + 1) }) }],
     }),
     properties: [small("small"), reaches("ends", 3), ...(saves ? [small("saved"), reaches("overflows", 99)] : [])],
+    acceptWarnings: { "unchecked-property: overflows: skipped": "no search saves" },
     leavesOut: ["resets", ...(saves ? [] : ["saving"])],
   }),
 });

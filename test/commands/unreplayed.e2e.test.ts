@@ -201,7 +201,7 @@ test("a simulation names the saved failures of a model that it skips", async () 
     'defineModel({ ...$1, configurations: [{ name: "", about: "", full: true }] });',
   );
   const synod = createProject({ "model.ts": full + modelText({ ...FIXED, name: "small" }, "small") }, original);
-  expect(await synod("simulate --runs 2 --seed 1")).toEqual(ending(0, "no configuration of poll is selected"));
+  expect(await synod("simulate --runs 2 --seed 1")).toEqual(ending(3, "no configuration of poll is selected"));
 });
 
 test("a check of the project finds what was saved in the folder of its model", async () => {

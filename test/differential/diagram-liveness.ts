@@ -2,9 +2,11 @@
  * Compares liveness on decision diagrams with the naive explorer. Every counterexample is replayed, but nothing else
  * checks a pass, or that the fairness assumptions which it lists are enough.
  */
+
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { type Checkable, check, type System, type TransitionSystem, transitionSystem } from "synod";
+import { type Checkable, type System, type TransitionSystem, transitionSystem } from "synod";
+import { checkWithin } from "../../src/check/check.ts";
 import { isLiveness } from "../../src/modelling/define/property.ts";
 import { createEventTable, getFairnessAssumption } from "../../src/search/engine/event-attributes.ts";
 import type { PropertyResult } from "../../src/verdict/result.ts";
@@ -63,7 +65,7 @@ export function cyclicLivenessAlike({ seed, actions }: CyclicPlan, stress: Stres
 async function requireClaims<View>(system: () => System<View>, all: readonly Claim<View>[], stress: Stress) {
   const claims = all.filter(([property]) => isLiveness(property));
   const model = () => modelOf(system(), ...claims.map(([property]) => property));
-  const explicit = await check(model(), { engine: "explicit" });
+  const explicit = await checkWithin(model(), { engine: "explicit" });
   const diagrams = await withDiagrams(model(), stress, undefined, Number.POSITIVE_INFINITY);
   assert.deepEqual(
     diagrams.properties.map(({ name, status }) => [name, status]),
@@ -80,7 +82,11 @@ const reasonsOf = ({ name, saysNothing, cutOff }: PropertyResult) => ({ name, sa
 export async function requireSufficient<View>(model: Checkable<View>, { name, restsOn }: PropertyResult) {
   if (restsOn === undefined) return;
   const properties = model.properties.filter((each) => each.name === name);
-  const result = await check({ ...model, system: assuming(restsOn, model.system), properties }, { engine: "explicit" });
+  // The engine's own result, before a warning about the generated property can withhold it.
+  const result = await checkWithin(
+    { ...model, system: assuming(restsOn, model.system), properties },
+    { engine: "explicit" },
+  );
   assert.equal(result.properties[0]?.status, "held", `${name} needs more fairness than [${restsOn}]`);
 }
 

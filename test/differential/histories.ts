@@ -49,7 +49,7 @@ export async function compareHistory({ object: name, operations, lie, steps }: H
   const truth = recorded(object, operations);
   const history = lie === undefined ? truth : withLie(truth, ...lie);
   const expected = isExplained(object, history);
-  assert.equal(findOrder(history, object) !== undefined, expected);
+  assert.equal(findOrder(history, object, { minResults: 0 }) !== undefined, expected);
   const { verdict } = judgeHistory(history, object, { steps });
   if (verdict !== "unknown") assert.equal(verdict === "linearizable", expected);
 }

@@ -29,7 +29,8 @@ async function smallOnes({ configurations, configured }: Model, sizes: Sizes): P
     // The comparisons search the whole system, which can be far larger than its stages.
     const { stages: _, ...whole } = configured(name);
     const { inconclusive, distinct } = await check({ ...whole, properties: [] }, limits);
-    if (inconclusive === undefined) small.push([name, distinct]);
+    // Without properties, a complete search ends with a warning.
+    if (inconclusive?.kind === "warning") small.push([name, distinct]);
   }
   return small;
 }

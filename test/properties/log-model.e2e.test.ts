@@ -27,7 +27,8 @@ const server = ({ repeats = false, discards = false }: Record<string, unknown>) 
     },
   });
 
-const BASE = { name: "lone", about: "one working server", server, without: ["gc-safety"] } as const;
+const acceptWarnings = { "never-enabled: server: read": "only some tests have reads" };
+const BASE = { name: "lone", about: "one working server", server, without: ["gc-safety"], acceptWarnings } as const;
 const parameters = { repeats: flag({ default: false, about: "retries are executed again" }) };
 
 async function violatedIn(model: Parameters<typeof check>[0]) {
@@ -207,12 +208,11 @@ test.each([
   [{ draw: { requests: [1, 2] } }, true],
   [{ runs: 8, set: { restarts: 0 } }, false],
   [{ draw: { losses: [0, 1] } }, false],
-  [{ from: "drawn" }, false],
   [{ set: { requests: 2 } }, false],
-] as const)("the configuration %j gets a warning about faults: %s", async (fields, warns) => {
-  const model = logModel({ ...BASE, termination: false, configurations: [{ name: "own", about: "", ...fields }] });
-  const { warnings } = await simulate(model.configured("own"), { seed: 1, runs: 1 });
-  expect(warnings.some((each) => each.includes('from: "drawn"'))).toBe(warns);
+] as const)("the configuration %j draws the usual faults: %s", (fields, hasUsualFaults) => {
+  const { configurations } = logModel({ ...BASE, configurations: [{ name: "own", about: "", ...fields }] });
+  const [drawn, own] = ["drawn", "own"].map((name) => configurations.find((each) => each.name === name));
+  expect(own?.draw?.restarts).toEqual(hasUsualFaults ? drawn?.draw?.restarts : undefined);
 });
 
 test.each([

@@ -146,7 +146,7 @@ test.for<[string, Design, object]>([
 
 test("random runs find a stall, and name the clients beyond the 26th", async () => {
   const result = await simulate(queueWith({ restarts: "flush" }), { seed: 1, runs: 2 });
-  expect(result.properties.find(({ name }) => name === LEMMA)).toMatchObject({ violated: true });
+  expect(result.properties.find(({ name }) => name === LEMMA)).toMatchObject({ status: "violated" });
   expect(JSON.stringify(result)).toMatch(/request id a[a-z]1, client client 4\d/);
 });
 

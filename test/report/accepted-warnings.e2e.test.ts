@@ -20,9 +20,7 @@ describe.each([
     const shards = [2, 1].map((part) => `reports/${shard}-${part}-of-2.json`);
     const merged = await run(folder, ["merge", ...shards, "--strict", "--reporter", "text,json,junit,github"]);
     expect(merged.code).toBe(0);
-    expect(merged.stdout).toContain("1 warning accepted by `acceptWarnings`");
-    const verbose = await run(folder, ["merge", ...shards, "--verbose"]);
-    expect(verbose.stdout).toContain(`accepted warning: [unhandled-message: server: notice] ${REASON}`);
+    expect(merged.stdout).toContain(`assumes: [unhandled-message: server: notice] ${REASON}`);
     expect(merged.text).not.toContain("::warning");
     for (const extension of ["json", "junit.xml", "summary.md"])
       expect(readFileSync(join(folder, `reports/${command}.${extension}`), "utf8")).toContain(REASON);

@@ -174,7 +174,12 @@ test("keeps the summary under 256 kB and says what was omitted", () => {
 });
 
 test("does not count omitted warnings as failures", () => {
-  const warned = outcome({ ...failed, name: "warned", warnings: ["a doubt"] });
+  const warned = outcome({
+    ...failed,
+    name: "warned",
+    warnings: ["a doubt"],
+    namedWarnings: [{ name: "custom", message: "a doubt" }],
+  });
   const summarise = (outcomes: readonly Outcome[]) => reported(outcomes).files?.["check.summary.md"] ?? "";
   expect(summarise([warned])).toContain("### Warnings");
 

@@ -10,10 +10,10 @@ const NAMES = ['say "no"', ...Array.from({ length: 5 }, (_, at) => `the acceptor
 
 function checked(file: string, declaration: string, command = "check") {
   const source = `
-    import { defineModel, transitionSystem } from "synod";
+    import { always, defineModel, transitionSystem } from "synod";
     const actions = ${JSON.stringify(NAMES)}.map((name) => ({ name, reads: [], next: () => undefined }));
     const system = transitionSystem({ initial: { n: 0 }, actions });
-    export const model = defineModel({ name: "idle", about: "", build: () => ({ system, properties: [], ${declaration} }) });`;
+    export const model = defineModel({ name: "idle", about: "", build: () => ({ system, properties: [always("fine", () => {})], ${declaration} }) });`;
   writeFileSync(join(folder, file), source);
   return run(folder, [command, `./${file}`, "--workers", "1"], { env: { COLUMNS: "80" } });
 }

@@ -106,7 +106,7 @@ test("a check neither announces it as replayed, nor gives it a tick", async () =
   writeFileSync(join(folder, "package.json"), JSON.stringify(manifest));
   writeFileSync(join(folder, "model.ts"), `export * from ${JSON.stringify(LOCK)};`);
   const { code, text, progress } = await run(folder, ["check", "--reporter", "text,html"]);
-  expect(code).toBe(0);
+  expect(code).toBe(3);
   expect(progress).toContain("the saved failure could not be replayed");
   expect(text).toContain("[trace-without-model:");
   expect(text).toMatch(/^\? multi-paxos /m);

@@ -3,7 +3,6 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { conforms, type Implementation } from "synod";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { forgetWarnings } from "../../src/modelling/define/fields.ts";
 import { conformsWithin } from "../../src/testing/conformance/conforms.ts";
 import { inPython } from "../../starter/replication/implementation/glue.ts";
 import { log } from "../../starter/replication/log.ts";
@@ -93,10 +92,7 @@ test.each([
   ['console.error("a race"); process.exitCode = 66', /exited with code 66 .*a race/s],
   ['process.kill(process.pid, "SIGKILL")', /was ended by SIGKILL/],
   [`console.log('{"sent":[{"to":"voter 0","message":{}}]}')`, /printed .* after its last answer/],
-])("a pass warns of a program that ends with %s", async (ending, note) => {
-  const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
-  forgetWarnings();
-  const { summary } = await conforms(ballot(), electorAfter(`process.stdin.on("end", () => { ${ending} })`), FEW);
-  expect(summary).toMatch(note);
-  expect(warn).toHaveBeenLastCalledWith(expect.stringMatching(note), "SynodWarning");
+])("a program that ends with %s does not pass", async (ending, note) => {
+  const program = electorAfter(`process.stdin.on("end", () => { ${ending} })`);
+  await expect(conforms(ballot(), program, FEW)).rejects.toThrow(note);
 });

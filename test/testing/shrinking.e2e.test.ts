@@ -110,14 +110,12 @@ test("saves only the last run, even if fast-check prints all of them", () => {
   expect(new Set(report.match(/reports\/traces\/\S+\.json/g)).size).toBe(1);
 });
 
-test("warns if `holds` is read although no property can be violated", () => {
-  const emitted = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
+test("fails if `holds` is read although no property can be violated", () => {
   const runs = uniform({ ...tally(), name: "unchecked", properties: [] });
   fc.assert(
     fc.property(runs, ({ events }) => events.length > 0),
     { seed: 1, numRuns: 2 },
   );
-  expect(emitted).not.toHaveBeenCalled();
-  fc.assert(fc.property(runs, holds), { seed: 1, numRuns: 2 });
-  expect(emitted.mock.calls).toEqual([[expect.stringContaining("`holds` is always true"), "SynodWarning"]]);
+  const { errorInstance } = fc.check(fc.property(runs, holds), { seed: 1, numRuns: 2 });
+  expect(errorInstance).toMatchObject({ code: "SYN025", message: expect.stringContaining("`holds` is always true") });
 });

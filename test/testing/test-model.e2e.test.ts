@@ -96,17 +96,13 @@ describe("the last test of a pass", () => {
   });
 });
 
-test("a matcher on a whole model warns about the runs that it leaves out", async () => {
-  const strict = { strict: true };
-  const omission = "leaves out the random runs of election/drawn";
-  await expect(expect(election).toHold([], strict)).rejects.toThrow(omission);
-  await expect(expect(election).not.toViolate("one-leader", strict)).rejects.toThrow(omission);
-  await expect(election).toReach("elected", strict);
-});
-
-test("with parameters, it only notes them", async ({ task }) => {
-  await expect(election({ servers: 2 })).toHold([], { strict: true });
-  expect(task.annotations).toMatchObject([{ message: expect.stringContaining("election/drawn") }]);
+test("a matcher on a whole model makes its declared runs too", async () => {
+  const model = counting({ name: "" }, { name: "drawn", runs: 8, set: { bug: true }, draw: { limit: [9] } });
+  await expect(model()).toHold();
+  await expect(expect(model).toHold()).rejects.toThrow("counting/drawn");
+  await expect(expect(model).not.toViolate("low")).rejects.toThrow("counting/drawn");
+  await expect(election).toHold();
+  await expect(election).toReach("elected");
 });
 
 test("toHold makes the declared runs of a configuration that draws", async () => {
@@ -137,8 +133,4 @@ test("toHold finds a property that only some draws have, and the other matchers 
   await expect(model.configured("drawn")).toHold("still-low");
   await expect(model.configured("drawn", { bug: true })).not.toHold("still-low");
   await expect(expect(model.configured("drawn")).toViolate("low")).rejects.toThrow(".not.toHold(property)");
-});
-
-test("the warning about skipped runs comes with no advice to accept it", async () => {
-  await expect(expect(election).toHold([], { strict: true })).rejects.not.toThrow("acceptWarnings");
 });

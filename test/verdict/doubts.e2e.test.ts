@@ -236,3 +236,18 @@ test("follow gives up on a log that a model in doubt explains", () => {
     reason: expect.stringContaining("leaves a timer"),
   });
 });
+
+test("schedules on a bare system needs no declaration of idle actions, but some step", () => {
+  const act = (name: string, next: () => Any) => ({ name, reads: [], next });
+  const systemOf = (...actions: Any[]) => transitionSystem({ initial: { n: 0 }, actions });
+  const never = act("never", () => undefined);
+  expect(() =>
+    schedules(
+      systemOf(
+        never,
+        act("set", () => ({ n: 1 })),
+      ),
+    ),
+  ).not.toThrow();
+  expect(() => schedules(systemOf(never))).toThrow("never takes a step");
+});

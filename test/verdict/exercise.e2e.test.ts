@@ -58,8 +58,9 @@ const COMMAND_LINES: Record<Exclude<ExerciseCase["route"], keyof typeof IN_VITES
 async function outcomeOf(folder: string, lines: readonly string[][]): Promise<string> {
   for (const line of lines.slice(0, -1)) await run(folder, line);
   const { code, stdout, text } = await run(folder, [...(lines.at(-1) ?? []), "--reporter", "json"]);
-  const { models, simulations = [], error } = JSON.parse(stdout);
-  if (code === 2) return error.code === "SYN007" && SUBJECT.test(error.message) ? "refused" : text;
+  const { models, simulations = [] } = JSON.parse(stdout);
+  const warnings = [...models, ...simulations].flatMap(({ warnings = [] }) => warnings);
+  if (code === 3 && models[0].inconclusive?.kind !== "vacuous") return SUBJECT.test(warnings.join()) ? "refused" : text;
   if (code !== 0) return code === 3 && SUBJECT.test(models[0].inconclusive.witnesses.join()) ? "vacuous" : text;
   const { status } = models[0].records.find(({ name }: { name: string }) => name === "tested");
   if (status !== "unexercised") return text;
@@ -88,7 +89,7 @@ function outcomeInVitest(name: string): string {
   const message = own.flatMap(({ failureMessages }) => failureMessages).join("\n");
   if (own.length > 0 && own.every(({ status }) => status === "passed")) return "passes";
   if (/tested\S* is vacuous|vacuous: no state satisfies tested/.test(message)) return "vacuous";
-  return /SYN007/.test(message) && SUBJECT.test(message) ? "refused" : message;
+  return /no verdict/.test(message) && SUBJECT.test(message) ? "refused" : message;
 }
 
 for (const each of cases) {

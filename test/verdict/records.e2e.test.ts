@@ -27,7 +27,7 @@ async function recordsOf(model: string, rest = "") {
 }
 
 test("each configuration records how far it has checked each property", async () => {
-  const [search, runs] = await recordsOf("unconfigured");
+  const [search, runs] = await recordsOf("accepted");
   expect(search).toEqual([
     { name: "natural", of: "property", status: "decided" },
     { name: "within-limit", of: "property", status: "decided" },
@@ -53,9 +53,9 @@ test.for([
   expect([code, stdout]).toEqual([0, expect.stringContaining(sentence)]);
 });
 
-test("a property that the simulator has given up is a warning", async () => {
+test("a property that the simulator has given up leaves no verdict", async () => {
   const label = expect.stringMatching(/unconfirmed-run:\s+keeps-first/);
-  expect(await checking("identity")).toMatchObject({ code: 0, stdout: label });
+  expect(await checking("identity")).toMatchObject({ code: 3, stdout: label });
   expect(await checking("identity", " --strict")).toMatchObject({ code: 2, stderr: label });
 });
 

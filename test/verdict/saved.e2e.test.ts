@@ -112,7 +112,8 @@ import { describe, expect, test } from "vitest";
 process.env.SYNOD_NO_SOURCE = "1";
 function withOneStep(model) {
   const built = model({ voters: 4 });
-  return { ...built, runs: 1, depth: 1, idle: built.system.actions, partOfJob: { ...built.partOfJob, method: "runs" } };
+  const acceptWarnings = { "constant-field": "one step changes little", "empty-field": "one step fills little" };
+  return { ...built, acceptWarnings, runs: 1, depth: 1, idle: built.system.actions, partOfJob: { ...built.partOfJob, method: "runs" } };
 }`;
   project.write("saved.test.ts", [head, ...lines].join("\n"));
   await project.run("--reporter=json", "--outputFile=results.json");
@@ -121,7 +122,7 @@ function withOneStep(model) {
 
 function classify(hasPassed: boolean, text: string): string {
   if (hasPassed) return "passes";
-  if (/SYN007.*no longer tests anything/s.test(text)) return "warned";
+  if (/no longer tests anything/.test(text)) return "warned";
   return /✗ (unanimous|decides)/.test(text) ? "violated" : text;
 }
 

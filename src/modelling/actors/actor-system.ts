@@ -383,8 +383,10 @@ function warnOfSparedServers(nodes: readonly ActorNode[], budgets: readonly Faul
   const isServer = ({ definition: { actions = {}, start, sequential }, initial }: ActorNode) =>
     Object.keys(actions).length === 0 && !start && !sequential && Object.keys(Object(initial)).length > 0;
   const isMeantToCrash = (node: ActorNode) => isServer(node) || node.definition.restart || node.definition.sequential;
-  if (nodes.some((node) => canAffectNode(budget, node) && isMeantToCrash(node))) return [];
+  const crashing = nodes.filter((node) => canAffectNode(budget, node));
+  if (crashing.some(isMeantToCrash)) return [];
   const roles = new Set(listSparedNodes(nodes, budget).flatMap((node) => (isServer(node) ? node.role : [])));
+  for (const { role } of crashing) roles.delete(role);
   const advice = "give it `durable`, or list the nodes that may crash in the budget's `only`";
   return [...roles].map((role) => createWarning("never-crashes", [role], `${role} never crashes; ${advice}`));
 }

@@ -32,17 +32,27 @@ export function instantiateDraw<State>(model: Checkable<State>, values: Paramete
   const { expect: _, ...built } = draws.build(extractCombination(draws, values ?? model.parameters));
   const editedFields = Object.entries(fields).filter(([key, value]) => value !== example[key as keyof Checkable]);
   const addedWarnings = (model.warnings ?? []).filter((each) => !example.warnings?.includes(each));
-  // An empty array also removes the properties that only other draws have.
-  const hasRemovedAll = properties.length === 0 && removedNames.length > 0;
-  const isKept = ({ name }: { readonly name: string }) => !hasRemovedAll && !removedNames.includes(name);
   return finaliseProperties<State, Checkable<State>>({
     ...built,
     ...Object.fromEntries(editedFields),
     ...(model.expect && { expect: model.expect }),
-    properties: [...built.properties.filter(isKept), ...added],
+    properties: [...built.properties.filter(({ name }) => !removedNames.includes(name)), ...added],
     skipped: [...(built.skipped ?? []), ...skipped.filter((each) => !example.skipped?.includes(each))],
     warnings: [...(built.warnings ?? []), ...addedWarnings],
   });
+}
+
+/** Returns a model with only some of its properties, also in each of its instances. */
+export function filterProperties(
+  model: Checkable,
+  isKept: (property: Checkable["properties"][number]) => boolean,
+): Checkable {
+  const { properties, draws } = model;
+  return {
+    ...model,
+    properties: properties.filter(isKept),
+    ...(draws && { draws: { ...draws, build: (values) => filterProperties(draws.build(values), isKept) } }),
+  };
 }
 
 /** Returns the parameters that are the same in all instances. */

@@ -46,7 +46,7 @@ const player = defineNode<{ score: number }, never>({
 
 const game = actorSystem({ nodes: { player: [player] }, network, bounds: { points: 2 } });
 const rolls = (points?: number, score?: number) => ({
-  event: { action: "roll", chose: points && [points] },
+  event: { action: "roll", ...(points && { chose: [points] }) },
   after: { nodes: { player: { 0: { score } } } },
 });
 

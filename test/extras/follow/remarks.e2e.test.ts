@@ -46,7 +46,7 @@ test("warns when all lines of a merged log are skipped", () => {
 
 test("warns about a field that is always undefined, even if it is `after` or in just one merged log", () => {
   const line = { event: { kind: "act" }, after: undefined };
-  expect(follow(lock(1), [line])).toMatchObject({ verdict: "explained", ...warning("not checked: after") });
+  expect(follow(lock(1), [line])).toMatchObject({ verdict: "gave up", ...warning("not checked: after") });
   const logs = [
     [ask(0), hold(0, 1)],
     [ask(1), hold(1, undefined)],

@@ -1,4 +1,5 @@
 // A step that leaves a timer or a callback behind gets a warning, and that work never affects the verdict.
+
 import { pbkdf2Sync, randomBytes, randomInt } from "node:crypto";
 import { once } from "node:events";
 import { createWriteStream, stat } from "node:fs";
@@ -27,6 +28,7 @@ import { afterEach, describe, expect, test, vi } from "vitest";
 import { FILE_LAYOUT } from "../../../src/report/parts/layout.ts";
 import { renderResult } from "../../../src/report/text.ts";
 import { schedules } from "../../../src/testing/fast-check.ts";
+import { IN_DOUBT } from "../../support/doubts.ts";
 import "../../../src/testing/vitest.ts";
 import { modelOf } from "../../support/model-of.ts";
 
@@ -98,7 +100,7 @@ describe.each([
     ["a message channel", () => new MessageChannel().port1.on("message", nothing)],
   ])("%s gets a warning with its line", async (_, work) => {
     const { verdict, warnings } = await check(modelFor(work));
-    expect(verdict).toBe("held");
+    expect(verdict).toBe("inconclusive");
     expect(warnings[0]).toMatch(WARNING);
     expect(warnings[0]).toMatch(/^node: add /);
   });
@@ -161,7 +163,7 @@ describe.each([
     }
     const error = { code: "SYN018", message: expect.stringContaining("too late") };
     await expect(check(modelFor(fail))).rejects.toMatchObject(error);
-    expect((await check(modelFor(() => fail().catch(nothing)))).verdict).toBe("held");
+    expect(await check(modelFor(() => fail().catch(nothing)))).toMatchObject(IN_DOUBT);
   });
 
   test("a fake timer gets the warning, unless it is cleared", async () => {
@@ -255,7 +257,7 @@ test("a late callback changes no object that is used again", async () => {
   const model = objectModel(nothing, { actions: { add: { ...adding(nothing), run } } });
   scenario(model.system, "node 0 add");
   await nextTurn();
-  expect(await check(model).catch((thrown) => thrown)).toMatchObject({ verdict: "held", distinct: 4 });
+  expect(await check(model).catch((thrown) => thrown)).toMatchObject({ ...IN_DOUBT, distinct: 4 });
 });
 
 test("a vacuous result begins with the warning, and does not suggest `idle`", async () => {

@@ -101,6 +101,6 @@ test.each([3, { slot: Number.NaN }])("a measure must not return %o", async (read
 test("the guarantees do not measure events that a wrapper has yet to translate into facts", async () => {
   const { stateMachine } = replicatedStateMachine().observers;
   const model = measuring(({ type }) => stateMachine.measure?.({ type, id: ["client 0", 1], slot: [0] } as never));
-  const { verdict, furthest } = await simulate(model, { seed: 1, runs: 1 });
-  expect([verdict, furthest]).toEqual(["no-failure", undefined]);
+  const { failures, furthest } = await simulate(model, { seed: 1, runs: 1 });
+  expect([failures, furthest]).toEqual([[], undefined]);
 });

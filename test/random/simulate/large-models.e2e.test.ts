@@ -51,7 +51,7 @@ const named = always<State>("named", ({ nodes }) => (nodes.peer[0]?.name ? undef
 
 function simulated(system: ReturnType<typeof gossip>, properties: readonly Property<State>[] = [named], runs = 100) {
   return simulate(
-    { name: "gossip", parameters: {}, system, properties },
+    { name: "gossip", parameters: {}, system, properties, acceptWarnings: { "constant-field: named": "names stay" } },
     { seed: 1, runs, depth: 100, strategy: "uniform" },
   );
 }

@@ -38,7 +38,7 @@ test("the violations in a run do not depend on earlier runs", () => {
 test("reports no failure for a liveness property that holds", async () => {
   const { verdict, failures, properties } = await simulate(key({}), { seed: 1, runs: 60, depth: 200 });
   expect({ verdict, failures }).toEqual({ verdict: "no-failure", failures: [] });
-  expect(properties).toMatchObject([{ name: "the-first-gets-in", kind: "eventually", violated: false }]);
+  expect(properties).toMatchObject([{ name: "the-first-gets-in", kind: "eventually", status: "no-failure" }]);
 });
 
 test("on small graphs, random runs violate exactly the properties that do not hold", async () => {

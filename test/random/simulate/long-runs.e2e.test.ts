@@ -86,7 +86,10 @@ test.each([
   [{}, 400],
   [{ depth: 50 }, 50],
 ])("schedules with %o have up to %i steps", (options, longest) => {
-  const runs = fc.sample(schedules(modelOf(rally(400), below(999)), options), { seed: 1, numRuns: 40 });
+  const runs = fc.sample(schedules({ ...modelOf(rally(400), below(999)), idle: ["player: quit"] }, options), {
+    seed: 1,
+    numRuns: 40,
+  });
   expect(Math.max(...runs.map(({ events }) => events.length))).toBe(longest);
 });
 

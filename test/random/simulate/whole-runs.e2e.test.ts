@@ -17,6 +17,7 @@ import {
 } from "synod";
 import { describe, expect, test } from "vitest";
 import { describeStepSampling } from "../../../src/report/shortcuts.ts";
+import { IN_DOUBT } from "../../support/doubts.ts";
 import { modelOf } from "../../support/model-of.ts";
 import { seeds } from "../../support/seeds.ts";
 import { backupIn, primaryIn, type Stream, stream } from "./stream.ts";
@@ -49,10 +50,9 @@ describe.each([
     expect(warnings.join()).toContain("snapshto");
   });
 
-  test("audits a handler that is impure only late", async () => {
-    await expect(simulate(stream({ ...kind, bug: "random" }, positive), { seed: 1 })).rejects.toMatchObject({
-      code: "SYN013",
-    });
+  test("notices a handler that is impure only late", async () => {
+    const result = await simulate(stream({ ...kind, bug: "random" }, positive), { seed: 1 });
+    expect(result).toMatchObject({ ...IN_DOUBT, namedWarnings: [{ name: "clock-or-random" }] });
   });
 });
 

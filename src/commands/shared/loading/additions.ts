@@ -3,9 +3,15 @@
  * or, for the default export, a function that returns properties for given parameter values. This file also warns about
  * a property that such a file creates but does not export, since it would silently go unchecked.
  */
+
 import { realpathSync } from "node:fs";
 import { resolve } from "node:path";
 import { getOrCompute } from "../../../base/memo.ts";
+import { findAstPaths } from "../../../base/rewrite/ast-path.ts";
+import { isReference } from "../../../base/rewrite/bindings.ts";
+import { LaterUseAnalyser } from "../../../base/rewrite/later-uses.ts";
+import { loadSyntaxTree } from "../../../base/rewrite/source-files.ts";
+import { listDefiningSites } from "../../../base/site.ts";
 import { createWarning } from "../../../base/warning.ts";
 import { SynodError } from "../../../errors.ts";
 import type { Addition } from "../../../modelling/define/added-properties.ts";
@@ -25,7 +31,9 @@ export interface LoadedAdditions {
   readonly additions: readonly Addition<Parameters, unknown>[];
   readonly warnings: readonly string[];
   /** For each file, the properties that its own code created while it was loading. */
-  readonly created: readonly { readonly file: string; readonly properties: readonly PropertyMetadata[] }[];
+  readonly created: readonly (Omit<AdditionsModule, "exports"> & {
+    readonly properties: readonly PropertyMetadata[];
+  })[];
 }
 
 /** Returns the properties that the files export. Throws SYN005 if a file has none. */
@@ -43,7 +51,7 @@ export async function loadAdditions(folder: string, files: readonly string[]): P
     // One file may export a property both alone and in an array, or re-export those of another file.
     additions: [...new Set(all.flatMap((each) => each.additions))],
     warnings: all.flatMap((each) => each.warnings),
-    created: loaded.map(({ file, path }) => ({ file, properties: listCreatedProperties(path) })),
+    created: loaded.map(({ file, path }) => ({ file, path, properties: listCreatedProperties(path) })),
   };
 }
 
@@ -83,10 +91,19 @@ export function findUnexportedWarnings(
   set: ParameterValues = {},
 ): string[] {
   const exported = additions.filter(isProperty) as PropertyMetadata[];
-  return created.flatMap(({ file, properties }) => {
+  return created.flatMap(({ file, path, properties }) => {
     // Call the exported functions only if some property is not exported directly.
     if (listUnusedNames(properties, exported).length === 0) return [];
-    const unused = listUnusedNames(properties, [...exported, ...collectFactoryProperties(model, additions, set)]);
+    const added = [...exported, ...collectFactoryProperties(model, additions, set)];
+    // An added property may call another one, or be a copy of it.
+    const uses = new LaterUseAnalyser(
+      path,
+      added.map(({ definedAt }) => listDefiningSites(definedAt)),
+    );
+    const unused = listUnusedNames(
+      properties.filter(({ definedAt }) => uses.isUnused(listDefiningSites(definedAt))),
+      added,
+    );
     if (unused.length === 0) return [];
     const names = unused.join(", ");
     const sentence = `--with ignores ${names}, which ${file} creates but does not export`;
@@ -118,7 +135,7 @@ const FACTORY_RULE = "only the default export may be a function that returns pro
  * Returns the additions among a file's exports, with a warning about any ignored functions. Only the default export can
  * be a function of the parameters, since any other function may be a helper.
  */
-function collectExportedAdditions({ file, exports }: AdditionsModule): Omit<LoadedAdditions, "created"> {
+function collectExportedAdditions({ file, path, exports }: AdditionsModule): Omit<LoadedAdditions, "created"> {
   // The loader also lists the fields of a default export as exports (modules.ts). If it is a property, skip those
   // fields, or its own functions would be reported as ignored.
   const isField = (name: string) => isProperty(exports.default) && name in (exports.default as object);
@@ -129,13 +146,21 @@ function collectExportedAdditions({ file, exports }: AdditionsModule): Omit<Load
     ...factory,
   ] as LoadedAdditions["additions"];
   const isIgnored = (item: unknown) => isFunction(item) && !additions.includes(item as never);
-  const ignored = others.filter(([, value]) => flattenGroups(value).some(isIgnored)).map(([name]) => name);
+  const ignored = others
+    .filter(([name, value]) => flattenGroups(value).some(isIgnored) && !isHelper(name, path))
+    .map(([name]) => name);
   const problems = ignored.length === 0 ? [] : [`--with ignores ${ignored.join(", ")} in ${file}: ${FACTORY_RULE}`];
   const warnings = problems.map((problem) => createWarning("unchecked-property", [ignored.join(", ")], problem));
   if (additions.length > 0) return { additions, warnings };
   throw new SynodError("noModels", `${file} exports no properties`, {
     hint: problems[0] ?? 'Export each one, as in: export const mine = always("mine", …).',
   });
+}
+
+/** Returns whether a file uses one of its own exports. */
+function isHelper(name: string, path: string): boolean {
+  const mentions = findAstPaths(loadSyntaxTree(path), (node) => node.type === "Identifier" && node.name === name);
+  return mentions.some((each) => isReference(each) && each[1]?.type !== "ExportSpecifier");
 }
 
 const isFunction = (value: unknown): value is (values: object) => unknown =>

@@ -94,6 +94,8 @@ function findStackKey(boundary: StackBoundary, limit: number): string | undefine
   for (const frame of frames as NodeJS.CallSite[]) {
     const file = getOrCompute(files, frame.getFileName() ?? "", classifyFile);
     if (file === "housekeeping" || isWriteOfFileStream(frame)) return "";
+    // Node has called a package that patches its file system, such as graceful-fs, which reads the clock.
+    if (key !== "" && frame.getFileName() === "node:fs") return "";
     if (file === "Synod") return key;
     if (file !== "built in") key += `${file}:${frame.getPosition()} `;
   }
