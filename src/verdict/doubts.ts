@@ -59,7 +59,8 @@ export function requireNoDoubt(
 
 /** Makes a pass inconclusive if it has a doubt, or throws for a warning that is an error. A failure stays as it is. */
 export function withholdPass<Result extends CommonResult>(result: Result, strict = false): Result {
-  if (!result.asExpected) return result;
+  // The result of a shard has been here before, perhaps without `strict`.
+  if (!result.asExpected && result.inconclusive?.kind !== "warning") return result;
   const namedWarnings = (result.namedWarnings ?? []).filter((each) => !isRefutableByOtherShards(each, result));
   const error = findError(namedWarnings, strict);
   if (error !== undefined) throw error;

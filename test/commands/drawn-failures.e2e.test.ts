@@ -194,7 +194,7 @@ describe("a saved failure", () => {
   test("is replayed with its own values beside a configuration with another fixed value", async () => {
     const folder = projectWith('{ set: { repair: "full" }, draw: { requests: [2, 3] } }');
     const { code, stdout } = await synod("simulate edited.ts/drawn --runs 16 --seed 1", folder);
-    expect([code, stdout]).toEqual([1, expect.stringMatching(/✓ \S+\/drawn +no failure/)]);
+    expect([code, stdout]).toEqual([1, expect.stringContaining("no run with seed 1 found it; with repair=none")]);
   });
 
   test("gets a warning if the model refuses its values", async () => {

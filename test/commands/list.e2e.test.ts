@@ -73,7 +73,8 @@ describe("--set without a model name", () => {
   });
 
   test("is refused if there are several, with the example of one that has the parameter", async () => {
-    writeFileSync(join(several, "package.json"), JSON.stringify({ synod: { models: ["paxos", "two-phase-commit"] } }));
+    const models = [lock, join(import.meta.dirname, "../../models/two-phase-commit/index.ts")];
+    writeFileSync(join(several, "package.json"), JSON.stringify({ synod: { models } }));
     const { code, stderr } = await run(several, ["simulate", "--set", "rms=4"]);
     expect(stderr).toContain("two-phase-commit --set rms=4");
     expect(code).toBe(2);

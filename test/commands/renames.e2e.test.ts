@@ -180,9 +180,7 @@ describe.each([[CHECK], [SIMULATE]])("the warning of %j", (command) => {
   test("is in every report, and withholds the pass", async () => {
     const { code, stdout } = await run(folder, [...command, "--reporter", "text,github,junit", "--quiet"]);
     expect(code).toBe(3);
-    expect(oneLine(stdout)).toMatch(
-      /warning: traces\S+ no longer tests anything.*::warning .*no longer tests anything/,
-    );
+    expect(oneLine(stdout)).toMatch(/warning: traces\S+ no longer tests anything.*::error .*no longer tests anything/);
     for (const ending of ["junit.xml", "summary.md"])
       expect(readFileSync(join(folder, `reports/${command[0]}.${ending}`), "utf8")).toContain(
         "no longer tests anything",

@@ -100,7 +100,8 @@ const SMALL = { servers: 2, timeouts: 0, thorough: true };
 function queueWith(design: Design, steadyLoad: unknown = { epoch }, more: object = {}) {
   const termination = { catchUp: "server", steadyLoad: steadyLoad as true };
   const model = logModel({ ...BASE, server: () => serverOf(design), termination, ...more })(SMALL);
-  return { ...model, properties: model.properties.filter(({ name }) => name === LEMMA || name === "termination") };
+  const properties = model.properties.filter(({ name }) => name === LEMMA || name === "termination");
+  return { ...model, properties, acceptWarnings: { "never-enabled: server: takeOver": "some designs have none" } };
 }
 
 async function resultOf(model: Parameters<typeof check>[0]) {

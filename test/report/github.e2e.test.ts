@@ -187,7 +187,12 @@ test("does not count omitted warnings as failures", () => {
   const shown = summary.split("\n### ").length - 1;
   expect(summary).toContain(`\n${1000 - shown} more failures omitted because of the size limit.\n`);
 
-  const wordy = outcome({ ...failed, warnings: Array.from({ length: 1000 }, (_, at) => `${at}`.padEnd(500, "x")) });
+  const warnings = Array.from({ length: 1000 }, (_, at) => `${at}`.padEnd(500, "x"));
+  const wordy = outcome({
+    ...failed,
+    warnings,
+    namedWarnings: warnings.map((message) => ({ name: "custom", message })),
+  });
   expect(summarise([wordy])).toContain("\nFurther details omitted because of the size limit.\n");
 });
 

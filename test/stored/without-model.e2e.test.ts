@@ -107,7 +107,7 @@ test("a check neither announces it as replayed, nor gives it a tick", async () =
   writeFileSync(join(folder, "model.ts"), `export * from ${JSON.stringify(LOCK)};`);
   const { code, text, progress } = await run(folder, ["check", "--reporter", "text,html"]);
   expect(code).toBe(3);
-  expect(progress).toContain("the saved failure could not be replayed");
+  expect(progress).toMatch(/saved\.json +no verdict/);
   expect(text).toContain("[trace-without-model:");
   expect(text).toMatch(/^\? multi-paxos /m);
   expect(text).not.toMatch(/✓ (multi-paxos|traces)/);

@@ -27,7 +27,8 @@ async function recordsOf(model: string, rest = "") {
 }
 
 test("each configuration records how far it has checked each property", async () => {
-  const [search, runs] = await recordsOf("accepted");
+  const [search] = await recordsOf("accepted");
+  const [runs] = await recordsOf("configured", "/drawn");
   expect(search).toEqual([
     { name: "natural", of: "property", status: "decided" },
     { name: "within-limit", of: "property", status: "decided" },

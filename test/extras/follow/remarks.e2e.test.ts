@@ -98,7 +98,7 @@ test("reports a `tells` function that depends on earlier calls", () => {
     const seen = new Set<Line>();
     return { ...lock(1), tells: (line: Line) => (seen.size < seen.add(line).size ? line : undefined) };
   };
-  expect(follow(deduplicating(), [ask(0)])).toMatchObject({ verdict: "explained", ...warning("called again") });
+  expect(follow(deduplicating(), [ask(0)])).toMatchObject({ verdict: "gave up", ...warning("called again") });
   expect(followMerged(deduplicating(), [[ask(0)], [release(1)]]).verdict).toBe("gave up");
 });
 

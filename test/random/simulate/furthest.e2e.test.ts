@@ -49,7 +49,8 @@ const measuring = (measure: (fact: Fact) => unknown) =>
   );
 
 test.each([false, true])("a request counts once per run, and never in a fault-free run (%s)", async (recovers) => {
-  const result = await simulate(machine(4, recovers), { seed: 1, runs: 8 });
+  const acceptWarnings = { "empty-field: termination": "a request is answered in the step that submits it" };
+  const result = await simulate({ ...machine(4, recovers), acceptWarnings }, { seed: 1, runs: 8 });
   expect(result.verdict).toBe("no-failure");
   expect(describeFurthestRuns([result])).toBe("furthest runs: answered requests 4, highest slot 3");
 });
