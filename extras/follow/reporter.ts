@@ -148,7 +148,7 @@ export function textOf(log: FollowedLog, { style, width }: TextLayout, isVerbose
   lines.push(...assumptionsOf(log));
   for (const each of isVerbose ? files : [])
     lines.push(`${each.file}: ${pluralise(each.lines, "line")}, ${formatCount(each.skipped)} more skipped`);
-  lines.push(...warnings.map((warning) => `warning: ${warning}`));
+  lines.push(...warnings.flatMap((warning) => (finding.message.endsWith(warning) ? [] : `warning: ${warning}`)));
   const paragraphs = wrapIndented(
     lines.map((line) => toPrintable(line, 1000)),
     width,

@@ -135,7 +135,9 @@ class ConformanceTest {
       });
     const remarks = await this.host.finish();
     const { warnings = [], acceptWarnings, system } = this.role.model;
-    const ofModel = [...warnings, ...(system.deferred?.warnings ?? [])].filter((each) => each !== NO_PROPERTIES);
+    const ofModel = [...warnings, ...(system.oversights ?? []), ...(system.deferred?.warnings ?? [])].filter(
+      (each) => each !== NO_PROPERTIES,
+    );
     requireNoDoubt([...this.host.warnings, ...this.warnings, ...ofModel], false, acceptWarnings);
     return coverage.buildResult(remarks);
   }

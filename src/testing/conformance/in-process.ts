@@ -8,8 +8,8 @@ import { inspect, isDeepStrictEqual } from "node:util";
 import { createWarning } from "../../base/warning.ts";
 import { SynodError, summariseError } from "../../errors.ts";
 import type { Address } from "../../modelling/define/event.ts";
-import { emitWarnings } from "../../modelling/define/fields.ts";
 import { describeKind, mapParts, requireKind, type Value } from "../../modelling/values/value.ts";
+import { requireNoDoubt } from "../../verdict/doubts.ts";
 import { copySavedValue, findUncopyablePart } from "./disk.ts";
 import {
   awaitWithTimeout,
@@ -60,6 +60,7 @@ export class InProcessHost implements ImplementationHost {
   private readonly implementation: InProcessImplementation;
   private readonly timeouts: HostTimeouts;
   private readonly remarks = new Set<string>();
+  private isFinished = false;
   private readonly incarnations = new Map<Address, NodeIncarnation>();
   /** The options that the model has chosen in the current step, and that the node has not yet requested. */
   private choices: Value[] = [];
@@ -123,6 +124,7 @@ export class InProcessHost implements ImplementationHost {
   }
 
   async finish(): Promise<string[]> {
+    this.isFinished = true;
     return [...this.remarks];
   }
 
@@ -220,8 +222,8 @@ export class InProcessHost implements ImplementationHost {
     if (verb !== "sends" || phase !== "stopped") return;
     const warning = createWarning("late-send", [this.implementation.role], remark);
     this.warnings.push(warning);
-    // The result may have been returned already.
-    emitWarnings([warning]);
+    // Once the result has been returned, only an exception can still fail the test.
+    if (this.isFinished) requireNoDoubt([warning]);
   }
 
   private requireNoStray(): void {

@@ -119,6 +119,17 @@ describe("a pass", () => {
     await expect(summaryOf(Late)).rejects.toThrow("candidate 0 sends after `stop`");
   });
 
+  test("is followed by an exception for a send that comes even later", async () => {
+    let stopped: Platform<Message> | undefined;
+    class Later extends Candidate {
+      stop() {
+        stopped = this.platform;
+      }
+    }
+    await summaryOf(Later);
+    expect(() => stopped?.send("voter 0", { type: "ask", term: 9 })).toThrow("sends after `stop`");
+  });
+
   test("only mentions a send during `stop`", async () => {
     class Parting extends Candidate {
       stop = () => this.ask();
