@@ -14,15 +14,18 @@ import type { LedgerEntry } from "../verdict/ledger.ts";
 import type { Counterexample, PropertyResult, RunCounts } from "../verdict/result.ts";
 import { getTentativeWarnings } from "../verdict/vacuity.ts";
 import type { ReplayedTraceView } from "./parts/failure.ts";
-import type { AnyOutcome, CommandRun, Report, Setting } from "./run.ts";
 import {
+  type AnyOutcome,
   buildLedger,
+  type CommandRun,
   formatCallSite,
   getOverallVerdict,
   getResultStatus,
   isCompleted,
   listGoneFailures,
   listResults,
+  type Report,
+  type Setting,
   separateSimulations,
   TOOL,
 } from "./run.ts";

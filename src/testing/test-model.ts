@@ -16,8 +16,7 @@ import {
   planJob,
   type SkippedConfiguration,
 } from "../job/job.ts";
-import type { JobItem } from "../job/job-item.ts";
-import { hasRuns } from "../job/job-item.ts";
+import { hasRuns, type JobItem } from "../job/job-item.ts";
 import { DEFAULT_JOB_OPTIONS, type JobOptions } from "../job/options.ts";
 import { planReplays } from "../job/replay-plan.ts";
 import type { ConfigurationResult } from "../job/result/outcome.ts";

@@ -6,8 +6,7 @@
  */
 
 import { SynodError } from "../../errors.ts";
-import type { Configuration } from "../../modelling/define/configuration.ts";
-import { stripConfiguration } from "../../modelling/define/configuration.ts";
+import { type Configuration, stripConfiguration } from "../../modelling/define/configuration.ts";
 import { buildDrawnModel, type Draw, expandDrawValues } from "../../modelling/define/draws.ts";
 import type { Checkable, Model } from "../../modelling/define/model.ts";
 import { type ParameterValues, resolveParameters } from "../../modelling/define/parameters.ts";

@@ -8,8 +8,7 @@
  */
 
 import { getOrCompute } from "../../base/memo.ts";
-import type { ClockName } from "../../modelling/define/clocks.ts";
-import { canRunOut, type Zone } from "../../modelling/define/clocks.ts";
+import { type ClockName, canRunOut, type Zone } from "../../modelling/define/clocks.ts";
 import type { Event } from "../../modelling/define/event.ts";
 import { EVENT_KINDS, type MessageFault } from "../../modelling/define/event-kinds.ts";
 import type { MessageFaultGroup } from "../../modelling/define/system.ts";

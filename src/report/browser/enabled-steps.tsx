@@ -3,8 +3,13 @@
  * labelled with the worst outcome that the server's lookahead (a search from that state) has found behind it.
  */
 import { useEffect } from "preact/hooks";
-import type { EnabledChoice, ExploredState } from "../page/exploring.ts";
-import { type ChoiceLabel, describeLookahead, labelChoice } from "../page/exploring.ts";
+import {
+  type ChoiceLabel,
+  describeLookahead,
+  type EnabledChoice,
+  type ExploredState,
+  labelChoice,
+} from "../page/exploring.ts";
 import { ShortText } from "./value.tsx";
 
 interface EnabledStepsProps {

@@ -3,8 +3,7 @@
  * each stage. A staged search first looks for a state that satisfies a given condition, and continues from there.
  */
 
-import type { PageEvaluation, RunPageData } from "../page/run-page-data.ts";
-import { findFirstViolation } from "../page/run-page-data.ts";
+import { findFirstViolation, type PageEvaluation, type RunPageData } from "../page/run-page-data.ts";
 
 export interface StepLandmarks {
   /** The properties that are first violated in this step. */

@@ -4,8 +4,7 @@
  */
 import { useId, useState } from "preact/hooks";
 import { toPrintable } from "../../base/printable.ts";
-import type { LookaheadResult } from "../page/exploring.ts";
-import { formatDistance, listReachableTargets } from "../page/exploring.ts";
+import { formatDistance, type LookaheadResult, listReachableTargets } from "../page/exploring.ts";
 import type { Completer } from "./autocomplete.ts";
 import { CopyableSource } from "./save-panel.tsx";
 import { Completions } from "./search-box.tsx";

@@ -6,8 +6,7 @@
  * not ev(a)luated.
  */
 
-import type { PageEvaluation, RunPageData } from "../page/run-page-data.ts";
-import { findFirstViolation } from "../page/run-page-data.ts";
+import { findFirstViolation, type PageEvaluation, type RunPageData } from "../page/run-page-data.ts";
 import { listViolatedProperties } from "./landmarks.ts";
 import { ShortText, Text } from "./value.tsx";
 

@@ -10,8 +10,15 @@ import type { NodeLane } from "../../modelling/define/requests.ts";
 import { formatStepTime, toEventColumns } from "../../modelling/trace/describe.ts";
 import { formatLaneName, listUsedLanes, toLaneLetter } from "../../modelling/trace/lanes.ts";
 import type { ReplayedStep } from "../../modelling/trace/replay.ts";
-import type { TextLayout } from "./layout.ts";
-import { flowParts, measureWidest, measureWidth, padToWidth, toPrintable, truncateToWidth } from "./layout.ts";
+import {
+  flowParts,
+  measureWidest,
+  measureWidth,
+  padToWidth,
+  type TextLayout,
+  toPrintable,
+  truncateToWidth,
+} from "./layout.ts";
 import { formatSourceSites } from "./source-lines.ts";
 
 /** The width of the step number column. */

@@ -8,8 +8,7 @@
  */
 
 import type { LimitKind } from "../../base/long-work.ts";
-import type { LazyCallStack } from "../../base/site.ts";
-import { attachDefinedAt } from "../../base/site.ts";
+import { attachDefinedAt, type LazyCallStack } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
 import { listLabelledWarnings, type ResultWarnings } from "../../modelling/define/accepted-warnings.ts";

@@ -5,8 +5,7 @@
 
 import { performance } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
-import type { LimitKind } from "../../base/long-work.ts";
-import { LoopAbandoned } from "../../base/long-work.ts";
+import { type LimitKind, LoopAbandoned } from "../../base/long-work.ts";
 import { isStopRequested, sendHeartbeat } from "../../base/thread-status.ts";
 import { collectGarbage, getAvailableMemory, getLargestGrowth } from "./memory.ts";
 

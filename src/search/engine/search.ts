@@ -15,8 +15,7 @@
  */
 
 import { performance } from "node:perf_hooks";
-import type { LimitKind } from "../../base/long-work.ts";
-import { iterateWithPolling, runWithPolling } from "../../base/long-work.ts";
+import { iterateWithPolling, type LimitKind, runWithPolling } from "../../base/long-work.ts";
 import { isEvaluating } from "../../modelling/define/evaluate.ts";
 import { hasObjects } from "../../modelling/define/host.ts";
 import type { Ending, Eventual, Possible } from "../../modelling/define/liveness.ts";

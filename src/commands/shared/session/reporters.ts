@@ -13,8 +13,16 @@ import { createGithubReport } from "../../../report/github.ts";
 import { createHtmlReport } from "../../../report/html.ts";
 import { createJsonReport } from "../../../report/json.ts";
 import { createJunitReport } from "../../../report/junit.ts";
-import type { CommandRun, Report, Reporter, Setting } from "../../../report/run.ts";
-import { listResults, separateSimulations, TOOL, toErrorData } from "../../../report/run.ts";
+import {
+  type CommandRun,
+  listResults,
+  type Report,
+  type Reporter,
+  type Setting,
+  separateSimulations,
+  TOOL,
+  toErrorData,
+} from "../../../report/run.ts";
 import { EXIT } from "../cli/exit.ts";
 import { isFileArgument } from "../cli/model-argument.ts";
 import { COMMANDS_WITH_REPORTS, type CommandOptions } from "../cli/options.ts";

@@ -32,8 +32,13 @@ import { ROUND_LENGTH } from "../runner.ts";
 import { addDrawTallies } from "./draw-tally.ts";
 import { mergeFindings, type RunFindings } from "./findings.ts";
 import { type InventoryItem, mergeInventories, type SimulationInventory } from "./inventory.ts";
-import type { RunFailure, SimulationResult } from "./result.ts";
-import { getStatusAfterRuns, type SimulatedRuns, sumSimulatedRuns } from "./result.ts";
+import {
+  getStatusAfterRuns,
+  type RunFailure,
+  type SimulatedRuns,
+  type SimulationResult,
+  sumSimulatedRuns,
+} from "./result.ts";
 
 export interface RoundTotals {
   /** The 0-based index of the round, counted across all shards. */

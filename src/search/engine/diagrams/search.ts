@@ -14,8 +14,7 @@
  */
 
 import { performance } from "node:perf_hooks";
-import type { LimitKind } from "../../../base/long-work.ts";
-import { runWithPolling } from "../../../base/long-work.ts";
+import { type LimitKind, runWithPolling } from "../../../base/long-work.ts";
 import { IMPURITY_HINT, SynodError } from "../../../errors.ts";
 import { hasObjects } from "../../../modelling/define/host.ts";
 import type { Ending, Eventual, Possible } from "../../../modelling/define/liveness.ts";
@@ -28,8 +27,14 @@ import { LimitReached } from "../limits.ts";
 import { StateSpace } from "../state-space.ts";
 import { isClosed } from "./closure.ts";
 import type { Coroutine } from "./coroutine.ts";
-import type { PropertyDecision, SaturationFallback, ViolatingRun } from "./decisions.ts";
-import { collectViolatingRuns, isViolation, ModelErrorWithRun } from "./decisions.ts";
+import {
+  collectViolatingRuns,
+  isViolation,
+  ModelErrorWithRun,
+  type PropertyDecision,
+  type SaturationFallback,
+  type ViolatingRun,
+} from "./decisions.ts";
 import { findAnyRunTo, type RunTarget } from "./descent.ts";
 import { explore, FIRST_CHECKPOINT } from "./exploration.ts";
 import { NodeHandle } from "./gc-roots.ts";
