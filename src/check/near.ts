@@ -6,13 +6,11 @@
 
 import { resolve } from "node:path";
 import { formatWithOptions } from "../base/shell.ts";
-import { createWarning } from "../base/warning.ts";
 import { SynodError } from "../errors.ts";
 import { findMissingInSystem } from "../job/saved/renamed.ts";
 import { findRemainingViolation, replayFailure } from "../job/saved/replay.ts";
 import { addToRuns } from "../job/saved/results.ts";
 import { resolveProperty } from "../job/saved/same-named.ts";
-import { stripConfiguration } from "../modelling/define/configuration.ts";
 import { validateFields } from "../modelling/define/fields.ts";
 import { instantiateDraw, pickParameterFields } from "../modelling/define/instances.ts";
 import { addWarnings, type Checkable, requireCheckable } from "../modelling/define/model.ts";
@@ -93,20 +91,19 @@ function isRun(run: unknown): run is Omit<NearTrace, "verdict"> {
 
 /** Replays a trace and, unless it still fails, makes runs near it. Throws if they could not show its bug. */
 export async function confirmFix(
-  { model, drawing }: NearSubject,
+  subject: NearSubject,
   given: NearTrace,
   options: NearRunOptions,
 ): Promise<SimulationResult> {
+  const { model } = subject;
   const trace = resolveProperty(model, given);
   const { path = "the given trace", property: name, verdict } = trace;
   const property = model.properties.find((each) => each.name === name);
   const lacksProperty = verdict !== "step threw" && property === undefined;
   const replayed = replayFailure(model, { path, trace });
   const failure = findRemainingViolation(model, { path, trace }, lacksProperty, replayed);
-  const warnings = warnAboutOtherModel(trace, model);
-  const subject = { model: addWarnings(model, warnings), drawing: drawing && addWarnings(drawing, warnings) };
   if (failure !== undefined) {
-    const withoutRuns = await runNearTrace({ model: subject.model }, trace, { ...options, runs: 0 });
+    const withoutRuns = await runNearTrace({ model }, trace, { ...options, runs: 0 });
     return addToRuns(withoutRuns, [{ ...pickParameterFields(model), ...failure }]);
   }
 
@@ -188,10 +185,4 @@ function createMissingPropertyError({ name }: Checkable, { model, property, with
   return new SynodError("unknownProperty", `${name} has no property ${property}, which the trace violates`, {
     hint: added === undefined ? remedy : `The trace was saved with more properties. Add${formatWithOptions(added)}`,
   });
-}
-
-function warnAboutOtherModel({ model: other }: NearTrace, { name }: Checkable): string[] {
-  if (other === undefined || stripConfiguration(other) === stripConfiguration(name)) return [];
-  const sentence = `the trace was found in ${other}, which is another model`;
-  return [createWarning("trace-of-other-model", [stripConfiguration(other)], sentence)];
 }

@@ -14,6 +14,7 @@ import { formatCount, pluralise } from "../base/numbers.ts";
 import type { ConfigurationResult } from "../job/result/outcome.ts";
 import { hasDeferredWorkWarning, listLabelledWarnings } from "../modelling/define/accepted-warnings.ts";
 import { NEVER_WAITED } from "../modelling/define/fault-free-tally.ts";
+import { formatDidYouMean } from "../modelling/define/names.ts";
 import { ROUND_LENGTH } from "../random/simulate/runner.ts";
 import { type CheckResult, listSampled } from "../search/analysis/result.ts";
 import { ALWAYS_EMPTY } from "../search/analysis/unexercised.ts";
@@ -111,9 +112,14 @@ function explainDisabledActions(vacuous: VacuousInconclusive, result: Configurat
   const { actions, stoppedTimers: stopped = [], durableRoles, isOutOfTimeouts, usesExercises } = vacuous;
   const timers = stopped.map(({ name }) => name);
   const others = actions.filter((action) => !timers.includes(action));
+  const misspellings = (result.basis?.unknownIdle ?? []).map((name) => {
+    const suggestion = formatDidYouMean(name, actions);
+    return suggestion && `${name} is declared idle, but no action has that name${suggestion}`;
+  });
   const problems = compact(
     timers.length > 0 && `the timeout budget stops ${timers.join(", ")} in every run, so raise \`faults.timeout\``,
     others.length > 0 && `never enabled: ${others.join(", ")}`,
+    ...misspellings,
     durableRoles && `a crash changes nothing, since every field of ${durableRoles.join(" and ")} is durable`,
     others.some((action) => action.endsWith(": restart")) && CRASH_ADVICE,
   );

@@ -71,14 +71,7 @@ export function withholdPass<Result extends CommonResult>(result: Result, strict
 }
 
 /** The warnings that a single choice of the drawn parameters can refute (random/simulate/draws/refuted-warnings.ts). */
-const REFUTABLE_BY_DRAWS = [
-  "no-properties",
-  "no-nodes",
-  "unknown-address",
-  "unknown-action",
-  "unknown-message",
-  "ineffective-option",
-];
+const REFUTABLE_BY_DRAWS = ["no-properties", "no-nodes", "unknown-address", "unknown-message", "ineffective-option"];
 
 /** Such a warning is left to the merge. `long-wait` is a claim about all runs, of which a shard has seen only some. */
 function isRefutableByOtherShards({ name }: NamedWarning, result: CommonResult): boolean {

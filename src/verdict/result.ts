@@ -187,6 +187,8 @@ export interface VerdictBasis {
   readonly acceptWarnings?: WarningAcceptances | undefined;
   /** The witnesses that Synod has added to refinements. It is enough that one configuration reaches them. */
   readonly companions?: readonly string[] | undefined;
+  /** The names under `idle` that no action has. They may explain a vacuous result. */
+  readonly unknownIdle?: readonly string[] | undefined;
   /** The tentative warnings of this configuration, and the facts that it has seen (vacuity.ts). */
   readonly doubts?: readonly TentativeWarning[] | undefined;
   readonly seen?: readonly SeenFacts[] | undefined;

@@ -150,7 +150,7 @@ export function findVacuities(ledgers: readonly Ledger[]): FalsePass[] {
 }
 
 function createFalsePass(ledger: Ledger, { name, isFatal }: TentativeWarning, text: string): FalsePass {
-  if (!isFatal) return { ledger, warning: text, isTentative: true };
+  if (!isFatal) return { ledger, warning: text };
   const hint =
     "Correct the property, or add or select a configuration that exercises it; the option `where` can limit it to those. " +
     "One that is marked `full` counts only with --full.";

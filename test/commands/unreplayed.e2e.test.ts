@@ -125,7 +125,9 @@ describe.each([true, false])("with the defining file in the trace: %s", (isRecen
     test.each(["replay", "shrink", "check --near"])("is refused by %s", async (command) => {
       const sentence = "the trace was found in copy.ts, but this poll is the model in model.ts";
       expect(await synod(`${command} ${synod.trace()}`)).toEqual(ending(2, sentence));
-      expect(await synod(`${command} ${synod.trace()} model.ts`)).toEqual(ending(0, sentence));
+      expect(await synod(`${command} ${synod.trace()} model.ts`)).toEqual(
+        ending(0, command === "check --near" ? "no failure in" : sentence),
+      );
       expect((await synod(`${command} ${synod.trace()} copy.ts`)).code).toBe(1);
     });
 

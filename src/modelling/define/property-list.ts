@@ -6,7 +6,6 @@
 
 import { groupBy } from "../../base/group-by.ts";
 import { iterateWithPolling } from "../../base/long-work.ts";
-import { createWarning } from "../../base/warning.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import type { Value } from "../values/value.ts";
 import { type ApplicabilityContext, skipInapplicable } from "./applicability.ts";
@@ -18,7 +17,6 @@ interface PropertyListSubject<State> extends Pick<ApplicabilityContext, "paramet
   readonly system: System<State>;
   readonly properties: readonly Property<State>[];
   readonly startsFrom?: string | undefined;
-  readonly warnings?: readonly string[];
 }
 
 /**
@@ -75,22 +73,14 @@ function addCompanions<State, Model extends PropertyListSubject<State>>(
 /**
  * Makes property names unique, because results and traces identify properties by name. Invariants that share a name are
  * merged into their conjunction. Other properties are numbered instead, since two witnesses, for example, may be
- * reached in different states. Numbering causes a warning unless all of the properties are witnesses.
+ * reached in different states.
  */
 function makeNamesUnique<State, Model extends PropertyListSubject<State>>(
   model: Model & PropertyListSubject<State>,
 ): Model {
   const byName = groupBy(model.properties, ({ name }) => name);
   if (byName.length === model.properties.length) return model;
-  const groups = byName.map((sameNamed) => numberNames(mergeSameNamed([...new Set(sameNamed)])));
-  // Witnesses are last in a group, so a group that begins with one has nothing else.
-  const clashes = groups.filter(([first, second]) => second !== undefined && first?.kind !== "sometimes");
-  const warnings = clashes.map((group) => {
-    const names = group.map(({ name }) => name);
-    const sentence = `properties with the same name are reported as ${names.join(", ")}`;
-    return createWarning("duplicate-property", names.slice(0, 1), sentence);
-  });
-  return { ...model, properties: groups.flat(), warnings: [...(model.warnings ?? []), ...warnings] };
+  return { ...model, properties: byName.flatMap((sameNamed) => numberNames(mergeSameNamed([...new Set(sameNamed)]))) };
 }
 
 /** Renames same-named properties to `name`, `name (2)`, `name (3)` and so on. */

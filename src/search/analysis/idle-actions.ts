@@ -4,11 +4,8 @@
  * other cases.
  */
 
-import { createWarning } from "../../base/warning.ts";
 import type { AnyNodeDefinition } from "../../modelling/actors/actors.ts";
-import { FAULTS } from "../../modelling/actors/faults.ts";
 import { type Address, roleOf } from "../../modelling/define/event.ts";
-import { formatDidYouMean } from "../../modelling/define/names.ts";
 import type { StoppedTimer, System } from "../../modelling/define/system.ts";
 import type { Inconclusive } from "../../verdict/result.ts";
 
@@ -63,18 +60,4 @@ export function describeVacuity(
     ...(isOutOfTimeouts && { isOutOfTimeouts }),
     ...(durable.length > 0 && { durableRoles: durable }),
   };
-}
-
-/** Returns a warning for each idle action that does not exist. Faults are exempt, since they may be turned off. */
-export function warnAboutUnknownIdle(idle: readonly string[], actions: readonly string[]): string[] {
-  const isFault = (name: string) => (FAULTS as readonly string[]).includes(name.replace(/^.*: /, ""));
-  return idle
-    .filter((name) => !actions.includes(name) && !isFault(name))
-    .map((name) =>
-      createWarning(
-        "unknown-action",
-        [name],
-        `${name} is declared idle, but no action has that name${formatDidYouMean(name, actions)}`,
-      ),
-    );
 }

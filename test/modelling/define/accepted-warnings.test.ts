@@ -23,9 +23,14 @@ const STRICT = { strict: true };
 const fine = always("also-fine", () => undefined);
 
 /** Returns a model in which two handlers of two nodes get the same kind of warning. */
-function withAsyncHandlers(acceptWarnings: Checkable["acceptWarnings"]): Checkable {
-  const flip = { run: async (self: { isOn: boolean }) => void Object.assign(self, { isOn: !self.isOn }) } as never;
-  const node = defineNode({ name: "node", initial: () => ({ isOn: false }), on: {}, actions: { a: flip, ab: flip } });
+function withDroppedFields(acceptWarnings: Checkable["acceptWarnings"]): Checkable {
+  const flip = { run: (self: { isOn: boolean }) => ({ isOn: !self.isOn }) } as never;
+  const node = defineNode({
+    name: "node",
+    initial: () => ({ isOn: false, n: 0 }),
+    on: {},
+    actions: { a: flip, ab: flip },
+  });
   return { ...modelOf(actorSystem({ nodes: { node: [node, node] }, network: fifo() }), fine), acceptWarnings };
 }
 
@@ -45,13 +50,13 @@ describe.each([
   });
 
   test.each([
-    ["async-handler: node: a", ["node: ab"]],
-    ["async-handler: node: ab", ["node: a"]],
-    ["async-handler: node", []],
-    ["async-handler", []],
-    ["dropped-field: node", ["node: a", "node: ab"]],
+    ["dropped-field: node: a", ["node: ab"]],
+    ["dropped-field: node: ab", ["node: a"]],
+    ["dropped-field: node", []],
+    ["dropped-field", []],
+    ["discarded-changes: node", ["node: a", "node: ab"]],
   ])("accepting %s leaves the warnings about other subjects", async (label, left) => {
-    const { namedWarnings = [] } = await examine(withAsyncHandlers({ [label]: "it never waits" }));
+    const { namedWarnings = [] } = await examine(withDroppedFields({ [label]: "it needs no n" }));
     expect(namedWarnings.map(({ subject }) => subject).sort()).toEqual(left);
   });
 
@@ -66,7 +71,7 @@ describe.each([
 });
 
 test("the narrowest entry gives the reason", async () => {
-  const result = await check(withAsyncHandlers({ "async-handler": "wide", "async-handler: node: a": "narrow" }));
+  const result = await check(withDroppedFields({ "dropped-field": "wide", "dropped-field: node: a": "narrow" }));
   expect(result.acceptedWarnings?.map(({ reason }) => reason)).toEqual(["narrow", "wide"]);
 });
 
@@ -94,7 +99,7 @@ test.each([
   [["early-reply"], "is an array", "Write it as in"],
 ])("refuses to accept %j", async (given, message, hint) => {
   const error = { code: "SYN006", message: expect.stringContaining(message), hint: expect.stringContaining(hint) };
-  const build = () => withAsyncHandlers(given as never);
+  const build = () => withDroppedFields(given as never);
   expect(defineModel({ name: "refused", about: "", build })).toThrow(message);
   await expect(check(build())).rejects.toMatchObject(error);
 });

@@ -12,6 +12,7 @@ import {
   violation,
 } from "synod";
 import { describe, expect, test } from "vitest";
+import { describeInconclusive } from "../../../src/report/inconclusive.ts";
 import { IN_DOUBT } from "../../support/doubts.ts";
 
 interface Local {
@@ -214,9 +215,9 @@ describe("when a search stops at a violation or a limit", () => {
   });
 });
 
-test("warns if an unknown action is declared idle", async () => {
-  expect(await resultOf(systemOf([once(() => undefined)]), { idle: ["node: akt"] })).toMatchObject({
-    verdict: "held",
-    warnings: ["node: akt is declared idle, but no action has that name (did you mean node: act?)"],
-  });
+test("a vacuous result suggests the action that an idle name may mean", async () => {
+  const system = systemOf([once(() => undefined, { initial: () => ({ n: 1 }) })]);
+  expect(describeInconclusive(await resultOf(system, { idle: ["node: akt"] }))).toContain(
+    "node: akt is declared idle, but no action has that name (did you mean node: act?)",
+  );
 });

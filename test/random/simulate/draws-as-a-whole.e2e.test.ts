@@ -51,7 +51,6 @@ test("a warning about something missing stands only if no draw has it", async ()
   expect(namedWarnings.map(({ name }) => name).sort()).toEqual([
     "ineffective-option",
     "ineffective-option",
-    "unknown-action",
     "unknown-address",
     "unknown-message",
   ]);

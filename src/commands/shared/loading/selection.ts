@@ -9,7 +9,6 @@
 
 import { resolve } from "node:path";
 import { formatWithOptions } from "../../../base/shell.ts";
-import { createWarning } from "../../../base/warning.ts";
 import { SynodError } from "../../../errors.ts";
 import { asksForSearch, hasSettings, type JobPurpose, planJob } from "../../../job/job.ts";
 import {
@@ -176,29 +175,15 @@ async function selectNearItems(folder: string, options: CommandOptions, path: st
   const isModelOfTrace = ({ model }: ModelEntry) => model.modelName === stripConfiguration(trace.model);
   // There are more entries than arguments if a file exports several models. Then keep only that of the trace, if any.
   const keepsAll = named.length === words.length || !named.some(isModelOfTrace);
-  const entries = named
-    .filter((entry) => keepsAll || isModelOfTrace(entry))
-    .map((entry) => (isModelOfTrace(entry) ? warnIfFileDiffers(entry, trace, folder) : entry));
+  const entries = named.filter((entry) => keepsAll || isModelOfTrace(entry));
+  // This throws for a model of another file, unless the user has passed that file.
+  for (const entry of entries.filter(isModelOfTrace)) findFileMismatch(trace, entry, folder, "before --near");
   const items = entries.map((entry) => {
     const hasNameOfTrace = entry.configuration === undefined && isModelOfTrace(entry) && entries.length === 1;
     const name = hasNameOfTrace ? trace.model : getUniqueName(entries, entry, folder);
     return createItemForTrace(entry, name, trace, options);
   });
   return properties.length === 0 ? items : narrowJobItems(items, properties);
-}
-
-/**
- * Adds a warning if the trace was found in another model file. A trace that records no file gets none: it belongs to
- * the project, and users try a fix for it in a copy of the model.
- */
-function warnIfFileDiffers(entry: ModelEntry, trace: Trace, folder: string): ModelEntry {
-  const sentence = findFileMismatch(trace, entry, folder, "before --near");
-  if (sentence === undefined || trace.file === undefined) return entry;
-  const warnings = [
-    ...(entry.warnings ?? []),
-    createWarning("trace-of-other-model", [entry.model.modelName], sentence),
-  ];
-  return { ...entry, warnings };
 }
 
 /**

@@ -12,7 +12,7 @@ import { findZoneComponent, type System } from "../../../modelling/define/system
 import { listAddresses } from "../../walk/interned-event.ts";
 
 /**
- * Returns the labels, such as `unknown-action: vote`, of the warnings that an instance refutes. A label also stands for
+ * Returns the labels, such as `unknown-message: vote`, of the warnings that an instance refutes. A label also stands for
  * all longer labels that begin with it.
  */
 export function listRefutedWarnings<State>({ system, properties }: Checkable<State>): string[] {
@@ -26,7 +26,6 @@ export function listRefutedWarnings<State>({ system, properties }: Checkable<Sta
     ...(properties.some(({ kind }) => kind !== "sometimes") ? ["no-properties"] : []),
     ...(addresses.length > 0 ? ["no-nodes"] : []),
     ...addresses.map((node) => `unknown-address: ${node}`),
-    ...system.actions.map((action) => `unknown-action: ${action}`),
     ...(system.handledTypes ?? []).map((type) => `unknown-message: ${type}`),
     ...withMinority.map(({ name }) => `ineffective-option: down: ${name}`),
     ...listEffectiveOptions(system).map((option) => `ineffective-option: ${option}`),
