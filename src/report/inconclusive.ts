@@ -12,6 +12,7 @@
 import { getOrCompute } from "../base/memo.ts";
 import { formatCount, pluralise } from "../base/numbers.ts";
 import type { ConfigurationResult } from "../job/result/outcome.ts";
+import { FAULTS } from "../modelling/actors/faults.ts";
 import { hasDeferredWorkWarning, listLabelledWarnings } from "../modelling/define/accepted-warnings.ts";
 import { NEVER_WAITED } from "../modelling/define/fault-free-tally.ts";
 import { formatDidYouMean } from "../modelling/define/names.ts";
@@ -113,7 +114,8 @@ function explainDisabledActions(vacuous: VacuousInconclusive, result: Configurat
   const timers = stopped.map(({ name }) => name);
   const others = actions.filter((action) => !timers.includes(action));
   const misspellings = (result.basis?.unknownIdle ?? []).map((name) => {
-    const suggestion = formatDidYouMean(name, actions);
+    // A fault is no action while it is turned off.
+    const suggestion = !FAULTS.some((fault) => name.endsWith(fault)) && formatDidYouMean(name, actions);
     return suggestion && `${name} is declared idle, but no action has that name${suggestion}`;
   });
   const problems = compact(

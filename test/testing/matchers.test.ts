@@ -1,6 +1,6 @@
 // How the matchers handle their arguments and a test environment that has been modified.
 
-import { always, check, defineModel, over, simulate, transitionSystem, violation } from "synod";
+import { always, check, defineModel, integer, over, simulate, transitionSystem, violation } from "synod";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { resolveProperty, toHaveStates, toHold, toReach, toViolate } from "../../src/testing/matchers.ts";
 import { attach, computeSearchSeconds } from "../../src/testing/running-test.ts";
@@ -135,4 +135,20 @@ describe("the time budget of a search", () => {
     };
     await attach({ context: { annotate } }, "a trace", "a.json");
   });
+});
+
+test("an assertion that needs a search leaves out the configurations that draw their parameters", async () => {
+  const model = defineModel({
+    name: "drawing",
+    about: "",
+    parameters: { size: integer({ default: 1, min: 1, max: 2, about: "" }) },
+    configurations: [
+      { name: "searched", about: "" },
+      { name: "drawn", about: "", draw: { size: [1, 2] }, runs: 4 },
+    ],
+    build: () => ({ system, properties: [small] }),
+  });
+  const negated = { isNot: true };
+  expect(await toReach.call(negated, model, ({ n }: State) => n === 6)).toMatchObject({ pass: false });
+  expect(await toViolate.call(negated, model, "small", { within: 2 })).toMatchObject({ pass: false });
 });

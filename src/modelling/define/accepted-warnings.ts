@@ -6,6 +6,7 @@
  * parts of its subject, joined by ": ". A key of `acceptWarnings` matches a whole label or its first parts. A warning
  * that is not accepted is *open*.
  */
+import { dedupeBy } from "../../base/lists.ts";
 import {
   ACCEPTABLE_WARNINGS,
   formatWarningLabel,
@@ -34,6 +35,8 @@ export interface ResultWarnings {
   /** The warnings that the model has accepted, if there are any. They are not among `warnings`. */
   readonly acceptedWarnings?: readonly AcceptedWarning[] | undefined;
 }
+
+export type NamedWarnings = Pick<ResultWarnings, "namedWarnings">;
 
 const isAcceptable = (name: string): boolean => ACCEPTABLE_WARNINGS.includes(name);
 
@@ -92,11 +95,10 @@ const isAboutCall = (named: NamedWarning): boolean => isDeferredWork(named) || n
 
 /**
  * Moves the warnings about deferred work, clocks and random numbers to the front, since they may be the cause of the
- * others. Keeps one per subject, since several engines and threads may each have reported it.
+ * others. Keeps one per label, since several engines and threads may each have reported it.
  */
 function putDeferredWorkFirst(warnings: readonly NamedWarning[]): NamedWarning[] {
-  const ofCalls = warnings.filter(isAboutCall);
-  const distinct = ofCalls.filter((each) => each === ofCalls.find(({ subject }) => subject === each.subject));
+  const distinct = dedupeBy(warnings.filter(isAboutCall), formatWarningLabel);
   return [...distinct, ...warnings.filter((each) => !isAboutCall(each))];
 }
 
@@ -110,7 +112,7 @@ function findAcceptanceReason(named: NamedWarning, acceptances: WarningAcceptanc
 export const formatLabelledWarning = (named: NamedWarning): string => `${named.message} [${formatWarningLabel(named)}]`;
 
 /** Returns the warnings that are not accepted, with their labels. */
-export const listLabelledWarnings = ({ namedWarnings = [] }: ResultWarnings): string[] =>
+export const listLabelledWarnings = ({ namedWarnings = [] }: NamedWarnings): string[] =>
   namedWarnings.map(formatLabelledWarning);
 
 /** Returns a line for each accepted warning. */
@@ -119,7 +121,7 @@ export function formatAcceptedWarnings({ acceptedWarnings = [] }: ResultWarnings
 }
 
 /** Explains how to accept the first warning that can be accepted, if there is one. */
-export function explainHowToAccept({ namedWarnings = [] }: Partial<ResultWarnings>): string | undefined {
+export function explainHowToAccept({ namedWarnings = [] }: NamedWarnings): string | undefined {
   const first = namedWarnings.find(({ name }) => isAcceptable(name));
   if (first === undefined) return undefined;
   const entry = `acceptWarnings: { ${JSON.stringify(formatWarningLabel(first))}: "<why>" }`;

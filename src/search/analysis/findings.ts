@@ -11,7 +11,7 @@ import type { LimitKind } from "../../base/long-work.ts";
 import { attachDefinedAt, type LazyCallStack } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
-import { listLabelledWarnings, type ResultWarnings } from "../../modelling/define/accepted-warnings.ts";
+import { listLabelledWarnings, type NamedWarnings } from "../../modelling/define/accepted-warnings.ts";
 import { NEVER_WAITED } from "../../modelling/define/fault-free-tally.ts";
 import type { Ending } from "../../modelling/define/liveness.ts";
 import { getRecoveryFields, isEnding, isRecovery, type Property } from "../../modelling/define/property.ts";
@@ -206,12 +206,10 @@ export function formatNoTraceWarning(property: string): string {
 
 /** Returns whether some property is known to fail, although a limit has left it without a counterexample. */
 export function knowsViolationWithoutTrace(
-  found: Pick<SearchFindings, "properties" | "warnings"> & Omit<ResultWarnings, "warnings">,
+  found: Pick<SearchFindings, "properties" | "warnings"> & NamedWarnings,
 ): boolean {
-  const warnings = listLabelledWarnings({
-    namedWarnings: found.namedWarnings,
-    warnings: found.warnings.map(getWarningText),
-  });
+  // Findings have the labels in their `warnings`, whereas a result has them apart.
+  const warnings = [...found.warnings.map(getWarningText), ...listLabelledWarnings(found)];
   return found.properties.some(({ name }) => warnings.includes(formatNoTraceWarning(name)));
 }
 
@@ -333,8 +331,8 @@ export function buildWitnessResults<State>(search: ExplicitSearch<State>): Witne
 }
 
 /**
- * Returns warnings about likely mistakes in a definition, one sentence each. They do not affect the verdict. After a
- * partial search, only definite mistakes are reported.
+ * Returns warnings about likely mistakes in a definition, one sentence each. After a partial search, only definite
+ * mistakes are reported.
  */
 export function collectWarnings<State>(
   space: StateSpace<State>,

@@ -11,7 +11,7 @@ import { createWarning } from "../../base/warning.ts";
 import { SynodError, summariseError } from "../../errors.ts";
 import { loadDepartures } from "../../job/saved/load.ts";
 import { matchesModel } from "../../job/saved/parameters.ts";
-import { type Checkable, type Model, NO_PROPERTIES } from "../../modelling/define/model.ts";
+import type { Checkable, Model } from "../../modelling/define/model.ts";
 import { listComponentOwners, type System } from "../../modelling/define/system.ts";
 import { attachTrace } from "../../modelling/trace/exception.ts";
 import { replay } from "../../modelling/trace/replay.ts";
@@ -49,7 +49,7 @@ const SHRINK_SECONDS = 20;
  * SYN041 if a handler, timer or action of the role never ran; with SYN039 if a step hangs; with SYN025 if a limit ends
  * the runs early; and with SYN006 for a model that cannot be driven.
  *
- * The summary also notes what was seen but not compared, such as a send before a save, or a failing exit code.
+ * The summary also notes what was seen but not compared, such as a send before a save.
  */
 export async function conforms(
   model: AnyModel,
@@ -134,7 +134,7 @@ class ConformanceTest {
       });
     const remarks = await this.host.finish();
     const { warnings = [], acceptWarnings, system } = this.role.model;
-    const ofModel = [...warnings, ...(system.deferred?.warnings ?? [])].filter((each) => each !== NO_PROPERTIES);
+    const ofModel = [...warnings, ...(system.deferred?.warnings ?? [])];
     requireNoDoubt([...this.host.warnings, ...this.warnings, ...ofModel], false, acceptWarnings);
     return coverage.buildResult(remarks);
   }

@@ -22,8 +22,8 @@ import { modelOf } from "../../support/model-of.ts";
 const STRICT = { strict: true };
 const fine = always("also-fine", () => undefined);
 
-/** Returns a model in which two handlers of two nodes get the same kind of warning. */
-function withDroppedFields(acceptWarnings: Checkable["acceptWarnings"]): Checkable {
+/** Returns a model in which two messages of two nodes get the same kind of warning. */
+function withUnhandledMessages(acceptWarnings: Checkable["acceptWarnings"]): Checkable {
   const flip = { run: (self: { isOn: boolean }) => ({ isOn: !self.isOn }) } as never;
   const node = defineNode({
     name: "node",
@@ -50,13 +50,13 @@ describe.each([
   });
 
   test.each([
-    ["dropped-field: node: a", ["node: ab"]],
-    ["dropped-field: node: ab", ["node: a"]],
-    ["dropped-field: node", []],
-    ["dropped-field", []],
-    ["discarded-changes: node", ["node: a", "node: ab"]],
+    ["unhandled-message: node: a", ["node: ab"]],
+    ["unhandled-message: node: ab", ["node: a"]],
+    ["unhandled-message: node", []],
+    ["unhandled-message", []],
+    ["dropped-field: node", ["node: a", "node: ab"]],
   ])("accepting %s leaves the warnings about other subjects", async (label, left) => {
-    const { namedWarnings = [] } = await examine(withDroppedFields({ [label]: "it needs no n" }));
+    const { namedWarnings = [] } = await examine(withUnhandledMessages({ [label]: "it is optional" }));
     expect(namedWarnings.map(({ subject }) => subject).sort()).toEqual(left);
   });
 
@@ -71,7 +71,9 @@ describe.each([
 });
 
 test("the narrowest entry gives the reason", async () => {
-  const result = await check(withDroppedFields({ "dropped-field": "wide", "dropped-field: node: a": "narrow" }));
+  const result = await check(
+    withUnhandledMessages({ "unhandled-message": "wide", "unhandled-message: node: a": "narrow" }),
+  );
   expect(result.acceptedWarnings?.map(({ reason }) => reason)).toEqual(["narrow", "wide"]);
 });
 
@@ -99,7 +101,7 @@ test.each([
   [["early-reply"], "is an array", "Write it as in"],
 ])("refuses to accept %j", async (given, message, hint) => {
   const error = { code: "SYN006", message: expect.stringContaining(message), hint: expect.stringContaining(hint) };
-  const build = () => withDroppedFields(given as never);
+  const build = () => withUnhandledMessages(given as never);
   expect(defineModel({ name: "refused", about: "", build })).toThrow(message);
   await expect(check(build())).rejects.toMatchObject(error);
 });
