@@ -7,7 +7,7 @@
 
 import { getOrCompute } from "../base/memo.ts";
 import { SynodError } from "../errors.ts";
-import { listLabelledWarnings, triageWarnings } from "../modelling/define/accepted-warnings.ts";
+import { listOpenWarnings } from "../modelling/define/accepted-warnings.ts";
 import { assumesViews } from "../modelling/define/host.ts";
 import type { Checkable } from "../modelling/define/model.ts";
 import { ThrownAfter } from "../modelling/trace/exception.ts";
@@ -65,8 +65,6 @@ export function confirmLongRuns<State>(model: Checkable<State>, findings: Search
  */
 function addDefinitionWarnings<State>(thrown: unknown, { system, acceptWarnings }: Checkable<State>): unknown {
   if (!(thrown instanceof SynodError) || thrown.kind !== "incompleteView") return thrown;
-  const warnings = listLabelledWarnings(triageWarnings(system.oversights ?? [], acceptWarnings)).map(
-    (each) => `warning: ${each}`,
-  );
+  const warnings = listOpenWarnings(system.oversights, acceptWarnings).map((each) => `warning: ${each}`);
   return new SynodError(thrown.kind, thrown.message, { hint: [thrown.hint, ...warnings].join("\n") });
 }

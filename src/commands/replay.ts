@@ -15,7 +15,7 @@ import { isDeparture } from "../job/saved/load.ts";
 import { findMissingInSystem } from "../job/saved/renamed.ts";
 import { findRemainingViolation } from "../job/saved/replay.ts";
 import { resolveProperty } from "../job/saved/same-named.ts";
-import { listOpenWarnings } from "../modelling/define/deferred-reports.ts";
+import { listOpenWarnings } from "../modelling/define/accepted-warnings.ts";
 import { getCutOffReason } from "../modelling/define/fault-free-tally.ts";
 import { pickParameterFields } from "../modelling/define/instances.ts";
 import type { Checkable } from "../modelling/define/model.ts";
@@ -73,7 +73,7 @@ export async function replayCommand(terminal: Terminal, givenOptions: CommandOpt
   try {
     const { loaded, outcome, notes } = replayForAnyViolation(saved, options);
     const { system, acceptWarnings } = loaded.whole;
-    for (const each of listOpenWarnings(system.deferred, acceptWarnings))
+    for (const each of listOpenWarnings(system.deferred?.warnings, acceptWarnings))
       terminal.stderr.write(`warning: ${toPrintable(each, 1000)}\n`);
     // Let the callbacks that handlers have left behind run, and throw the first error that they cause.
     await system.deferred?.settle();

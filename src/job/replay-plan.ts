@@ -7,6 +7,7 @@
  * random runs choose values for them.
  */
 
+import { dedupeWith } from "../base/lists.ts";
 import { tryOrUndefined } from "../base/try-or-undefined.ts";
 import { stripConfiguration } from "../modelling/define/configuration.ts";
 import { type Checkable, listAddedNames } from "../modelling/define/model.ts";
@@ -113,7 +114,7 @@ function listSelectedModels(items: readonly JobItem[], models: readonly ModelEnt
   const selectItem = ({ name, file, entry, build, whole = build }: JobItem) =>
     entry === undefined ? select(stripConfiguration(name), file, whole) : selectEntry(entry);
   const all = [...models.map(selectEntry), ...items.map(selectItem)];
-  return all.filter((each, at) => all.findIndex(({ name, file }) => name === each.name && file === each.file) === at);
+  return dedupeWith(all, (a, b) => a.name === b.name && a.file === b.file);
 }
 
 /** Creates a job item for one saved failure. Returns undefined if a configuration replays it or the options omit it. */

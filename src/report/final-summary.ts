@@ -3,6 +3,7 @@
  * counts the configurations by outcome. It also renders the overview of several models, with one line for each.
  */
 
+import { listNames } from "../base/lists.ts";
 import { addSeparators, formatCount, formatSeconds, pluralise, sum } from "../base/numbers.ts";
 import { countRunsMade } from "../random/simulate/results/result.ts";
 import { isLeftToMerge } from "../verdict/ledger.ts";
@@ -76,22 +77,15 @@ function classifyOutcome(outcome: AnyOutcome) {
 
 /** Counts results by outcome, and lists by name those that need attention. */
 function tallyOutcomes(outcomes: readonly AnyOutcome[]) {
-  const listNames = (group: string) =>
-    outcomes.filter((each) => classifyOutcome(each) === group).map(({ name }) => name);
-  const problemGroups = PROBLEM_GROUPS.map(([label, colour]) => ({ label, colour, names: listNames(label) }));
-  const held = listNames("held").length;
-  const partial = listNames("partial").length;
-  const sampled = listNames("sampled").length;
-  const caught = listNames("caught").length;
-  const replayed = listNames("replayed").length;
-  const lost = listNames("lost").length;
+  const listMembers = (group: string) => listNames(outcomes.filter((each) => classifyOutcome(each) === group));
+  const problemGroups = PROBLEM_GROUPS.map(([label, colour]) => ({ label, colour, names: listMembers(label) }));
   return {
-    held,
-    partial,
-    sampled,
-    caught,
-    replayed,
-    lost,
+    held: listMembers("held").length,
+    partial: listMembers("partial").length,
+    sampled: listMembers("sampled").length,
+    caught: listMembers("caught").length,
+    replayed: listMembers("replayed").length,
+    lost: listMembers("lost").length,
     problemGroups: problemGroups.filter(({ names }) => names.length > 0),
   };
 }

@@ -4,6 +4,7 @@
  * attention come first.
  */
 
+import { dedupe } from "../base/lists.ts";
 import { formatAcceptedWarnings, listLabelledWarnings } from "../modelling/define/accepted-warnings.ts";
 import type { CheckResult } from "../search/analysis/result.ts";
 import {
@@ -37,9 +38,7 @@ export function createHtmlReport(run: CommandRun): Report {
     seconds,
     error: error ? `${error.code}: ${error.message}` : listRunProblems(run)[0]?.messages[0],
     configurations: outcomes.map(toCheckPageConfiguration),
-    models: removeDuplicates(outcomes.map(({ name }) => getModelName(name))).map((model) =>
-      toCheckPageModel(model, outcomes),
-    ),
+    models: dedupe(outcomes.map(({ name }) => getModelName(name))).map((model) => toCheckPageModel(model, outcomes)),
     left,
     simulateOnly,
   };
@@ -114,12 +113,12 @@ function toCheckPageModel(name: string, all: readonly AnyOutcome[]): CheckPageMo
 function combineCoverage(results: readonly CheckResult[]): CoveredPhases | undefined {
   const passes = results.filter((result) => ["held", "partial"].includes(getResultStatus(result)));
   const steps = passes.flatMap(({ covered = [] }) => covered);
-  const phases = removeDuplicates(steps.map(({ phase }) => phase)).sort();
+  const phases = dedupe(steps.map(({ phase }) => phase)).sort();
   const enabled = passes.flatMap((result) => result.enabled ?? []);
   const disabledSomewhere = passes.flatMap(({ neverEnabled = [] }) => neverEnabled);
-  const never = removeDuplicates(disabledSomewhere).filter((action) => !enabled.includes(action));
+  const never = dedupe(disabledSomewhere).filter((action) => !enabled.includes(action));
   if (steps.length + never.length === 0) return undefined;
-  const rows = removeDuplicates(steps.map(({ sort }) => sort))
+  const rows = dedupe(steps.map(({ sort }) => sort))
     .sort()
     .map((sort) => {
       const taken = steps.filter((step) => step.sort === sort).map(({ phase }) => phase);
@@ -127,8 +126,6 @@ function combineCoverage(results: readonly CheckResult[]): CoveredPhases | undef
     });
   return { phases, rows, never };
 }
-
-const removeDuplicates = (names: readonly string[]): string[] => [...new Set(names)];
 
 /**
  * Returns `x` if a step was taken in this phase, `m` (missed) if it was taken only in the role's other phases, and `-`

@@ -9,7 +9,7 @@
  *   part of the state space (`unjudged`). A bound is a limit in the model that keeps its state space finite.
  */
 
-import { getOrCompute } from "../base/memo.ts";
+import { indexBy } from "../base/group-by.ts";
 import { formatCount, pluralise } from "../base/numbers.ts";
 import type { ConfigurationResult } from "../job/result/outcome.ts";
 import { FAULTS } from "../modelling/actors/faults.ts";
@@ -146,9 +146,8 @@ function listVacuityReasons(vacuous: VacuousInconclusive, result: ConfigurationR
   if (missing) return [{ message: `the trace needs ${missing}, which the model lacks, so no fix is confirmed` }];
   // `witnesses` also names the properties that could not have failed.
   const explainVacuous = (name: string) => {
-    if (result.properties.some((each) => each.name === name && each.isEmpty))
-      return `${name} is vacuous: ${ALWAYS_EMPTY}`;
-    const { saysNothing: reason, down } = result.properties.find((each) => each.name === name) ?? {};
+    const { isEmpty, saysNothing: reason, down } = result.properties.find((each) => each.name === name) ?? {};
+    if (isEmpty) return `${name} is vacuous: ${ALWAYS_EMPTY}`;
     if (reason === NEVER_WAITED && down)
       return `${name} is vacuous: ${reason}, or too many nodes are recovering or needed`;
     if (reason !== undefined) return `${name} is vacuous: ${reason}`;
@@ -212,9 +211,7 @@ export function describeInconclusive(result: ConfigurationResult): string {
   // The terminal shows the warnings themselves apart.
   if (inconclusive?.kind === "warning") return "no violation was found, but the cause of a warning could hide one";
   if (inconclusive !== undefined && "properties" in inconclusive) {
-    const byReason = new Map<string, string[]>();
-    for (const name of inconclusive.properties)
-      getOrCompute(byReason, explainUndecided(result, inconclusive.kind, name), () => []).push(name);
+    const byReason = indexBy(inconclusive.properties, (name) => explainUndecided(result, inconclusive.kind, name));
     return [...byReason].map(([reason, names]) => `${toPrintable(names.join(", "))}: ${reason}`).join("; ");
   }
   const reasons = listInconclusiveReasons(result).map(({ message }) => toPrintable(message));

@@ -6,7 +6,7 @@
 
 import { groupBy } from "../base/group-by.ts";
 import { formatCount, pluralise } from "../base/numbers.ts";
-import { compareByInterest, type FoundFailure } from "../job/result/failures.ts";
+import { compareByInterest, type FoundFailure, listFailures } from "../job/result/failures.ts";
 import type { CompletedOutcome, ErrorOutcome } from "../job/result/outcome.ts";
 import {
   explainWarningLabels,
@@ -16,7 +16,6 @@ import {
 import type { Counterexample } from "../verdict/result.ts";
 import { type FailureFollowUp, getShownFailure, renderException, renderFailure } from "./parts/failure.ts";
 import { fitsIn, type TextLayout, toPrintable, wrapUnindented } from "./parts/layout.ts";
-import { summariseResult } from "./result-summary.ts";
 import { isCompleted } from "./run.ts";
 import { describeSharedChange } from "./same-change.ts";
 
@@ -31,7 +30,7 @@ interface ConfigurationFailure {
 
 function collectFailures(outcomes: readonly CompletedOutcome[]): ConfigurationFailure[] {
   return outcomes.flatMap((outcome) =>
-    summariseResult(outcome.result).failures.map((failure) => {
+    listFailures(outcome.result).map((failure) => {
       const { counterexample } = failure.shrunk ?? failure;
       return { outcome, failure, counterexample, result: outcome.result };
     }),

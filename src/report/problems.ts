@@ -80,8 +80,13 @@ export function listProblems(outcome: CompletedOutcome | ErrorOutcome): Reported
   return [...uncaught, ...violations, ...inconclusiveProblems];
 }
 
+/** Renders a failure without the path of its page. */
+export function renderFailureForFile({ pictures: _, ...outcome }: CompletedOutcome, failure: FoundFailure): string {
+  return renderFailure(outcome, failure, FILE_LAYOUT);
+}
+
 function toViolationProblem(outcome: CompletedOutcome, failure: FoundFailure): ReportedProblem {
-  const { result, traces, replays, explanations } = outcome;
+  const { result } = outcome;
   const { counterexample, explanation, replay } = getShownFailure(outcome, failure);
   const { property, evidence, start } = counterexample;
   const origin = formatFailureOrigin(result, failure) + formatStartSuffix(start);
@@ -95,7 +100,7 @@ function toViolationProblem(outcome: CompletedOutcome, failure: FoundFailure): R
     violation: { result, counterexample },
     replay,
     run: { ...counterexample, ending: `${property}: ${evidence.message}` },
-    render: () => renderFailure({ result, traces, replays, explanations }, failure, FILE_LAYOUT),
+    render: () => renderFailureForFile(outcome, failure),
   };
 }
 

@@ -4,6 +4,7 @@
  */
 
 import { addSeparators, formatCount } from "../base/numbers.ts";
+import { listFailures } from "../job/result/failures.ts";
 import type { CompletedOutcome, ConfigurationResult } from "../job/result/outcome.ts";
 import { countRunsMade } from "../random/simulate/results/result.ts";
 import { isFromDiagrams } from "../search/analysis/result.ts";
@@ -105,7 +106,7 @@ function describeRow({ result, about: [, description] = ["", ""] }: ResultRow): 
 
 /** Returns the number at the end of a row: the steps of a caught bug's trace, or else the runs or states. */
 function formatFigure(result: ConfigurationResult): string {
-  const [failure] = summariseResult(result).failures;
+  const [failure] = listFailures(result);
   if (failure !== undefined) return formatCount((failure.shrunk ?? failure).counterexample.steps.length);
   return result.method === "runs"
     ? formatCount(countRunsMade(result))

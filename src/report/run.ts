@@ -68,7 +68,7 @@ export const isCompleted = <Of extends CompletedOutcome>(outcome: Of | ErrorOutc
   "result" in outcome;
 
 export function listResults<Of extends CompletedOutcome>(outcomes: readonly (Of | ErrorOutcome)[]): Of["result"][] {
-  return outcomes.flatMap((outcome): Of["result"][] => (isCompleted(outcome) ? [outcome.result] : []));
+  return outcomes.filter(isCompleted).map(({ result }) => result);
 }
 
 /** Names the state from which a search was exhaustive, unless that is the true initial state of the protocol. */

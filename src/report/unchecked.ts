@@ -3,6 +3,8 @@
  * it has not exercised (so that they could not have failed), what the model leaves out, and what it assumes.
  */
 
+import { indexBy } from "../base/group-by.ts";
+import { listNames } from "../base/lists.ts";
 import type { ConfigurationResult } from "../job/result/outcome.ts";
 import { describeSkipReason, type UncheckedProperty } from "../modelling/define/unchecked.ts";
 import { createLedger, type LedgerEntry } from "../verdict/ledger.ts";
@@ -13,10 +15,9 @@ import { compact, toPrintable } from "./parts/layout.ts";
 
 /** Returns a sentence for each reason why properties were skipped. */
 export function describeUnchecked(unchecked: readonly UncheckedProperty[]): string[] {
-  return [...new Set(unchecked.map(describeSkipReason))].map((reason) => {
-    const names = unchecked.filter((each) => describeSkipReason(each) === reason).map(({ name }) => name);
-    return `not checked: ${toPrintable(names.join(", "), 600)} (${toPrintable(reason, 400)})`;
-  });
+  return [...indexBy(unchecked, describeSkipReason)].map(
+    ([reason, alike]) => `not checked: ${toPrintable(listNames(alike).join(", "), 600)} (${toPrintable(reason, 400)})`,
+  );
 }
 
 /**

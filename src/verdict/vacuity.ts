@@ -11,9 +11,10 @@
  * The fields named `doubts` hold tentative warnings. A *ledger* is the record of one configuration (ledger.ts), and the
  * *job* is all the selected configurations of a model.
  */
+
 import { createWarning, parseWarning } from "../base/warning.ts";
 import { SynodError } from "../errors.ts";
-import { triageWarnings, type WarningAcceptances } from "../modelling/define/accepted-warnings.ts";
+import { isAccepted, type WarningAcceptances } from "../modelling/define/accepted-warnings.ts";
 import type { JobPart } from "../modelling/define/job-part.ts";
 import {
   dedupeWarnings,
@@ -46,8 +47,7 @@ function listWarnings(
   acceptances: WarningAcceptances | undefined,
 ): string[] {
   if (open.length === 0) return [];
-  const isAccepted = triageWarnings([tentative.warning], acceptances).warnings.length === 0;
-  if (isAccepted || open.length === tentative.lacks.length) return [tentative.warning];
+  if (isAccepted(tentative.warning, acceptances) || open.length === tentative.lacks.length) return [tentative.warning];
   return open.map((each) => each.warning ?? tentative.warning);
 }
 
@@ -128,7 +128,7 @@ export function isSettledBy(facts: readonly SeenFacts[], { records, seen = [], a
   const open = records
     .flatMap(getTentativeWarnings)
     .flatMap((tentative) => listWarnings(tentative, listMissingFacts(tentative, [...seen, ...facts]), acceptWarnings));
-  return triageWarnings(open, acceptWarnings).warnings.length === 0;
+  return open.every((warning) => isAccepted(warning, acceptWarnings));
 }
 
 /** Returns a false pass for each tentative warning that no configuration of the job has cancelled. */

@@ -7,9 +7,10 @@
  * The commands, `testModel`, the matchers, `schedules`, `check` and `simulate` all use this file, so the route to a
  * check cannot change its verdict. For the last three, the job is one configuration.
  */
+
 import { formatWarningLabel, parseWarning } from "../base/warning.ts";
 import { SynodError } from "../errors.ts";
-import { addResultWarnings, triageWarnings } from "../modelling/define/accepted-warnings.ts";
+import { addResultWarnings, isAccepted } from "../modelling/define/accepted-warnings.ts";
 import { withholdPass } from "./doubts.ts";
 import { findAbandonedProperties, findFalsePasses } from "./false-passes.ts";
 import { createLedger, type FalsePass, isOfShard, type Ledger } from "./ledger.ts";
@@ -42,7 +43,9 @@ export function concludeJob<Result extends CommonResult>(
     ...(isWhole ? findFalsePasses(ledgers) : []),
     ...findStaleTraces(ledgers, isWhole),
   ];
-  const error = falsePasses.find((each) => each.error !== undefined && !isAccepted(each))?.error;
+  const error = falsePasses.find(
+    (each) => each.error !== undefined && !isAccepted(each.warning, each.ledger.acceptWarnings),
+  )?.error;
   const results = members.map(({ result, ledger }) => {
     const own = falsePasses.filter((each) => each.ledger === ledger);
     // The error of a false pass says more than that of strict mode.
@@ -71,9 +74,6 @@ function requireDecisions(ledger: Ledger): Ledger {
     hint: "Please report this as a bug in Synod.",
   });
 }
-
-const isAccepted = ({ warning, ledger }: FalsePass): boolean =>
-  triageWarnings([warning], ledger.acceptWarnings).warnings.length === 0;
 
 /** Each false pass either makes the result vacuous or adds a warning, unless one with the same label is there. */
 function applyFalsePasses<Result extends CommonResult>(result: Result, falsePasses: readonly FalsePass[]): Result {

@@ -181,8 +181,8 @@ export const engineFaults: readonly CaughtByTest[] = [
   {
     what: "an accepted warning hides one of the same kind about another handler",
     file: "src/base/warning.ts",
-    right: "? text : formatWarningLabel(named)",
-    wrong: "? text : named.name",
+    right: "? named.message : formatWarningLabel(named)",
+    wrong: "? named.message : named.name",
     test: "test/modelling/define/accepted-warnings.test.ts",
     name: "leaves the warnings about other subjects",
   },

@@ -5,6 +5,7 @@
  * state that satisfies a `sometimes` property) is from there.
  */
 
+import { dedupeWith } from "../../base/lists.ts";
 import { SynodError } from "../../errors.ts";
 import { stripConfiguration } from "../../modelling/define/configuration.ts";
 import { toDisplayedEvent } from "../../modelling/define/display.ts";
@@ -215,7 +216,7 @@ export class Explorer<State> {
   /** Returns the enabled steps, with duplicates removed. */
   private listEnabledSteps(values: StateVector) {
     const all = listStepsWithChoices(this.model.system, values);
-    return all.filter((each, at) => all.findIndex((other) => isSameStep(each, other)) === at);
+    return dedupeWith(all, isSameStep);
   }
 
   /** Extends a path with the given steps. Throws SYN022 if one of them is not enabled. */

@@ -77,6 +77,10 @@ export function triageWarnings(
     if (reason === undefined) open.push(named);
     else accepted.push({ ...named, reason });
   }
+  return toResultWarnings(open, accepted);
+}
+
+export function toResultWarnings(open: readonly NamedWarning[], accepted: readonly AcceptedWarning[]): ResultWarnings {
   return {
     warnings: open.map(({ message }) => message),
     ...(open.length > 0 && { namedWarnings: open }),
@@ -114,6 +118,17 @@ export const formatLabelledWarning = (named: NamedWarning): string => `${named.m
 /** Returns the warnings that are not accepted, with their labels. */
 export const listLabelledWarnings = ({ namedWarnings = [] }: NamedWarnings): string[] =>
   namedWarnings.map(formatLabelledWarning);
+
+/** Returns those of some labelled warnings that a model has not accepted. */
+export function listOpenWarnings(
+  warnings: readonly string[] | undefined,
+  acceptances: WarningAcceptances | undefined,
+): string[] {
+  return listLabelledWarnings(triageWarnings(warnings ?? [], acceptances));
+}
+
+export const isAccepted = (warning: string, acceptances: WarningAcceptances | undefined): boolean =>
+  findAcceptanceReason(parseWarning(warning), acceptances || {}) !== undefined;
 
 /** Returns a line for each accepted warning. */
 export function formatAcceptedWarnings({ acceptedWarnings = [] }: ResultWarnings): string[] {

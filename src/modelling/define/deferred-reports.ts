@@ -2,10 +2,11 @@
  * Adds the warnings and errors about *deferred work* to the outcome of a check. Deferred work is a timer, a callback or
  * I/O that a model's step has started and that outlives the step. values/deferred/ detects it.
  */
+
 import { SynodError } from "../../errors.ts";
 import type { DeferredWork } from "../values/deferred/deferred-work.ts";
 import { holdStandIns } from "../values/purity/stand-ins.ts";
-import { listLabelledWarnings, triageWarnings, type WarningAcceptances } from "./accepted-warnings.ts";
+import { listOpenWarnings, type WarningAcceptances } from "./accepted-warnings.ts";
 import { emitWarnings } from "./fields.ts";
 import type { Property } from "./property.ts";
 import type { System } from "./system.ts";
@@ -40,22 +41,14 @@ export async function awaitDeferredWork<Result>(
     // If the check has failed with the same error, prefer the check's version, which has a trace.
     const isSame = runError instanceof SynodError && runError.message === (failure as Error | undefined)?.message;
     const thrown = isSame ? runError : failure;
-    const warnings = works.flatMap((work) => listOpenWarnings(work, acceptances));
+    const warnings = works.flatMap((work) => listOpenWarnings(work.warnings, acceptances));
     if (thrown instanceof SynodError && warnings.length > 0) Object.assign(thrown, { warnings });
     throw thrown;
   }
 }
 
-/** Returns the warnings about deferred work that the model has not accepted. */
-export function listOpenWarnings(
-  work: DeferredWork | undefined,
-  acceptances: WarningAcceptances | undefined,
-): string[] {
-  return listLabelledWarnings(triageWarnings(work?.warnings ?? [], acceptances));
-}
-
 /** Emits the warnings as process warnings, for a synchronous function that can neither return them nor wait. */
 export function emitDeferredWork(work: DeferredWork | undefined, acceptances?: WarningAcceptances): void {
-  emitWarnings(listOpenWarnings(work, acceptances));
+  emitWarnings(listOpenWarnings(work?.warnings, acceptances));
   work?.settleLater();
 }

@@ -3,6 +3,7 @@
  * model expects to pass. The verdict uses this to report what the user has left out, for example by checking only one
  * configuration.
  */
+import { listNames } from "../../base/lists.ts";
 import type { Configuration } from "./configuration.ts";
 import { isRoutine } from "./exercises.ts";
 import type { ParameterValues } from "./parameters.ts";
@@ -37,7 +38,6 @@ export function createJobPart(
   // The routine configurations are the job: those that a plain `synod check` runs and expects to pass.
   const routine = allConfigurations.filter(isRoutine);
   const simulated = allConfigurations.filter(({ simulateOnly }) => simulateOnly);
-  const listNames = (configurations: readonly Configuration[]) => configurations.map(({ name }) => name);
   const configuration = (current ?? routine.find(hasDefaults))?.name;
   const hasSettings = Object.keys(overrides).length > 0;
   // A direct call without parameters counts as the configuration that sets none.

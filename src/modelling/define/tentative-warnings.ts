@@ -84,6 +84,12 @@ export interface SeenFacts {
   readonly facts: readonly string[];
 }
 
+/** Returns the fact that a property was triggered, or that a witness was reached. */
+export const createTriggeredFact = ({ name }: { readonly name: string }): SeenFacts => ({
+  properties: [name],
+  facts: [FACTS.triggered(name)],
+});
+
 /** Returns one entry for each set of properties. The result does not depend on the order of the entries. */
 export function mergeSeenFacts(all: readonly SeenFacts[]): SeenFacts[] {
   const joined = new Map<string, Set<string>>();

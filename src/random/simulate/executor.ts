@@ -8,6 +8,7 @@
  */
 
 import { performance } from "node:perf_hooks";
+import { dedupeBy } from "../../base/lists.ts";
 import { restoreBuild } from "../../modelling/define/builds.ts";
 import { suppressExceptionsByName } from "../../modelling/define/ignoring-exceptions.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
@@ -45,7 +46,7 @@ export type NamedRunFailure = Omit<RunnerFailure<unknown>, "property"> & { reado
 
 /** Returns the first failure of each property. */
 export function keepFirstPerProperty(failures: readonly NamedRunFailure[]): NamedRunFailure[] {
-  return failures.filter((each) => each === failures.find(({ property }) => property === each.property));
+  return dedupeBy(failures, ({ property }) => property);
 }
 
 /** The result of one run. */

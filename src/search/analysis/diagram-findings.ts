@@ -3,19 +3,21 @@
  * is the counterpart of findings.ts, which serves the explicit search. Figures that diagrams cannot know are NaN.
  */
 
-import { attachDefinedAt, type LazyCallStack } from "../../base/site.ts";
+import type { LazyCallStack } from "../../base/site.ts";
 import { isEnding, isEvaluable, type Property } from "../../modelling/define/property.ts";
-import type { PropertyResult, WitnessResult } from "../../verdict/result.ts";
+import type { PropertyResult } from "../../verdict/result.ts";
 import type { DiagramSearch } from "../engine/diagrams/search.ts";
 import type { SearchStatistics } from "../engine/limits.ts";
 import { findEventsAlong, reproduceViolation } from "./counterexample.ts";
-import { listBoundResults, withdrawFalsePasses } from "./false-passes.ts";
+import { withdrawFalsePasses } from "./false-passes.ts";
 import {
+  buildPropertyResult,
+  buildWitnessResult,
+  collectSpaceFindings,
   collectWarnings,
-  createStoppedTimerFinder,
   formatNoTraceWarning,
-  getDefinitionFields,
   isUnrefuted,
+  type PropertyStatusFields,
   reproduceOrBlameImpurity,
   type SearchFindings,
   warnAboutUnknownBounds,
@@ -55,10 +57,11 @@ export function collectDiagramFindings<State>(
   const { system } = space;
   // Diagrams store an inbox in pieces. This adds their messages to the seen values, where the warnings look for them.
   sets.levels.recordMessages();
-  const results = all.flatMap((property) => buildPropertyResult(search, property) ?? []);
+  const results = all
+    .filter(({ kind }) => kind !== "sometimes")
+    .map((property) => collectPropertyResult(search, property));
   const properties = withdrawFalsePasses(results, all, system, evaluator);
   const isCompletePass = search.isComplete && !isPart && properties.every(isUnrefuted);
-  const open = properties.filter(({ status }) => status === "unknown").map(({ name }) => name);
   // The properties whose reads are inspected for mistakes. `decided` holds the violated ones, and the reached
   // witnesses.
   const sampled = all
@@ -72,17 +75,15 @@ export function collectDiagramFindings<State>(
     growth: search.stoppedBy && diagnoseGrowth(space),
     reduction: undefined,
     properties,
-    witnesses: all.flatMap((property) => (property.kind === "sometimes" ? [buildWitnessResult(search, property)] : [])),
-    stages: [],
-    bounds: listBoundResults(system, space.listSeenValues),
-    exercised: space.stepCoverage.actions,
-    ...(search.isComplete && { stoppedTimers: createStoppedTimerFinder(space) }),
-    covered: space.stepCoverage.steps,
+    witnesses: all
+      .filter(({ kind }) => kind === "sometimes")
+      .map((each) => buildWitnessResult(each, decided.has(each), decided.get(each)?.depth)),
+    ...collectSpaceFindings(space, search.isComplete),
     vacuous: search.progress.vacuous,
     ...examineSearch({ space, evaluator, sampled, hasSeenAll: isCompletePass, definedAt }, [
       ...violatedWithoutTrace.map(([{ name }]) => formatNoTraceWarning(name)),
       ...collectWarnings(space, evaluator, isCompletePass),
-      ...(search.isComplete && !isPart ? warnAboutUnknownBounds(space, bounded, open) : []),
+      ...(search.isComplete && !isPart ? warnAboutUnknownBounds(space, bounded, properties) : []),
     ]),
     engine: {
       built: 0,
@@ -96,32 +97,11 @@ export function collectDiagramFindings<State>(
   };
 }
 
-/** The kinds of properties that have a result. */
-const KINDS: readonly string[] = ["always", "step", "possible", "eventually", "ending"];
-
-function buildPropertyResult<State>(
-  search: DiagramSearch<State>,
-  property: Property<State>,
-): PropertyResult | undefined {
-  const { name, about, source, definedAt } = property;
-  if (!KINDS.includes(property.kind)) return undefined;
-  const kind = property.kind as PropertyResult["kind"];
+function collectPropertyResult<State>(search: DiagramSearch<State>, property: Property<State>): PropertyResult {
   const tracked = findTracked(search, property);
   const outcome = computeOutcome(search, property);
   const isEmpty = outcome.status === "held" && tracked?.isEmpty;
-  return attachDefinedAt(
-    {
-      name,
-      kind,
-      about,
-      source,
-      evaluations: tracked?.evaluations ?? 0,
-      ...outcome,
-      ...(isEmpty && { isEmpty }),
-      ...getDefinitionFields(property),
-    },
-    definedAt,
-  );
+  return buildPropertyResult(property, tracked?.evaluations, { ...outcome, ...(isEmpty && { isEmpty }) });
 }
 
 /** Returns the evaluator's record of a property, or of its goal if it is a progress property. */
@@ -133,10 +113,7 @@ function findTracked<State>({ evaluator, progress }: DiagramSearch<State>, prope
 function computeOutcome<State>(
   { space, decided, progress, isComplete }: DiagramSearch<State>,
   property: Property<State>,
-): Pick<
-  PropertyResult,
-  "status" | "counterexample" | "isShortest" | "cutOff" | "hasNoEnds" | "restsOn" | "saysNothing"
-> {
+): PropertyStatusFields {
   const { run, loop, isShortest } = decided.get(property) ?? {};
   if (run !== undefined) {
     const counterexample = reproduceOrBlameImpurity(space, () =>
@@ -148,13 +125,4 @@ function computeOutcome<State>(
   if (hasHeld) return { status: "held", ...(isEnding(property) && !progress.hasTerminalStates && { hasNoEnds: true }) };
   const cutOff = progress.openEnds.get(property);
   return progress.outcomes.get(property) ?? { status: "unknown", ...(cutOff && { cutOff }) };
-}
-
-function buildWitnessResult<State>({ decided }: DiagramSearch<State>, property: Property<State>): WitnessResult {
-  const { name, about, definedAt } = property;
-  const steps = decided.get(property)?.depth;
-  return attachDefinedAt(
-    { name, about, reached: decided.has(property), ...(steps !== undefined && { steps }) },
-    definedAt,
-  );
 }

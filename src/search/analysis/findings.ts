@@ -7,11 +7,13 @@
  * calls the latter `goals`. `decidedAt` is the first state that violated a property or satisfied a witness, or -1.
  */
 
+import { findByName } from "../../base/lists.ts";
 import type { LimitKind } from "../../base/long-work.ts";
 import { attachDefinedAt, type LazyCallStack } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
 import { listLabelledWarnings, type NamedWarnings } from "../../modelling/define/accepted-warnings.ts";
+import type { PropertyMetadata } from "../../modelling/define/evidence.ts";
 import { NEVER_WAITED } from "../../modelling/define/fault-free-tally.ts";
 import type { Ending } from "../../modelling/define/liveness.ts";
 import { getRecoveryFields, isEnding, isRecovery, type Property } from "../../modelling/define/property.ts";
@@ -81,7 +83,6 @@ export function collectExplicitFindings<State>(
     space.system,
     evaluator,
   );
-  const open = properties.filter(({ status }) => status === "unknown").map(({ name }) => name);
   const isCompletePass = search.isComplete && !search.isPart && properties.every(isUnrefuted);
   const sampled = sampleUnviolatedProperties(search, progress, results);
   return {
@@ -91,11 +92,7 @@ export function collectExplicitFindings<State>(
     reduction: search.reduction?.summarise(search),
     properties,
     witnesses: buildWitnessResults(search),
-    stages: [],
-    bounds: listBoundResults(space.system, space.listSeenValues),
-    exercised: space.stepCoverage.actions,
-    ...(search.isComplete && { stoppedTimers: createStoppedTimerFinder(space) }),
-    covered: space.stepCoverage.steps,
+    ...collectSpaceFindings(space, search.isComplete),
     vacuous: progress.vacuous,
     waited: evaluator.properties.flatMap(({ property, continuations }) =>
       continuations.hasWaited ? property.name : [],
@@ -103,7 +100,7 @@ export function collectExplicitFindings<State>(
     ...examineSearch({ space, evaluator, sampled, hasSeenAll: isCompletePass, definedAt }, [
       ...collectWarnings(space, evaluator, isCompletePass),
       ...(search.isComplete
-        ? warnAboutUnknownBounds(space, [...search.liveness, ...search.terminalProperties], open)
+        ? warnAboutUnknownBounds(space, [...search.liveness, ...search.terminalProperties], properties)
         : []),
     ]),
     engine: {
@@ -114,6 +111,20 @@ export function collectExplicitFindings<State>(
       threads: 1,
     },
     delays: { relayouts: search.relayouts.seconds, ...diagnoseSlowness(space, evaluator, search.guard.seconds) },
+  };
+}
+
+/** Returns the findings that both engines read off their state space. */
+export function collectSpaceFindings<State>(space: StateSpace<State>, isComplete: boolean) {
+  const { system, listSeenValues, stepCoverage } = space;
+  // Finding the timers runs handlers, so it is done lazily, and on a copy of the system that no result depends on.
+  const stoppedTimers = () => system.fresh().stoppedTimers?.(listSeenValues) ?? [];
+  return {
+    stages: [],
+    bounds: listBoundResults(system, listSeenValues),
+    exercised: stepCoverage.actions,
+    covered: stepCoverage.steps,
+    ...(isComplete && { stoppedTimers }),
   };
 }
 
@@ -149,17 +160,6 @@ function sampleUnviolatedProperties<State>(
  */
 export const isUnrefuted = ({ status, saysNothing }: PropertyResult): boolean =>
   status === "held" || saysNothing === NEVER_WAITED;
-
-/**
- * Returns a function that lists the timers which the timeout budget has stopped. Finding them runs handlers, so it is
- * done lazily, and on a copy of the system that no result depends on.
- */
-export function createStoppedTimerFinder<State>({
-  system,
-  listSeenValues,
-}: StateSpace<State>): () => readonly StoppedTimer[] {
-  return () => system.fresh().stoppedTimers?.(listSeenValues) ?? [];
-}
 
 export function listViolated({ properties }: SearchFindings): string[] {
   return properties.filter(({ status }) => status === "violated").map(({ name }) => name);
@@ -217,9 +217,9 @@ export function knowsViolationWithoutTrace(
 export const hasFailure = (findings: SearchFindings) =>
   listViolated(findings).length > 0 || knowsViolationWithoutTrace(findings);
 
-type PropertyStatusFields = Pick<
+export type PropertyStatusFields = Pick<
   PropertyResult,
-  "status" | "counterexample" | "restsOn" | "cutOff" | "saysNothing" | "isEmpty" | "hasNoEnds"
+  "status" | "counterexample" | "isShortest" | "restsOn" | "cutOff" | "saysNothing" | "isEmpty" | "hasNoEnds"
 >;
 
 /**
@@ -230,20 +230,12 @@ function buildPropertyResults<State>(
   progress: ExplicitProgressCheck<State>,
 ): PropertyResult[] {
   const { evaluator, goals, liveness, terminalProperties } = search;
-  const buildResult = (property: Property<State>, evaluations = 0, outcome: PropertyStatusFields) => {
-    const { name, about, source, definedAt } = property;
-    const kind = property.kind as PropertyResult["kind"];
-    return attachDefinedAt(
-      { name, kind, about, source, evaluations, ...outcome, ...getDefinitionFields(property) },
-      definedAt,
-    );
-  };
   return [
     ...evaluator.properties.flatMap((tracked) => {
       const { property, evaluations, isEmpty } = tracked;
       if (property.kind === "sometimes") return [];
       const outcome = computeOutcome(search, tracked, search.isComplete);
-      return buildResult(property, evaluations, {
+      return buildPropertyResult(property, evaluations, {
         ...outcome,
         ...(outcome.status === "held" && isEmpty && { isEmpty }),
       });
@@ -252,21 +244,30 @@ function buildPropertyResults<State>(
       const open = progress.findOpenStates(property);
       const outcome = open?.outcome ?? { status: "unknown" as const };
       const evaluations = open?.evaluator.evaluations;
-      if ("status" in outcome) return buildResult(property, evaluations, outcome);
+      if ("status" in outcome) return buildPropertyResult(property, evaluations, outcome);
       const counterexample =
         "lasso" in outcome
           ? buildLassoCounterexample(search, property, outcome.lasso)
           : buildCounterexample(search, { property, decidedAt: outcome.lostIn });
-      return buildResult(property, evaluations, { status: "violated", counterexample });
+      return buildPropertyResult(property, evaluations, { status: "violated", counterexample });
     }),
-    ...terminalProperties.map((property) => buildResult(property, ...computeTerminalOutcome(search, property))),
+    ...terminalProperties.map((property) => buildPropertyResult(property, ...computeTerminalOutcome(search, property))),
   ];
 }
 
-/** Returns the optional fields of a result that depend only on the definition of its property. */
-export function getDefinitionFields<State>(property: Property<State>) {
-  const { role, isOutOfReach } = property;
-  return { ...(role && { role }), ...(isOutOfReach && { isOutOfReach }), ...getKindFields(property) };
+/** Combines the definition of a property with its outcome. */
+export function buildPropertyResult<State>(
+  property: Property<State>,
+  evaluations: number | undefined,
+  outcome: PropertyStatusFields,
+): PropertyResult {
+  const { name, about, source, role, isOutOfReach, definedAt } = property;
+  const kind = property.kind as PropertyResult["kind"];
+  const traits = { ...(role && { role }), ...(isOutOfReach && { isOutOfReach }), ...getKindFields(property) };
+  return attachDefinedAt(
+    { name, kind, about, source, evaluations: evaluations ?? 0, ...outcome, ...traits },
+    definedAt,
+  );
 }
 
 function getKindFields<State>(
@@ -320,14 +321,20 @@ function computeOutcome<State>(
 }
 
 export function buildWitnessResults<State>(search: ExplicitSearch<State>): WitnessResult[] {
-  return search.evaluator.properties.flatMap(({ property, decidedAt }): WitnessResult[] => {
-    const { name, kind, about, definedAt } = property;
-    if (kind !== "sometimes") return [];
-    const reached = decidedAt >= 0;
-    return [
-      attachDefinedAt({ name, about, reached, ...(reached && { steps: countStepsTo(search, decidedAt) }) }, definedAt),
-    ];
-  });
+  return search.evaluator.properties
+    .filter(({ property }) => property.kind === "sometimes")
+    .map(({ property, decidedAt }) => {
+      const reached = decidedAt >= 0;
+      return buildWitnessResult(property, reached, reached ? countStepsTo(search, decidedAt) : undefined);
+    });
+}
+
+export function buildWitnessResult(
+  { name, about, definedAt }: PropertyMetadata,
+  reached: boolean,
+  steps: number | undefined,
+): WitnessResult {
+  return attachDefinedAt({ name, about, reached, ...(steps !== undefined && { steps }) }, definedAt);
 }
 
 /**
@@ -357,7 +364,7 @@ export function collectWarnings<State>(
 export function warnAboutUnknownBounds<State>(
   space: StateSpace<State>,
   properties: readonly Pick<Ending<State>, "name" | "upTo">[],
-  open: readonly string[],
+  results: readonly PropertyResult[],
 ): string[] {
   const { bounds, reported } = space.system;
   const declared = bounds.filter(({ isFault, isImplicit }) => !isFault && !isImplicit).map(({ name }) => name);
@@ -365,7 +372,7 @@ export function warnAboutUnknownBounds<State>(
   const known = [...new Set([...declared, ...(reported?.() ?? [])])];
   if (known.length === 0) return [];
   const isUnknown = (bound: string) => !known.includes(bound) && !implicit.includes(bound);
-  const undecided = properties.filter(({ name }) => open.includes(name));
+  const undecided = properties.filter(({ name }) => findByName(results, name)?.status === "unknown");
   return undecided.flatMap(({ name, upTo }) =>
     upTo
       .filter(isUnknown)

@@ -16,6 +16,7 @@ import { findNearestName } from "../../modelling/define/names.ts";
 import type { System } from "../../modelling/define/system.ts";
 import {
   createJointWarning,
+  createTriggeredFact,
   FACTS,
   getWarningText,
   type LikelyMistake,
@@ -247,8 +248,6 @@ export function examineCompanions(
   });
   return {
     doubts: companionWitnesses.flatMap(({ name, reached }) => (reached ? [] : createUnreachedWarning(name))),
-    seen: companionWitnesses.flatMap(({ name, reached }) =>
-      reached ? { properties: [name], facts: [FACTS.triggered(name)] } : [],
-    ),
+    seen: companionWitnesses.filter(({ reached }) => reached).map(createTriggeredFact),
   };
 }

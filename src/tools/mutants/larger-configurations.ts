@@ -11,11 +11,11 @@
  */
 
 import { checkWithin } from "../../check/check.ts";
+import type { ConfigurationResult } from "../../job/result/outcome.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { sameValue } from "../../modelling/values/value.ts";
-import type { SimulationResult } from "../../random/simulate/results/result.ts";
 import { simulateInTurns } from "../../random/simulate/simulate.ts";
-import { type CheckResult, isUnfinished } from "../../search/analysis/result.ts";
+import { isUnfinished } from "../../search/analysis/result.ts";
 import { type CommandLimits, CpuBudget } from "./budget.ts";
 import { type CandidateConfiguration, listCandidates } from "./candidates.ts";
 import type { LocalStateFacts } from "./facts.ts";
@@ -122,8 +122,7 @@ export class LargerConfigurations {
           const { result } = await mutant.run(target, budget, (model) => compareSteps(attempt, model, budget));
           if (result?.lead !== undefined) leads.set(target, result.lead);
         }
-        const outcome = await mutant.run(target, budget, (model) => runUnaudited(model, method, budget));
-        const failure = outcome.result === undefined ? outcome.failure : mutant.recordViolation(outcome.result);
+        const failure = await mutant.findFailure(target, budget, (model) => runUnaudited(model, method, budget));
         if (failure === undefined) continue;
         const proof = await budget.runUncharged(() => this.findProof(candidate, round, mutant));
         if (proof !== undefined) return { proof, leads };
@@ -218,11 +217,7 @@ export class LargerConfigurations {
  * Searches or simulates a model without the purity checks, for speed. That is safe because every counterexample is
  * replayed.
  */
-function runUnaudited(
-  model: Checkable,
-  method: AttemptMethod,
-  { limits }: CpuBudget,
-): Promise<CheckResult | SimulationResult> {
+function runUnaudited(model: Checkable, method: AttemptMethod, { limits }: CpuBudget): Promise<ConfigurationResult> {
   const stages = model.stages?.map((stage) => ({ ...stage, system: stage.system.fresh("trusting") }));
   const trusting = { ...model, system: model.system.fresh("trusting"), ...(stages && { stages }) };
   return "seed" in method

@@ -7,11 +7,10 @@
 import { getOrCompute } from "../../base/memo.ts";
 import { sum } from "../../base/numbers.ts";
 import { summariseError } from "../../errors.ts";
+import type { ConfigurationResult } from "../../job/result/outcome.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { ModelError } from "../../modelling/trace/exception.ts";
 import { shrink } from "../../random/shrink/index.ts";
-import type { SimulationResult } from "../../random/simulate/results/result.ts";
-import type { CheckResult } from "../../search/analysis/result.ts";
 import type { Counterexample } from "../../verdict/result.ts";
 import type { CpuBudget } from "./budget.ts";
 import {
@@ -102,8 +101,18 @@ export class SourceMutant {
     return probes.wasStopped ? {} : outcome;
   }
 
+  /** Searches or simulates a configuration of the mutant. Returns its exception or violation, if it has one. */
+  async findFailure(
+    target: MutationTarget,
+    budget: CpuBudget,
+    check: (model: Checkable) => Promise<ConfigurationResult>,
+  ): Promise<MutantFailure | undefined> {
+    const { result, failure } = await this.run(target, budget, check);
+    return result === undefined ? failure : this.recordViolation(result);
+  }
+
   /** Returns the violation that a search or simulation of this mutant found, and keeps its counterexample. */
-  recordViolation(result: CheckResult | SimulationResult): MutantFailure | undefined {
+  recordViolation(result: ConfigurationResult): MutantFailure | undefined {
     return this.recordCounterexample(findFirstCounterexample(result), result.name);
   }
 
@@ -125,7 +134,7 @@ export class SourceMutant {
 /** A run has a result or a failure, or neither if it was stopped. */
 export type MutantRunOutcome<Result> = { readonly result?: Result; readonly failure?: MutantFailure };
 
-export function findFirstCounterexample(result: CheckResult | SimulationResult): Counterexample | undefined {
+export function findFirstCounterexample(result: ConfigurationResult): Counterexample | undefined {
   if ("failures" in result) return result.failures[0]?.counterexample;
   return result.properties.find(({ status }) => status === "violated")?.counterexample;
 }

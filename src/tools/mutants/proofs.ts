@@ -5,11 +5,10 @@
  */
 
 import { checkWithin } from "../../check/check.ts";
+import type { ConfigurationResult } from "../../job/result/outcome.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { canonicalText } from "../../modelling/values/value.ts";
-import type { SimulationResult } from "../../random/simulate/results/result.ts";
 import { simulateInTurns } from "../../random/simulate/simulate.ts";
-import type { CheckResult } from "../../search/analysis/result.ts";
 import { type CommandLimits, CpuBudget } from "./budget.ts";
 import type { CandidateConfiguration } from "./candidates.ts";
 import { findFirstCounterexample, type SourceMutant } from "./mutant.ts";
@@ -70,17 +69,12 @@ export class HoleProver {
     const { candidate, random } = command;
     const { target, selector } = candidate;
     const budget = new CpuBudget(3 * originalOutcome.seconds + 1, this.limits);
-    const outcome = await mutant.run(target, budget, (model) => runCommand(command, model, budget));
-    const failure = outcome.result === undefined ? outcome.failure : mutant.recordViolation(outcome.result);
+    const failure = await mutant.findFailure(target, budget, (model) => runCommand(command, model, budget));
     const added = target.with && { with: target.with };
     return failure && { ...failure, selector, set: target.set, ...added, ...(random && { random }) };
   }
 }
 
-function runCommand(
-  { random }: ProofCommand,
-  model: Checkable,
-  { limits }: CpuBudget,
-): Promise<CheckResult | SimulationResult> {
+function runCommand({ random }: ProofCommand, model: Checkable, { limits }: CpuBudget): Promise<ConfigurationResult> {
   return random === undefined ? checkWithin(model, limits) : simulateInTurns(model, { ...random, ...limits });
 }

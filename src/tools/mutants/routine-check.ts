@@ -11,9 +11,9 @@
 import { formatCount } from "../../base/numbers.ts";
 import { checkWithin } from "../../check/check.ts";
 import type { CheckOptions } from "../../check/options.ts";
+import type { ConfigurationResult } from "../../job/result/outcome.ts";
 import { type Checkable, requireProperty } from "../../modelling/define/model.ts";
 import { evaluateAtEnd, replay } from "../../modelling/trace/replay.ts";
-import type { SimulationResult } from "../../random/simulate/results/result.ts";
 import { simulateInTurns } from "../../random/simulate/simulate.ts";
 import { type CheckResult, isUnfinished } from "../../search/analysis/result.ts";
 import type { CpuBudget } from "./budget.ts";
@@ -131,11 +131,10 @@ export async function runRoutineCheck(
 async function findFailureAtRandom(mutant: SourceMutant, { target, model }: BaselineSearch, budget: CpuBudget) {
   // A staged search covers only some of the runs.
   if (model.expect !== undefined || model.stages !== undefined) return undefined;
-  const outcome = await mutant.run(target, budget, (changed) => {
+  return await mutant.findFailure(target, budget, (changed) => {
     const properties = changed.properties.filter(({ kind }) => kind === "always" || kind === "step");
     return simulateInTurns({ ...changed, properties }, { seed: 1, runs: 32, depth: 100, ...budget.limits });
   });
-  return outcome.result === undefined ? outcome.failure : mutant.recordViolation(outcome.result);
 }
 
 /** `isSettled` means that the configuration passes as before. `lead` describes the first step that differs. */
@@ -175,19 +174,17 @@ function stillViolates({ result }: BaselineSearch, mutant: Checkable): boolean {
   }
 }
 
-type AnyResult = CheckResult | SimulationResult;
-
 /**
  * Returns the properties that were never triggered. They are among the tentative warnings (`doubts`), since they make
  * the check vacuous only if no other configuration triggers them.
  */
-const listUntriggered = ({ basis }: AnyResult): string[] =>
+const listUntriggered = ({ basis }: ConfigurationResult): string[] =>
   (basis?.doubts ?? []).flatMap(({ name, isFatal }) => (isFatal ? name : []));
 
 /** Describes how a result that no limit has cut short is worse than that of the unchanged model, if it is. */
 export function findMutantFailure(
-  result: AnyResult,
-  unchanged: AnyResult,
+  result: ConfigurationResult,
+  unchanged: ConfigurationResult,
   mutant: SourceMutant,
 ): MutantFailure | undefined {
   const { name: configuration, expected, inconclusive } = result;

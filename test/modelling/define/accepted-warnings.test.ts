@@ -24,12 +24,20 @@ const fine = always("also-fine", () => undefined);
 
 /** Returns a model in which two messages of two nodes get the same kind of warning. */
 function withUnhandledMessages(acceptWarnings: Checkable["acceptWarnings"]): Checkable {
-  const flip = { run: (self: { isOn: boolean }) => ({ isOn: !self.isOn }) } as never;
-  const node = defineNode({
+  const node = defineNode<{ isDone: boolean }, { type: "a" | "ab" }>({
     name: "node",
-    initial: () => ({ isOn: false, n: 0 }),
+    initial: () => ({ isDone: false }),
     on: {},
-    actions: { a: flip, ab: flip },
+    actions: {
+      tell: {
+        enabled: ({ isDone }) => !isDone,
+        run(self, { send }) {
+          self.isDone = true;
+          send("node 0", { type: "a" });
+          send("node 1", { type: "ab" });
+        },
+      },
+    },
   });
   return { ...modelOf(actorSystem({ nodes: { node: [node, node] }, network: fifo() }), fine), acceptWarnings };
 }

@@ -8,6 +8,7 @@
  */
 
 import { resolve } from "node:path";
+import { dedupeWith } from "../../../base/lists.ts";
 import { formatWithOptions } from "../../../base/shell.ts";
 import { SynodError } from "../../../errors.ts";
 import { asksForSearch, hasSettings, type JobPurpose, planJob } from "../../../job/job.ts";
@@ -257,7 +258,7 @@ export function findSameItem(items: readonly JobItem[], wanted: Pick<JobItem, "n
 export function groupByModel(items: readonly JobItem[], folder: string) {
   const isSame = (a: JobItem, b: JobItem) =>
     stripConfiguration(a.name) === stripConfiguration(b.name) && a.file === b.file;
-  const firsts = items.filter((each, at) => items.findIndex((other) => isSame(other, each)) === at);
+  const firsts = dedupeWith(items, isSame);
   return firsts.map((first) => {
     const model = stripConfiguration(first.name);
     const isAmbiguous = firsts.some((other) => other !== first && stripConfiguration(other.name) === model);

@@ -4,11 +4,13 @@
  * then proceeds as usual, and reports that trace only if it misses the bug itself. Unlike a regression test in
  * `traces/`, a trace that no longer fails has no effect at all.
  */
+
 import { join, resolve } from "node:path";
 import { toPrintable } from "../../../base/printable.ts";
 import { recordCurrentModel } from "../../../base/thread-status.ts";
 import type { JobItem } from "../../../job/job-item.ts";
 import { replayForSearch } from "../../../job/replays.ts";
+import { listFailures } from "../../../job/result/failures.ts";
 import type { ConfigurationResult, EngineOutcome } from "../../../job/result/outcome.ts";
 import type { StillFailing } from "../../../job/saved/outcome.ts";
 import { addToRuns, addToSearch } from "../../../job/saved/results.ts";
@@ -16,7 +18,6 @@ import { pickParameterFields } from "../../../modelling/define/instances.ts";
 import { ModelError } from "../../../modelling/trace/exception.ts";
 import { type Trace, writeTrace } from "../../../modelling/trace/trace-file.ts";
 import { renderReplay } from "../../../report/parts/failure.ts";
-import { summariseResult } from "../../../report/result-summary.ts";
 import { toErrorData } from "../../../report/run.ts";
 import { buildExceptionTrace, buildTrace, formatTraceFileName } from "../../../report/trace/build-trace.ts";
 import type { Counterexample } from "../../../verdict/result.ts";
@@ -79,7 +80,7 @@ export class LastFailures {
   recordResult(item: JobItem, result: ConfigurationResult): void {
     if (result.asExpected) this.setTraces(this.traces.filter(({ model }) => model !== item.name));
     else
-      for (const { counterexample, shrunk } of summariseResult(result).failures) {
+      for (const { counterexample, shrunk } of listFailures(result)) {
         // The next round replays the trace with the configuration's parameters, so shrinking must not have lowered any.
         const canUseShrunk = shrunk !== undefined && !shrunk.counterexample.isLowered;
         this.recordViolation(item, canUseShrunk ? shrunk.counterexample : counterexample);

@@ -5,11 +5,12 @@
 
 import { formatCount, pluralise } from "../../../base/numbers.ts";
 import { hasRuns, type JobItem } from "../../../job/job-item.ts";
+import { listFailures } from "../../../job/result/failures.ts";
 import type { ConfigurationResult } from "../../../job/result/outcome.ts";
 import { countRunsMade } from "../../../random/simulate/results/result.ts";
 import { getModelName } from "../../../report/page/check-page-data.ts";
 import { toPrintable } from "../../../report/parts/layout.ts";
-import { formatStates, summariseResult } from "../../../report/result-summary.ts";
+import { formatStates } from "../../../report/result-summary.ts";
 import { getResultStatus } from "../../../report/run.ts";
 
 /** Returns a line such as "Checking paxos: 8 searches and 2 sets of random runs". */
@@ -44,7 +45,7 @@ export function describeEnd(result: ConfigurationResult): string {
   if (status === "open") return "no verdict";
   if (status === "caught") return "the planted bug was caught";
   if (status === "failed") {
-    const [failure] = summariseResult(result).failures;
+    const [failure] = listFailures(result);
     const isMissed = failure === undefined || result.expected !== undefined;
     return isMissed ? "not the expected result" : `${toPrintable(failure.counterexample.property)} is violated`;
   }

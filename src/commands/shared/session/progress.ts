@@ -9,7 +9,7 @@ import { formatCount, formatSeconds, pluralise } from "../../../base/numbers.ts"
 import type { JobItem } from "../../../job/job-item.ts";
 import { describeOverrun, type TaskProgress } from "../../../job/progress.ts";
 import type { ConfigurationResult } from "../../../job/result/outcome.ts";
-import { listLabelledWarnings, triageWarnings } from "../../../modelling/define/accepted-warnings.ts";
+import { listOpenWarnings } from "../../../modelling/define/accepted-warnings.ts";
 import { toPrintable } from "../../../report/parts/layout.ts";
 import { describeGrowth } from "../../../report/result-summary.ts";
 import { getResultStatus } from "../../../report/run.ts";
@@ -79,9 +79,7 @@ export class SessionProgress {
       this.printOnce(name, "warnings", () => {
         // Oversights are likely mistakes that can be detected without running the model.
         const { system, acceptWarnings } = build();
-        return listLabelledWarnings(triageWarnings(system.oversights ?? [], acceptWarnings)).map(
-          (each) => `warning: ${each}`,
-        );
+        return listOpenWarnings(system.oversights, acceptWarnings).map((each) => `warning: ${each}`);
       });
     }
     const advice = "runs" in progress ? undefined : describeOverrun(outline ?? {}, elapsed);

@@ -7,6 +7,7 @@
  * - "seeded bug": it is a planted bug, which is expected to fail.
  */
 
+import { listNames } from "../../../base/lists.ts";
 import { formatWithOptions, quoteForShell } from "../../../base/shell.ts";
 import { SEED } from "../../../check/random-runs.ts";
 import { SynodError } from "../../../errors.ts";
@@ -72,8 +73,6 @@ export function describeSkips(
     skips: skips.filter(({ names }) => names.length > 0),
   };
 }
-
-const listNames = (skipped: readonly SkippedConfiguration[]): string[] => skipped.map(({ name }) => name);
 
 /** Returns whether a configuration has a value that the single check, which has replaced it, does not have. */
 function differsFromDefaults({ entry }: SkippedConfiguration, { set, draw }: CommandOptions): boolean {

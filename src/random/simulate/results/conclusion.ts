@@ -8,18 +8,22 @@
  * still settle.
  */
 
-import { groupBy } from "../../../base/group-by.ts";
+import { dedupeBy } from "../../../base/lists.ts";
 import type { LimitKind } from "../../../base/long-work.ts";
 import { sum } from "../../../base/numbers.ts";
 import { attachDefinedAt } from "../../../base/site.ts";
 import { formatWarningLabel, getWarningKey, type NamedWarning, parseWarning } from "../../../base/warning.ts";
-import { addResultWarnings, type ResultWarnings } from "../../../modelling/define/accepted-warnings.ts";
+import {
+  addResultWarnings,
+  type ResultWarnings,
+  toResultWarnings,
+} from "../../../modelling/define/accepted-warnings.ts";
 import type { DrawsResult } from "../../../modelling/define/draws.ts";
 import { NEVER_WAITED } from "../../../modelling/define/fault-free-tally.ts";
 import { pickParameterFields } from "../../../modelling/define/instances.ts";
 import { NEVER_TRIGGERED } from "../../../modelling/define/liveness.ts";
 import type { StoppedTimer } from "../../../modelling/define/system.ts";
-import { FACTS, mergeSeenFacts } from "../../../modelling/define/tentative-warnings.ts";
+import { createTriggeredFact, mergeSeenFacts } from "../../../modelling/define/tentative-warnings.ts";
 import { listUncheckedProperties } from "../../../modelling/define/unchecked.ts";
 import { NEVER_EVALUATED } from "../../../search/analysis/conclusion.ts";
 import { DISCARDED_VIOLATION } from "../../../search/analysis/discarded-violations.ts";
@@ -93,7 +97,6 @@ export function buildSimulationResult(
   parts: readonly RunFindings[],
 ): SimulationResult {
   const { name, expected, seed, strategy, shard, depth, seconds, skips, leavesOut = [] } = outline;
-  const { warnings, namedWarnings, acceptedWarnings } = outline.warned;
   const sums = aggregate(outline, totals, mergeFindings(parts));
   const { runs, steps, cut, failures, properties, witnesses, rounds, furthest } = sums;
   const { part, doubts = [], seen: stateFacts = [] } = outline.basis ?? {};
@@ -103,11 +106,7 @@ export function buildSimulationResult(
   // `goalTimes`, and only if no failure has cut it short.
   const triggered = properties.filter(({ goalTimes, saysNothing }) => goalTimes && saysNothing === undefined);
   const companions = examineCompanions(witnesses, outline.basis?.companions);
-  const seen = mergeSeenFacts([
-    ...stateFacts,
-    ...companions.seen,
-    ...triggered.map(({ name }) => ({ properties: [name], facts: [FACTS.triggered(name)] })),
-  ]);
+  const seen = mergeSeenFacts([...stateFacts, ...companions.seen, ...triggered.map(createTriggeredFact)]);
 
   // A *fatal* warning, such as a property that was never triggered, makes the result vacuous. It is excused if the
   // facts settle it, or if it may wait for another configuration of the model to do so.
@@ -158,9 +157,7 @@ export function buildSimulationResult(
       seen: isViolated ? [] : seen,
       doubts: [...doubts, ...fatal.doubts],
     },
-    warnings,
-    ...(namedWarnings && { namedWarnings }),
-    ...(acceptedWarnings && { acceptedWarnings }),
+    ...outline.warned,
     rounds,
     engine: outline.engine,
     seconds,
@@ -340,14 +337,14 @@ function mergeShardWarnings(parts: readonly SimulationResult[], refuted: readonl
     getList: (warned: ResultWarnings) => readonly Named[] | undefined,
   ) => {
     const all = parts.toSorted((a, b) => a.shard.part - b.shard.part).flatMap((part) => getList(part) ?? []);
-    const remaining = groupBy(all, getWarningKey)
-      .flatMap((group) => group.slice(0, 1))
-      .filter((each) => !isRefuted(each, refuted) && !parts.some((part) => refutesLongWait(part, each)));
-    return remaining.length > 0 ? remaining : undefined;
+    return dedupeBy(all, getWarningKey).filter(
+      (each) => !isRefuted(each, refuted) && !parts.some((part) => refutesLongWait(part, each)),
+    );
   };
-  const namedWarnings = mergeLists((warned) => warned.namedWarnings);
-  const warnings = (namedWarnings ?? []).map(({ message }) => message);
-  return { warnings, namedWarnings, acceptedWarnings: mergeLists((warned) => warned.acceptedWarnings) };
+  return toResultWarnings(
+    mergeLists((warned) => warned.namedWarnings),
+    mergeLists((warned) => warned.acceptedWarnings),
+  );
 }
 
 /**
@@ -426,25 +423,29 @@ function toRoundTotals({ shard, runs, rounds }: SimulationResult): RoundTotals[]
  */
 function toFindings({ runs, properties: all, witnesses, rounds, furthest = {} }: SimulationResult): RunFindings {
   const properties = all.filter(({ saysNothing }) => saysNothing !== NEVER_DRAWN);
+  const collectNames = (isWanted: (property: PropertyResult) => boolean | undefined) =>
+    new Set(properties.filter(isWanted).map(({ name }) => name));
   return {
-    empty: new Set(properties.filter(({ isEmpty }) => isEmpty || runs === 0).map(({ name }) => name)),
-    losing: new Set(
-      properties.filter(({ saysNothing }) => saysNothing === DISCARDED_VIOLATION).map(({ name }) => name),
-    ),
-    untriggered: new Set(
-      properties.filter(({ saysNothing }) => saysNothing === NEVER_TRIGGERED || runs === 0).map(({ name }) => name),
-    ),
-    neverWaiting: new Set(
-      properties.filter(({ saysNothing }) => saysNothing === NEVER_WAITED || runs === 0).map(({ name }) => name),
-    ),
-    undecided: new Map(properties.map(({ name, undecided }) => [name, undecided])),
-    undecidedRuns: new Map(properties.map(({ name, undecidedRun }) => [name, undecidedRun])),
-    evaluations: new Map(properties.map(({ name, evaluations }) => [name, evaluations])),
-    examined: new Map(properties.map(({ name, examined }) => [name, examined])),
-    goalTimes: new Map(properties.map(({ name, goalTimes }) => [name, goalTimes])),
-    reached: new Map(witnesses.map(({ name, run }) => [name, run])),
-    timesReached: new Map(witnesses.map(({ name, runs }) => [name, runs])),
-    enabled: new Map(rounds.actions.map(({ name, round }) => [name, round])),
+    empty: collectNames(({ isEmpty }) => isEmpty || runs === 0),
+    losing: collectNames(({ saysNothing }) => saysNothing === DISCARDED_VIOLATION),
+    untriggered: collectNames(({ saysNothing }) => saysNothing === NEVER_TRIGGERED || runs === 0),
+    neverWaiting: collectNames(({ saysNothing }) => saysNothing === NEVER_WAITED || runs === 0),
+    undecided: indexField(properties, "undecided"),
+    undecidedRuns: indexField(properties, "undecidedRun"),
+    evaluations: indexField(properties, "evaluations"),
+    examined: indexField(properties, "examined"),
+    goalTimes: indexField(properties, "goalTimes"),
+    reached: indexField(witnesses, "run"),
+    timesReached: indexField(witnesses, "runs"),
+    enabled: indexField(rounds.actions, "round"),
     furthest: new Map(Object.entries(furthest)),
   };
+}
+
+/** Maps the name of each item to one of its fields. */
+function indexField<Item extends { readonly name: string }, Field extends keyof Item>(
+  items: readonly Item[],
+  field: Field,
+) {
+  return new Map(items.map((each) => [each.name, each[field]]));
 }

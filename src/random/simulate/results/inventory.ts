@@ -4,6 +4,7 @@
  * these are merged. An *idle* action is one that the configuration expects never to be enabled.
  */
 
+import { dedupeBy, dedupeWith } from "../../../base/lists.ts";
 import type { LazyCallStack } from "../../../base/site.ts";
 import type { Checkable } from "../../../modelling/define/model.ts";
 import { getRecoveryFields, isEvaluable, type Property } from "../../../modelling/define/property.ts";
@@ -113,15 +114,10 @@ function listCommonSkips(all: readonly SimulationInventory[]): PropertySkip[] {
     [...properties, ...witnesses].some(({ name }) => name === wanted.name) &&
     !skips.some((each) => isSame(each, wanted));
   const skips = all.flatMap((each) => each.skips);
-  const distinct = skips.filter((skip, at) => skips.findIndex((each) => isSame(each, skip)) === at);
+  const distinct = dedupeWith(skips, isSame);
   return distinct.filter((skip) => !all.some((inventory) => checks(inventory, skip)));
 }
 
 function dedupeByName<Item extends InventoryItem>(items: readonly Item[]): Item[] {
-  const names = new Set<string>();
-  return items.filter(({ name }) => {
-    const isFirst = !names.has(name);
-    names.add(name);
-    return isFirst;
-  });
+  return dedupeBy(items, ({ name }) => name);
 }

@@ -8,10 +8,10 @@
 import { checkWithin } from "../../../check/check.ts";
 import type { CheckOptions } from "../../../check/options.ts";
 import { SEED } from "../../../check/random-runs.ts";
+import type { ConfigurationResult } from "../../../job/result/outcome.ts";
 import { type Checkable, listAddedProperties, type Model } from "../../../modelling/define/model.ts";
 import { shrink } from "../../../random/shrink/index.ts";
 import { ShrinkDeadline } from "../../../random/shrink/shrink.ts";
-import type { SimulationResult } from "../../../random/simulate/results/result.ts";
 import { RandomRunner, ROUND_LENGTH } from "../../../random/simulate/runner.ts";
 import { DEFAULT_RUNS, simulateInTurns } from "../../../random/simulate/simulate.ts";
 import { PORTFOLIO } from "../../../random/simulate/strategies.ts";
@@ -199,7 +199,7 @@ function toRowResult(row: MatrixRow, result: CheckResult): MatrixRowResult {
   };
 }
 
-function describeUndecided({ inconclusive }: CheckResult | SimulationResult): string {
+function describeUndecided({ inconclusive }: ConfigurationResult): string {
   if (inconclusive?.kind === "missed") return "missed by its random runs";
   if (inconclusive?.kind !== "limit") return "inconclusive";
   return inconclusive.limit === "states" ? "state limit" : `${inconclusive.limit} limit`;
