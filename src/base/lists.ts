@@ -4,7 +4,7 @@ interface HasName {
   readonly name: string;
 }
 
-export const dedupe = <Item>(items: Iterable<Item>): Item[] => [...new Set(items)];
+export const dedupe = <Item>(items: Iterable<Item> = []): Item[] => [...new Set(items)];
 
 /** Keeps the first item with each key. */
 export function dedupeBy<Item>(items: readonly Item[], getKey: (item: Item) => unknown): Item[] {

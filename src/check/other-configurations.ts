@@ -5,6 +5,7 @@
  * as not exercised.
  */
 
+import { dedupe, exclude, listNames } from "../base/lists.ts";
 import { isInBundledModel } from "../base/site.ts";
 import { tryOrUndefined } from "../base/try-or-undefined.ts";
 import { createWarning } from "../base/warning.ts";
@@ -97,7 +98,7 @@ function* consult<Result extends EngineResult>(
   const unselected = routine.filter(({ name }) => !selected.includes(name));
 
   const seenElsewhere: SeenFacts[] = [];
-  const names = ledger.records.filter(({ status }) => status !== "skipped").map(({ name }) => name);
+  const names = listNames(ledger.records.filter(({ status }) => status !== "skipped"));
   // A check that has exercised none of its properties has shown nothing, whatever the other configurations do.
   const others = hasExercisedProperty([ledger]) ? unselected : [];
   yield* lookAt(others, {
@@ -113,7 +114,7 @@ function* consult<Result extends EngineResult>(
   // Settings lift `exercises`, since they may turn an action off on purpose. So even a selected configuration must then
   // show the action, and it does so without the settings.
   const owners = partOfJob?.hasSettings ? routine : unselected;
-  const covered = routine.filter((each) => !owners.includes(each)).flatMap(listExercises);
+  const covered = exclude(routine, owners).flatMap(listExercises);
   const known = new Set([...covered, ...listEnabled(result)]);
   // A user cannot edit a bundled model, and Synod's own CI checks the configurations that exercise its actions.
   const isOpen = (action: string) =>
@@ -127,10 +128,12 @@ function* consult<Result extends EngineResult>(
   });
   restoreBuild(model.system);
 
-  const warnings = [...new Set(owners.flatMap(listExercises))].filter(isOpen).map((action) => {
-    const problem = `${action} was not enabled in a short look at the configurations that list it under \`exercises\``;
-    return createWarning("never-enabled", [action], `${problem}; check the whole model, without --set`);
-  });
+  const warnings = dedupe(owners.flatMap(listExercises))
+    .filter(isOpen)
+    .map((action) => {
+      const problem = `${action} was not enabled in a short look at the configurations that list it under \`exercises\``;
+      return createWarning("never-enabled", [action], `${problem}; check the whole model, without --set`);
+    });
   // Avoid spreading, which would call the slow `definedAt` getter.
   if (seenElsewhere.length > 0) Object.assign(result, { basis: { ...result.basis, seenElsewhere } });
   return addResultWarnings(result, warnings, model.acceptWarnings);
@@ -140,7 +143,7 @@ const listExercises = ({ exercises = [] }: Configuration): readonly string[] => 
 
 function listEnabled(result: EngineResult): readonly string[] {
   if (!("rounds" in result)) return result.enabled ?? [];
-  return result.rounds.actions.filter(({ round }) => round !== undefined).map(({ name }) => name);
+  return listNames(result.rounds.actions.filter(({ round }) => round !== undefined));
 }
 
 interface Look {

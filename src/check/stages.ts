@@ -7,6 +7,7 @@
  * as a node or a fault budget. A stage may have fewer components than the full (`whole`) model.
  */
 
+import { findByName } from "../base/lists.ts";
 import { SynodError, summariseError } from "../errors.ts";
 import { isReached } from "../modelling/define/evaluate.ts";
 import { NEVER_WAITED } from "../modelling/define/fault-free-tally.ts";
@@ -52,7 +53,7 @@ function listStageProperties<State>(
   stage: BuiltStage<State>,
 ): readonly Property<State>[] {
   const end = getEndInvariantName(stage);
-  const goal = stage.properties.find(({ name }) => name === stage.reach);
+  const goal = findByName(stage.properties, stage.reach);
   if (end === undefined || goal?.kind !== "sometimes") return properties;
   // The same witness, but for the full model's view of a state, which is what properties receive.
   const landmark = { ...goal, check: (state: State) => isReached(goal, getStageView(state)) };
@@ -148,7 +149,7 @@ export async function searchInStages<State>(
     });
     const found = completed === undefined ? stageFindings : mergeFindings(completed, stageFindings);
     // A violation of the end invariant is a run to the stage's witness.
-    const arrival = stageFindings.properties.find((each) => each.name === end)?.counterexample;
+    const arrival = findByName(stageFindings.properties, end)?.counterexample;
     const others = found.properties.filter((each) => each.name !== end);
     // The expected violation, or any if none is expected, ends the check even if the next stage could start.
     const endsCheck = others.some(
@@ -225,7 +226,7 @@ function mergeFindings(completed: CompletedStages, found: SearchFindings): Searc
   const earlierStates = BigInt(before.coverage.distinct);
   /** An earlier stage can leave a property undecided, or show that a `recovers` property is not vacuous after all. */
   const applyEarlierStatus = (property: PropertyResult) => {
-    const { saysNothing, undecided } = before.properties.find(({ name }) => name === property.name) ?? {};
+    const { saysNothing, undecided } = findByName(before.properties, property.name) ?? {};
     if (property.status === "violated") return property;
     if (undecided !== undefined) return reviseResult(property, { status: "unknown", undecided });
     if (saysNothing !== undefined && saysNothing !== NEVER_WAITED)

@@ -7,6 +7,7 @@
  */
 
 import { resolve } from "node:path";
+import { findByName, includesName } from "../base/lists.ts";
 import { formatWithOptions } from "../base/shell.ts";
 import { SynodError, summariseError } from "../errors.ts";
 import { formatSetFlags } from "../job/job-item.ts";
@@ -139,7 +140,7 @@ const isImpossibleStep = (thrown: unknown): thrown is SynodError =>
 /** Executes each step once more, to record its calls and its console output. Entry 0 is the initial state. */
 function executeSteps({ whole, trace }: TraceWithModel, outcome: ReplayCommandOutcome): StepExecution[] {
   const execute = (run: EventSequence, propertyName = trace.property) => {
-    const property = whole.properties.find(({ name }) => name === propertyName);
+    const property = findByName(whole.properties, propertyName);
     return recordExecutions(whole.system, property, run);
   };
   if ("run" in outcome) return execute({ initial: outcome.initial, steps: outcome.run.steps });
@@ -383,7 +384,7 @@ export function printRemark({ remark }: Pick<TraceWithModel, "remark">, { stderr
 
 /** Throws SYN002 if the trace needs a property that was added with `--with`, and that is now missing. */
 function requireAddedProperty({ name, properties }: Checkable, trace: Trace, options: CommandOptions): void {
-  const isMissing = trace.verdict !== "step threw" && !properties.some((each) => each.name === trace.property);
+  const isMissing = trace.verdict !== "step threw" && !includesName(properties, trace.property);
   if (isMissing && options.with.length === 0 && trace.with !== undefined)
     throw new SynodError("unknownProperty", `${name} has no property ${trace.property}`, {
       hint: `The trace was saved with more properties. Add${formatWithOptions(trace.with)}`,

@@ -7,7 +7,7 @@
  * random runs choose values for them.
  */
 
-import { dedupeWith } from "../base/lists.ts";
+import { dedupeWith, findByName } from "../base/lists.ts";
 import { tryOrUndefined } from "../base/try-or-undefined.ts";
 import { stripConfiguration } from "../modelling/define/configuration.ts";
 import { type Checkable, listAddedNames } from "../modelling/define/model.ts";
@@ -200,7 +200,7 @@ export function attachReplays(items: readonly JobItem[], replays: readonly JobIt
     const sameModel = sound.filter(
       ({ name, file }) => stripConfiguration(name) === stripConfiguration(replay.name) && file === replay.file,
     );
-    const to = sameModel.find(({ name }) => name === replay.replays?.trace.model) ?? sameModel[0];
+    const to = findByName(sameModel, replay.replays?.trace.model) ?? sameModel[0];
     return to === undefined ? { to: sound[0] ?? items[0], replay: leaveUntried(replay) } : { to, replay };
   });
   return items.map((each) => ({

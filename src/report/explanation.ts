@@ -9,6 +9,7 @@
  * outcome-contrast.ts describes how the two outcomes of that step differ.
  */
 
+import { findByName, listNames } from "../base/lists.ts";
 import { computeOnce } from "../base/memo.ts";
 import type { FailureCause, FailureExplanation } from "../job/result/explanation.ts";
 import { toDisplayedEvent } from "../modelling/define/display.ts";
@@ -151,11 +152,11 @@ function findCause<State>(
     const correctModel = model.sound?.();
     if (correctModel === undefined || !haveSameComponents(correctModel.system, system)) return undefined;
     const sound = correctModel.system;
-    const subject = properties.find(({ name }) => name === property);
+    const subject = findByName(properties, property);
     const history = computeOnce(() => new HistoryDescriber(system, subject, states));
     const versions = { system, sound, history, newFields };
     const others = listEarlierViolations(model, run, property);
-    const violatedNames = [property, ...others.map(({ name }) => name)];
+    const violatedNames = [property, ...listNames(others)];
     const differing = listSuspectSteps(versions, run, others[0]?.step ?? steps.length);
 
     // Usually the same properties fail again, so check those first; that is faster than checking them all.
@@ -211,7 +212,7 @@ function findCause<State>(
 export const haveSameComponents = (one: System<unknown>, other: System<unknown>): boolean =>
   joinComponentNames(one) === joinComponentNames(other);
 
-const joinComponentNames = ({ components }: System<unknown>): string => components.map(({ name }) => name).join();
+const joinComponentNames = ({ components }: System<unknown>): string => listNames(components).join();
 
 /** A step's index and its outcome in the correct model. */
 type DifferingStep = { readonly at: number; readonly expected: EnabledTransition };
@@ -280,7 +281,7 @@ function findLikeliestStep<State>(
 
 /** Returns whether a property of `model` is violated in the last state or step of a run. */
 function failsAtEnd(model: Checkable, states: readonly StateVector[], name: string): boolean {
-  const property = model.properties.find((each) => each.name === name);
+  const property = findByName(model.properties, name);
   const last = states.slice(property?.kind === "step" ? -2 : -1);
   return evaluateAlongRun(model, last, (each) => each === property).some(({ statuses }) => isViolated(statuses.at(-1)));
 }

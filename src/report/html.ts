@@ -4,7 +4,7 @@
  * attention come first.
  */
 
-import { dedupe } from "../base/lists.ts";
+import { dedupe, exclude } from "../base/lists.ts";
 import { formatAcceptedWarnings, listLabelledWarnings } from "../modelling/define/accepted-warnings.ts";
 import type { CheckResult } from "../search/analysis/result.ts";
 import {
@@ -116,7 +116,7 @@ function combineCoverage(results: readonly CheckResult[]): CoveredPhases | undef
   const phases = dedupe(steps.map(({ phase }) => phase)).sort();
   const enabled = passes.flatMap((result) => result.enabled ?? []);
   const disabledSomewhere = passes.flatMap(({ neverEnabled = [] }) => neverEnabled);
-  const never = dedupe(disabledSomewhere).filter((action) => !enabled.includes(action));
+  const never = exclude(dedupe(disabledSomewhere), enabled);
   if (steps.length + never.length === 0) return undefined;
   const rows = dedupe(steps.map(({ sort }) => sort))
     .sort()

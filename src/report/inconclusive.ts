@@ -10,6 +10,7 @@
  */
 
 import { indexBy } from "../base/group-by.ts";
+import { dedupe, exclude, findByName, listNames } from "../base/lists.ts";
 import { formatCount, pluralise } from "../base/numbers.ts";
 import type { ConfigurationResult } from "../job/result/outcome.ts";
 import { FAULTS } from "../modelling/actors/faults.ts";
@@ -69,9 +70,9 @@ function formatCutOffAdvice({ persistence, cutOff }: PropertyResult): string {
 /** Explains why the property `name` is undecided. The most specific reason wins. */
 function explainUndecided(result: ConfigurationResult, kind: keyof typeof UNDECIDED_REASONS, name: string): string {
   // A property may come with its own explanation.
-  const property = result.properties.find((each) => each.name === name);
+  const property = findByName(result.properties, name);
   if (property?.undecided !== undefined) return toPrintable(property.undecided);
-  const stops = [...new Set(result.properties.flatMap((each) => each.timeStoppedAt ?? []))];
+  const stops = dedupe(result.properties.flatMap((each) => each.timeStoppedAt ?? []));
   if (stops.length > 0)
     return toPrintable(
       `the bound ${stops.join(" and ")} cuts off a step that has a deadline, which can stop time for all nodes; let the node give up instead, as with \`enabled\` on its timer, or accept this with time: { upTo: ${JSON.stringify(stops)} }`,
@@ -111,8 +112,8 @@ const CRASH_ADVICE = "a crash counts only if it has an effect, so check that `du
  */
 function explainDisabledActions(vacuous: VacuousInconclusive, result: ConfigurationResult): InconclusiveReason[] {
   const { actions, stoppedTimers: stopped = [], durableRoles, isOutOfTimeouts, usesExercises } = vacuous;
-  const timers = stopped.map(({ name }) => name);
-  const others = actions.filter((action) => !timers.includes(action));
+  const timers = listNames(stopped);
+  const others = exclude(actions, timers);
   const misspellings = (result.basis?.unknownIdle ?? []).map((name) => {
     // A fault is no action while it is turned off.
     const suggestion = !FAULTS.some((fault) => name.endsWith(fault)) && formatDidYouMean(name, actions);
@@ -146,7 +147,7 @@ function listVacuityReasons(vacuous: VacuousInconclusive, result: ConfigurationR
   if (missing) return [{ message: `the trace needs ${missing}, which the model lacks, so no fix is confirmed` }];
   // `witnesses` also names the properties that could not have failed.
   const explainVacuous = (name: string) => {
-    const { isEmpty, saysNothing: reason, down } = result.properties.find((each) => each.name === name) ?? {};
+    const { isEmpty, saysNothing: reason, down } = findByName(result.properties, name) ?? {};
     if (isEmpty) return `${name} is vacuous: ${ALWAYS_EMPTY}`;
     if (reason === NEVER_WAITED && down)
       return `${name} is vacuous: ${reason}, or too many nodes are recovering or needed`;
@@ -195,7 +196,7 @@ export function listInconclusiveReasons(result: ConfigurationResult): Inconclusi
     case "unjudged":
     case "cut off":
       return inconclusive.properties.map((name) => {
-        const property = result.properties.find((each) => each.name === name);
+        const property = findByName(result.properties, name);
         const reason =
           property?.cutOff === undefined
             ? explainUndecided(result, inconclusive.kind, name)

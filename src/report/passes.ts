@@ -5,6 +5,7 @@
  */
 
 import { groupBy } from "../base/group-by.ts";
+import { dedupe, exclude, includesName, listNames } from "../base/lists.ts";
 import { getOrCompute } from "../base/memo.ts";
 import type { ConfigurationResult } from "../job/result/outcome.ts";
 import type { CheckResult } from "../search/analysis/result.ts";
@@ -78,7 +79,7 @@ function describeCoverageLimits(
   const values = searches.length > 0 ? listUnsearchedValues(listSimulations(passes), searches) : [];
   const sizes = verbose || values.length <= MAX_NAMED_PARAMETERS ? values : [`other sizes such as ${values[0]}`];
   // What every search leaves out, but not every pass, is covered by random runs alone.
-  const sampled = [...listCommonOmissions(searches).filter((each) => !uncovered.includes(each)), ...sizes];
+  const sampled = [...exclude(listCommonOmissions(searches), uncovered), ...sizes];
   const scope = isComplete ? "" : " by the configurations that passed";
   return compact(
     sampled.length > 0 && `Only random runs cover: ${sampled.join("; ")}.`,
@@ -88,7 +89,7 @@ function describeCoverageLimits(
 
 /** Returns what every one of the results declares in `leavesOut` as not covered. */
 function listCommonOmissions(results: readonly ConfigurationResult[]): string[] {
-  const omissions = [...new Set(results[0]?.leavesOut)];
+  const omissions = dedupe(results[0]?.leavesOut);
   return omissions.filter((each) => results.every(({ leavesOut }) => leavesOut?.includes(each)));
 }
 
@@ -104,7 +105,7 @@ const isReductionLimited = ({ notReduced, reduction }: CheckResult): boolean =>
  */
 function describeConditions(passes: readonly ConfigurationResult[], verbose: boolean): string[] {
   const hasSearch = listSearches(passes).length > 0;
-  const checked = passes.flatMap(({ properties, witnesses }) => [...properties, ...witnesses].map(({ name }) => name));
+  const checked = passes.flatMap(({ properties, witnesses }) => listNames([...properties, ...witnesses]));
   const ledgers = passes.map(createLedger);
   const byText = new Map<string, string[]>();
   for (const result of passes) {
@@ -143,7 +144,7 @@ function describeNodesDown(passes: readonly ConfigurationResult[]): string[] {
     const downInGuarantees = result.properties.filter(({ role }) => role === "guarantee").map(({ down }) => down);
     const examined = createLedger(result).records.filter((each) => each.of === "property" && isExamined(each));
     return result.properties
-      .filter(({ name }) => examined.some((each) => each.name === name))
+      .filter(({ name }) => includesName(examined, name))
       .filter(({ down, role }) => down && !(role === "auxiliary" && downInGuarantees.includes(down)))
       .map(({ name, down }) => ({
         name,
@@ -152,7 +153,7 @@ function describeNodesDown(passes: readonly ConfigurationResult[]): string[] {
       }));
   });
   return groupBy(all, ({ by, down }) => `${by} ${down}`).map((alike) => {
-    const names = [...new Set(alike.map(({ name }) => name))];
+    const names = dedupe(listNames(alike));
     return `${alike[0]?.by} checked ${names.join(", ")} with ${alike[0]?.down} down.`;
   });
 }

@@ -3,6 +3,7 @@
  * violation, an inconclusive result, an error or a warning, with short messages and source locations.
  */
 
+import { findByName } from "../base/lists.ts";
 import { formatCount, pluralise } from "../base/numbers.ts";
 import type { Site } from "../base/site.ts";
 import type { FailureExplanation } from "../job/result/explanation.ts";
@@ -65,7 +66,7 @@ export function listProblems(outcome: CompletedOutcome | ErrorOutcome): Reported
       ? `seed ${result.seed}, ${pluralise(countRunsMade(result), "run")}, ${pluralise(result.steps, "step")}`
       : `${formatStates(result)}${Number.isNaN(result.depth) ? "" : `, depth ${formatCount(result.depth)}`}`;
   const { inconclusive, verdict, properties, expected } = result;
-  const expectedProperty = properties.find(({ name }) => name === expected)?.name;
+  const expectedProperty = findByName(properties, expected)?.name;
   // `missing` is the message about a planted bug that was not caught. The reason `missed` would only repeat it.
   const uncaught =
     missing === undefined ? [] : [createProblem(result, "not violated", [`${missing} (${extent})`], expectedProperty)];
@@ -141,7 +142,7 @@ function createProblem(
   messages: ReportedProblem["messages"],
   property?: string,
 ): ReportedProblem {
-  const known = [...result.properties, ...result.witnesses].find(({ name }) => name === property);
+  const known = findByName([...result.properties, ...result.witnesses], property);
   const sites = [...(known?.definedAt ?? []), ...result.definedAt];
   return { model: result.name, property, kind, messages, sites };
 }

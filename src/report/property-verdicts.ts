@@ -7,6 +7,7 @@
  */
 
 import { basename } from "node:path";
+import { exclude, findByName, listNames } from "../base/lists.ts";
 import { formatCount } from "../base/numbers.ts";
 import type { ConfigurationResult } from "../job/result/outcome.ts";
 import { describeSkipReason } from "../modelling/define/unchecked.ts";
@@ -84,7 +85,7 @@ function simplifyMark(verdict: PropertyVerdict, { asExpected }: ConfigurationRes
 
 /** Orders and merges the entries: the user's own properties, then the passed guarantees and lemmas as one each. */
 function summariseEntries(entries: readonly VerdictEntry[], { properties }: ConfigurationResult): VerdictEntry[] {
-  const findProperty = (entry: VerdictEntry) => properties.find(({ name }) => name === entry.name);
+  const findProperty = (entry: VerdictEntry) => findByName(properties, entry.name);
   const filterByRole = (role: string | undefined) => entries.filter((each) => findProperty(each)?.role === role);
   // If the model has guarantees, the user's own properties are set apart by the name of their file.
   const addFileRemark = (entry: VerdictEntry): VerdictEntry => {
@@ -98,8 +99,8 @@ function summariseEntries(entries: readonly VerdictEntry[], { properties }: Conf
   ): VerdictEntry[] => {
     const passed = all.filter(({ mark, remark }) => mark === "✓" && remark === "");
     if (passed.length <= maxListed) return [...all];
-    const name = formatName(passed.map((each) => each.name));
-    return [{ mark: "✓", name, about: "", remark: "" }, ...all.filter((each) => !passed.includes(each))];
+    const name = formatName(listNames(passed));
+    return [{ mark: "✓", name, about: "", remark: "" }, ...exclude(all, passed)];
   };
   return collapseUndecided([
     ...filterByRole(undefined).map(addFileRemark),

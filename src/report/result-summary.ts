@@ -10,6 +10,7 @@
  * result is that of replaying a saved failure. `VerdictMark` defines the marks.
  */
 
+import { listNames } from "../base/lists.ts";
 import { addSeparators, formatCount, pluralise } from "../base/numbers.ts";
 import { type FoundFailure, listFailures } from "../job/result/failures.ts";
 import type { ConfigurationResult } from "../job/result/outcome.ts";
@@ -81,7 +82,7 @@ export const formatZones = ({ zones }: Pick<CheckResult, "zones">): string =>
 export function formatAssumptions(result: ConfigurationResult): string {
   if (result.method === "runs" || result.verdict !== "held" || result.assumptions === undefined) return "";
   const { drift, delay, pause } = result.assumptions;
-  const stoppingBounds = result.bounds.filter(({ stopsTime }) => stopsTime).map(({ name }) => name);
+  const stoppingBounds = listNames(result.bounds.filter(({ stopsTime }) => stopsTime));
   const formatLimit = (what: string, limit: number | undefined) =>
     limit === undefined ? `${what} of any length` : `${what} up to ${limit}`;
   // Rounding removes the error of the multiplication.
@@ -95,7 +96,7 @@ export function formatAssumptions(result: ConfigurationResult): string {
     stoppingBounds.length === 0
       ? ""
       : `; covers runs only until time stops at the bound ${stoppingBounds.join(" or ")}`;
-  const recoveries = result.properties.filter(({ isRecovery }) => isRecovery).map(({ name }) => name);
+  const recoveries = listNames(result.properties.filter(({ isRecovery }) => isRecovery));
   const recoveryCaveat =
     recoveries.length === 0
       ? ""
@@ -155,7 +156,7 @@ function formatUpToCaveat({ persistence, mayEndAt }: PropertyResult, bounds: Che
   const upTo = mayEndAt ?? persistence?.upTo ?? [];
   const accepted = bounds.filter(({ name, reached }) => reached && upTo.includes(name));
   if (accepted.length === 0) return "";
-  const names = toPrintable(accepted.map(({ name }) => name).join(" or "));
+  const names = toPrintable(listNames(accepted).join(" or "));
   return mayEndAt === undefined
     ? `Runs that reach the bound ${names} are exempt, even if they lose the goal again and again.`
     : `runs that end at the bound ${names} are exempt, even if they are stuck`;

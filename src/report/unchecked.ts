@@ -4,7 +4,7 @@
  */
 
 import { indexBy } from "../base/group-by.ts";
-import { listNames } from "../base/lists.ts";
+import { exclude, listNames } from "../base/lists.ts";
 import type { ConfigurationResult } from "../job/result/outcome.ts";
 import { describeSkipReason, type UncheckedProperty } from "../modelling/define/unchecked.ts";
 import { createLedger, type LedgerEntry } from "../verdict/ledger.ts";
@@ -58,7 +58,7 @@ export function describeObjectAssumptions({ assumedViews = [], faked }: Configur
     roles?.length ? [`${text}: ${toPrintable(roles.join(", "))}`] : [];
   const { clock = [], random = [] } = faked ?? {};
   const withBoth = clock.filter((role) => random.includes(role));
-  const excludeBoth = (roles: readonly string[]) => roles.filter((role) => !withBoth.includes(role));
+  const excludeBoth = (roles: readonly string[]) => exclude(roles, withBoth);
   return [
     ...describeRoles(assumedViews, "assumes that `view` shows all that matters of an object (spot checks agree)"),
     ...describeRoles(withBoth, "covers only a fake clock and one sequence of random numbers"),

@@ -7,6 +7,7 @@
  */
 
 import { relative, resolve, sep } from "node:path";
+import { findByName } from "../base/lists.ts";
 import { detectPackageManager } from "../base/package-manager.ts";
 import { quoteForShell } from "../base/shell.ts";
 import {
@@ -126,7 +127,7 @@ export function writeFailurePage(
   const { path, commands } = saved;
   const { initial, steps, loop, evidence, wasFine } = trace;
   const name = wasFine ? PREDICATE : trace.property;
-  const modelProperty = fullModel.properties.find((each) => each.name === name);
+  const modelProperty = findByName(fullModel.properties, name);
   const testOnlyProperties = modelProperty ? [] : checked.filter((each) => each.name === name);
   const model = { ...fullModel, properties: [...fullModel.properties, ...testOnlyProperties] };
   try {
@@ -205,7 +206,7 @@ function findLoadableFiles(
   const { name, definedAt, properties, addedAt } = model;
   if (isAltered(model)) return "model";
   if (hasReplaced(model, violated)) return "property";
-  const property = properties.find((each) => each.name === violated);
+  const property = findByName(properties, violated);
   // If a file of the project has added the property with `withProperties`, that file has both.
   const extended = property?.isAdded ? findDefiningModule(addedAt, test) : undefined;
   if (extended !== undefined) return { file: extended };
@@ -241,7 +242,7 @@ function isAltered({ asBuilt, name, parameters, system }: Checkable): boolean {
 
 /** Returns whether a property was put into the model after it was built, perhaps under the name of one of its own. */
 function hasReplaced({ asBuilt, properties }: Checkable, name: string): boolean {
-  const findProperty = (wanted: string) => properties.find((each) => each.name === wanted);
+  const findProperty = (wanted: string) => findByName(properties, wanted);
   // The companion properties that a refinement adds are created anew for every check, so the refinement itself is
   // compared.
   const property = findProperty(findProperty(name)?.companionOf ?? name);

@@ -7,6 +7,7 @@
  * one.
  */
 
+import { findByName } from "../base/lists.ts";
 import { formatCount, pluralise } from "../base/numbers.ts";
 import { createWarning } from "../base/warning.ts";
 import { IMPURITY_HINT, SynodError, summariseError } from "../errors.ts";
@@ -143,7 +144,7 @@ export class GeneratedRun<State> {
   static fromCounterexample<State>(pool: RunSourcePool<State>, found: Counterexample): GeneratedRun<State> {
     const { initial, steps, loop, property, parameters = pool.model.parameters } = found;
     const source = pool.getForValues(parameters);
-    const violated = source.model.properties.find(({ name }) => name === property);
+    const violated = findByName(source.model.properties, property);
     return new GeneratedRun(source, { initial, steps, loop, violated }, { originalLength: steps.length });
   }
 
@@ -231,7 +232,7 @@ export class GeneratedRun<State> {
     }
     for (const { instance, violated, ...run } of this.generateLowerValueRuns()) {
       const lower = source.pool.getForValues(instance.parameters);
-      const candidate = { ...run, violated: lower.model.properties.find(({ name }) => name === violated?.name) };
+      const candidate = { ...run, violated: findByName(lower.model.properties, violated?.name) };
       const generated = this.tryConfirm(candidate, { parent: this, originalLength }, lower);
       if (generated !== undefined) yield generated;
     }

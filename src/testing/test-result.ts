@@ -1,6 +1,7 @@
 /** Turns the result of a check into that of a test: saves its traces, and formats it as the command line would. */
 
 import { resolve } from "node:path";
+import { includesName } from "../base/lists.ts";
 import { formatSeconds } from "../base/numbers.ts";
 import { SynodError, summariseError } from "../errors.ts";
 import type { FailureExplanation } from "../job/result/explanation.ts";
@@ -44,7 +45,7 @@ export async function createErrorWithTrace(
 ): Promise<SynodError> {
   const { kind, message, hint, warnings, run } = thrown;
   const model = instantiateDraw(origin.model, run.parameters);
-  const isTestOnlyProperty = run.property !== undefined && !model.properties.some(({ name }) => name === run.property);
+  const isTestOnlyProperty = run.property !== undefined && !includesName(model.properties, run.property);
   let followUp: Pick<TraceView, "notes" | "commands" | "explanation"> = {};
   try {
     const trace = buildExceptionTrace(model.name, toErrorData(thrown), run, { drawn: origin.drawn });
@@ -154,7 +155,7 @@ async function saveCounterexamples(outcome: AssertionOutcome, test: RunningTest)
         if (explanation !== undefined) explanations.set(name, explanation);
         if (page !== undefined) pictures.set(name, page);
       }
-      const isModelProperty = model.properties.some((each) => each.name === name);
+      const isModelProperty = includesName(model.properties, name);
       if (isModelProperty) {
         if (note !== undefined) notes.push(note);
         if (replay !== undefined) replays.set(name, replay);

@@ -12,6 +12,7 @@
  * *job* is all the selected configurations of a model.
  */
 
+import { dedupe, exclude, listNames } from "../base/lists.ts";
 import { createWarning, parseWarning } from "../base/warning.ts";
 import { SynodError } from "../errors.ts";
 import { isAccepted, type WarningAcceptances } from "../modelling/define/accepted-warnings.ts";
@@ -53,7 +54,7 @@ function listWarnings(
 
 /** Splits a warning into one for each of its missing facts, except the `dropped` ones. */
 function splitWithout(tentative: TentativeWarning, dropped: readonly MissingFact[]): TentativeWarning[] {
-  const remaining = tentative.lacks.filter((each) => !dropped.includes(each));
+  const remaining = exclude(tentative.lacks, dropped);
   return remaining.map((lack) => ({ ...tentative, warning: lack.warning ?? tentative.warning, lacks: [lack] }));
 }
 
@@ -76,7 +77,7 @@ export function divideLikelyMistakes(
     const open = listMissingFacts(suspect, seen);
     // These facts are reported now. The other open ones wait, since another configuration may still see them.
     const certain = open.filter(({ isMisspelt }) => isFinal || isMisspelt);
-    warnings.push(...listWarnings(suspect, certain, acceptWarnings).filter((each) => !warnings.includes(each)));
+    warnings.push(...exclude(listWarnings(suspect, certain, acceptWarnings), warnings));
     if (certain.length === open.length) continue;
     if (certain.length === 0) doubts.push(suspect);
     // Only the remaining facts wait, and none do if the joint warning about all of them has been reported.
@@ -97,7 +98,7 @@ export function createFatalWarning(name: string, reason: string, facts = [FACTS.
  */
 export function exemptFatalWarnings(fatal: readonly TentativeWarning[], seen: readonly SeenFacts[], mayWait: boolean) {
   const open = fatal.filter((tentative) => listMissingFacts(tentative, seen).length > 0);
-  const excused = fatal.filter((tentative) => mayWait || !open.includes(tentative)).map(({ name }) => name);
+  const excused = listNames(fatal.filter((tentative) => mayWait || !open.includes(tentative)));
   return { excused, doubts: mayWait ? open : [] };
 }
 
@@ -163,6 +164,6 @@ function createFalsePass(ledger: Ledger, { name, isFatal }: TentativeWarning, te
 /** Withdraws the pass of a result in which some properties are vacuous. */
 export function markVacuous<Result extends object>(result: Result, names: readonly string[]): Result {
   if (names.length === 0) return result;
-  const inconclusive = { kind: "vacuous", witnesses: [...new Set(names)], actions: [] };
+  const inconclusive = { kind: "vacuous", witnesses: dedupe(names), actions: [] };
   return { ...result, verdict: "inconclusive", inconclusive, asExpected: false };
 }

@@ -86,8 +86,8 @@ export const engineFaults: readonly CaughtByTest[] = [
   {
     what: "a mutant kept the last character of the code that it replaced",
     file: "src/tools/mutants/source/mutators.ts",
-    right: "renderReplacement(edit), edit.syntax.end]",
-    wrong: "renderReplacement(edit), edit.syntax.end - 1]",
+    right: "code + text.slice(syntax.end)",
+    wrong: "code + text.slice(syntax.end - 1)",
     test: "test/tools/mutants/mutators.e2e.test.ts",
     name: "stays valid with probes",
   },

@@ -5,7 +5,7 @@
  * state that satisfies a `sometimes` property) is from there.
  */
 
-import { dedupeWith } from "../../base/lists.ts";
+import { dedupeWith, findByName } from "../../base/lists.ts";
 import { SynodError } from "../../errors.ts";
 import { stripConfiguration } from "../../modelling/define/configuration.ts";
 import { toDisplayedEvent } from "../../modelling/define/display.ts";
@@ -119,8 +119,7 @@ export class Explorer<State> {
    * it knows no way there. Its distances may reach further than an on-demand search would.
    */
   private followDistances(name: string, from: ExplorerPath): ExplorerPath | undefined {
-    const getDistance = ({ aims }: LookaheadResult) =>
-      aims.find((aim) => aim.name === name)?.steps ?? Number.POSITIVE_INFINITY;
+    const getDistance = ({ aims }: LookaheadResult) => findByName(aims, name)?.steps ?? Number.POSITIVE_INFINITY;
     let path = from;
     for (;;) {
       const { outlook, choices } = this.describePosition(path);
@@ -243,7 +242,7 @@ export class Explorer<State> {
   private findFinalViolation(run: Replay) {
     const { system, properties } = this.model;
     const violated = evaluateAlongRun(this.model, run.states).find(({ statuses }) => statuses.at(-1) === "violated");
-    const property = properties.find(({ name }) => name === violated?.name);
+    const property = findByName(properties, violated?.name);
     const evidence = property && evaluateAtEnd(system, property, run);
     return property && evidence && { property, evidence };
   }

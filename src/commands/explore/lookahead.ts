@@ -5,8 +5,10 @@
  *
  * `findNearestMatch` is a separate, on-demand search for a property or condition that the user has typed.
  */
+
 import { performance } from "node:perf_hooks";
 import { setImmediate } from "node:timers";
+import { exclude, findByName, includesName, listNames } from "../../base/lists.ts";
 import { pluralise } from "../../base/numbers.ts";
 import { checkWithin } from "../../check/check.ts";
 import { SynodError } from "../../errors.ts";
@@ -56,7 +58,7 @@ export class Lookahead<State> {
 
   constructor(model: Checkable<State>) {
     this.model = skipSimulateOnly(model);
-    this.skipped = model.properties.filter((each) => !this.model.properties.includes(each)).map(({ name }) => name);
+    this.skipped = listNames(exclude(model.properties, this.model.properties));
   }
 
   /** Runs the background search in short slices, so that requests are served in between. */
@@ -101,11 +103,11 @@ export class Lookahead<State> {
     }
     // There is no map if the local search has failed.
     const { aims = [], states = 0, isComplete = false } = distanceMap ?? {};
-    const names = this.model.properties.map(({ name }) => name);
+    const names = listNames(this.model.properties);
     const toOutlook = (distances: readonly number[] | undefined): LookaheadResult => ({
       extent: isComplete ? "whole" : "part",
       // The properties for which the lookahead has no aim.
-      open: names.filter((name) => !aims.some((aim) => aim.name === name)),
+      open: names.filter((name) => !includesName(aims, name)),
       skipped: this.skipped,
       states,
       aims: aims.map((aim, at) => {
@@ -191,7 +193,7 @@ export async function findNearestMatch<State>(
   signal: AbortSignal,
 ) {
   const { name, parameters } = whole;
-  const property = whole.properties.find((each) => each.name === text);
+  const property = findByName(whole.properties, text);
   const { system, description, hint, ...target } = property
     ? createPropertyTarget(whole.system, property)
     : createConditionTarget(whole, text);
@@ -218,7 +220,7 @@ function createConditionTarget<State>(
   const parts = listStateParts(system.components);
   const condition = parseCondition(text, parts);
   if (condition === undefined) {
-    const names = modelProperties.map(({ name }) => name);
+    const names = listNames(modelProperties);
     const problem = `${text} is neither a property nor a condition on a field`;
     throw new SynodError("unknownProperty", problem, { hint: suggestName(text, names) });
   }

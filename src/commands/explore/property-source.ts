@@ -8,6 +8,7 @@
  * only the first reading, since it turns `any` and `another` into calls of `some`.
  */
 
+import { dedupe, includesName, listNames } from "../../base/lists.ts";
 import { toPrintable } from "../../base/printable.ts";
 import { SynodError } from "../../errors.ts";
 import { parseNodeIndex, roleOf } from "../../modelling/define/event.ts";
@@ -48,13 +49,11 @@ export function generatePropertySource<State>(
   const isStepProperty = places.some(({ isBefore }) => isBefore);
   const stateName = isStepProperty ? "after" : "state";
   const parameterList = isStepProperty ? "before, after" : "state";
-  const isExactName = ({ name }: StateReference) => parts.some((part) => part.name === name);
+  const isExactName = ({ name }: StateReference) => includesName(parts, name);
   // Only nodes are stored in arrays, so only they support `some`.
   const isNode = ({ part }: StateReference) => parts[part]?.kind === "node";
   // Names such as `any server`, which stand for several nodes. Each gets an index variable in the generated code.
-  const quantifiedNames = [
-    ...new Set(places.filter((each) => !isExactName(each) && isNode(each)).map(({ name }) => name)),
-  ].sort();
+  const quantifiedNames = dedupe(listNames(places.filter((each) => !isExactName(each) && isNode(each)))).sort();
   // The reverse alphabetical order binds `any server` before `another server`, which refers to it.
   const variables = new Map(quantifiedNames.reverse().map((name, at) => [name, "ijklmnop"[at] as string]));
   /** Returns the expression that reads the place with this index, such as `state.nodes.backup[i]?.value`. */

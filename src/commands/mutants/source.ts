@@ -13,6 +13,7 @@ import { performance } from "node:perf_hooks";
 import { clearInterval, setInterval } from "node:timers";
 import { isDeepStrictEqual } from "node:util";
 import { findFilesAbove } from "../../base/files-above.ts";
+import { dedupe, exclude } from "../../base/lists.ts";
 import { formatCount, formatSeconds } from "../../base/numbers.ts";
 import { PACKAGE_ROOT } from "../../base/site.ts";
 import { SynodError } from "../../errors.ts";
@@ -246,7 +247,7 @@ async function createMutationJob(
   request: SourceMutationRequest,
 ): Promise<MutationJob> {
   const sources = await Promise.all(selected.map((entry) => findModelSource(folder, entry)));
-  const entries = [...new Set(sources)];
+  const entries = dedupe(sources);
   const added = options.with.length > 0 && { with: options.with };
   const createBaseTarget = ({ model, file }: ModelEntry, at: number) => ({
     entry: entries.indexOf(sources[at] as string),
@@ -310,7 +311,7 @@ function classifyConfigurations(
     declared: declared.map(({ target }) => target),
     // Nothing is optional with `--fail-on-survivors`, since only a survivor of the whole check may fail the command.
     optional: full || failOnSurvivors ? undefined : optional.map(({ target }) => target),
-    notRun: random.filter((each) => !withRuns.includes(each)).map(({ target }) => formatTargetName(target)),
+    notRun: exclude(random, withRuns).map(({ target }) => formatTargetName(target)),
   };
 }
 

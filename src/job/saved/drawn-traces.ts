@@ -5,6 +5,7 @@
  * which were *pinned* to one value with `--set`, and the `overrides` of `--draw`.
  */
 
+import { exclude } from "../../base/lists.ts";
 import { SynodError } from "../../errors.ts";
 import { type Configuration, stripConfiguration } from "../../modelling/define/configuration.ts";
 import { buildDrawnModel, type Draw, expandDrawValues } from "../../modelling/define/draws.ts";
@@ -18,7 +19,7 @@ export function createDrawnOrigin(model: Model, built: Checkable, draw: Draw): D
   const parameters = Object.keys(built.draws?.values ?? {});
   const declared = Object.keys(findConfigurationByName(model, built.name)?.draw ?? {});
   if (parameters.length + declared.length === 0) return undefined;
-  const pinned = declared.filter((name) => !parameters.includes(name));
+  const pinned = exclude(declared, parameters);
   return { parameters, ...(pinned.length > 0 && { pinned }), ...(Object.keys(draw).length > 0 && { overrides: draw }) };
 }
 

@@ -2,6 +2,7 @@
 
 import { type Dirent, lstatSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
+import { listNames } from "../../base/lists.ts";
 import { createReadError } from "../../base/read-text.ts";
 import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import { SynodError } from "../../errors.ts";
@@ -79,8 +80,8 @@ function listJsonFiles(folder: string, onError: OnError): string[] {
     onError(createReadError(folder, failure));
     return [];
   }
-  const subfolders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
-  const files = entries.filter((entry) => !entry.isDirectory() && entry.name.endsWith(".json")).map(({ name }) => name);
+  const subfolders = listNames(entries.filter((entry) => entry.isDirectory()));
+  const files = listNames(entries.filter((entry) => !entry.isDirectory() && entry.name.endsWith(".json")));
   const listBelow = (subfolder: string) =>
     listJsonFiles(join(folder, subfolder), onError).map((name) => join(subfolder, name));
   return [...files.sort(), ...subfolders.sort().flatMap(listBelow)];

@@ -7,6 +7,7 @@
 
 import { existsSync, realpathSync } from "node:fs";
 import { relative, resolve } from "node:path";
+import { exclude, includesName, listNames } from "../../base/lists.ts";
 import { collectWithImports, DEFINES_MODEL, readSourceText } from "../../base/rewrite/source-files.ts";
 import { findBundledModelFile, isProjectFile, listDefiningSites } from "../../base/site.ts";
 import { tryOrUndefined } from "../../base/try-or-undefined.ts";
@@ -104,18 +105,16 @@ function isModelDefinedBy(file: string, name: string, folder: string): boolean {
  * this also looks for the name in the source of the others.
  */
 function mayExistElsewhere(name: string, { defining }: ModelFiles, folder: string): boolean {
-  if (loadedDefinitions.models.some((model) => model.name === name)) return true;
+  if (includesName(loadedDefinitions.models, name)) return true;
   const ownPaths = defining.map((file) => resolveRealPath(folder, file));
   if (!ownPaths.some(isProjectFile)) return findBundledModelFile(folder, name) !== undefined;
-  const others = collectWithImports(ownPaths.flatMap(listProjectModelFiles), isProjectFile).filter(
-    (file) => !ownPaths.includes(file),
-  );
+  const others = exclude(collectWithImports(ownPaths.flatMap(listProjectModelFiles), isProjectFile), ownPaths);
   return others.some((file) => ['"', "'", "`"].some((quote) => readSourceText(file).includes(quote + name + quote)));
 }
 
 /** Returns whether a model has the property, the parameters and the nodes that a trace refers to. */
 function fitsModel(trace: Trace, { parameters, properties, skipped = [], system }: Checkable): boolean {
-  const names = [...properties, ...skipped.map(({ property }) => property)].map(({ name }) => name);
+  const names = listNames([...properties, ...skipped.map(({ property }) => property)]);
   const hasProperty = trace.verdict === "step threw" || names.includes(trace.property);
   return hasProperty && listExtraKeys(trace.parameters, parameters).length === 0 && usesKnownNodes(system, trace);
 }

@@ -4,6 +4,7 @@
  * search before it finds the same failures again.
  */
 
+import { includesName, listNames } from "../../base/lists.ts";
 import { formatWithOptions } from "../../base/shell.ts";
 import { SynodError, summariseError } from "../../errors.ts";
 import { getCutOffReason } from "../../modelling/define/fault-free-tally.ts";
@@ -53,12 +54,12 @@ export function replayWithParameters<State>(model: Checkable<State>, saved: Save
 /** Replays a saved failure on a model with fixed parameters. Returns undefined if there is nothing to report. */
 function replayOnInstance<State>(model: Checkable<State>, saved: SavedFailure, whole: Checkable<State>) {
   const { path } = saved;
-  const checked = model.properties.map(({ name }) => name);
+  const checked = listNames(model.properties);
   // The property may have another name now, if an added one has the same name (same-named.ts).
   const trace = resolveProperty(whole, saved.trace, checked);
   const replayed = replayFailure(model, { path, trace });
   if (replayed.outcome === "fails") return replayed;
-  const known = [...checked, ...whole.properties.map(({ name }) => name)];
+  const known = [...checked, ...listNames(whole.properties)];
   const lacksProperty = trace.verdict !== "step threw" && !known.includes(trace.property);
   const violation = findRemainingViolation(model, { path, trace }, lacksProperty, replayed);
   if (violation !== undefined) return violation;
@@ -122,7 +123,7 @@ function findMissing<State>(
     const remedy = `${added ?? "Let it apply with the parameters of the trace"}. If it was renamed, update the trace`;
     return { missing: `the property ${trace.property}`, lacksProperty, remedy };
   }
-  const isChecked = trace.verdict === "step threw" || properties.some(({ name }) => name === trace.property);
+  const isChecked = trace.verdict === "step threw" || includesName(properties, trace.property);
   const missing = isChecked ? findMissingInSystem(system, trace) : undefined;
   return missing === undefined ? {} : { missing };
 }

@@ -13,6 +13,7 @@
  * - Disks, pauses, links and clocks have further components, if the system has them (layers.ts).
  */
 
+import { dedupe } from "../../base/lists.ts";
 import { captureCallers } from "../../base/site.ts";
 import { createWarning, DistinctWarnings } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
@@ -190,7 +191,7 @@ function compileActorSystem<R extends NodesByRole, O extends ObserversByName>(
         reached: (valuesOf: SeenValuesLookup) => valuesOf(budget.component).includes(0),
         isFault: isFault(budget.kind),
         ...(listSparedNodes(nodes, budget).length > 0 && {
-          roles: [...new Set(nodes.filter((node) => canAffectNode(budget, node)).map(({ role }) => role))],
+          roles: dedupe(nodes.filter((node) => canAffectNode(budget, node)).map(({ role }) => role)),
         }),
       })),
       ...Object.entries(allBounds).map(([name, limit]) => ({
@@ -207,7 +208,7 @@ function compileActorSystem<R extends NodesByRole, O extends ObserversByName>(
     // Likely mistakes in the model, and the facts that help to find them.
     hasUndefinedBudget: Object.values<unknown>(faults || {}).includes(undefined),
     stoppedTimers: (valuesOf) => listStoppedTimers(steps, budgets, valuesOf),
-    handledTypes: [...new Set(nodes.flatMap(({ definition }) => Object.keys(definition.on)))],
+    handledTypes: dedupe(nodes.flatMap(({ definition }) => Object.keys(definition.on))),
     oversights: [
       ...warnings,
       ...warnOfUnusableBudgets(nodes, budgets),
@@ -425,7 +426,7 @@ function listRequiredActions(
   });
   const otherFaults = budgets.filter(({ target }) => target !== "node").map(({ fault }) => fault);
   const misplacedHooks = nodes.flatMap((node) => listMisplacedHooks(node, nameStep));
-  return [...new Set([...names, ...nodeFaults, ...otherFaults, ...misplacedHooks])];
+  return dedupe([...names, ...nodeFaults, ...otherFaults, ...misplacedHooks]);
 }
 
 /**

@@ -7,6 +7,7 @@
  * that another configuration of the model can disprove; its `lacks` lists the facts that would do so.
  */
 
+import { dedupe, exclude } from "../../base/lists.ts";
 import { createWarning } from "../../base/warning.ts";
 import type { Message } from "../define/event.ts";
 import { findNearestName, formatDidYouMean } from "../define/names.ts";
@@ -31,7 +32,7 @@ export function findOversights(
   valuesOf: SeenValuesLookup,
   hasSeenAll: boolean,
 ): LikelyMistake[] {
-  const roles = [...new Set(nodes.map(({ role }) => role))];
+  const roles = dedupe(nodes.map(({ role }) => role));
   const listMembers = (role: string) => nodes.filter((node) => node.role === role);
   return [
     ...roles.flatMap((role) => warnOfUnhandledMessages(role, nodes, valuesOf, hasSeenAll)),
@@ -42,15 +43,13 @@ export function findOversights(
 
 /** Returns a warning for each reported bound that is undeclared, provided that the system declares its bounds. */
 export function warnOfUnknownBounds(reached: readonly string[], known: readonly string[] = reached): string[] {
-  return reached
-    .filter((bound) => !known.includes(bound))
-    .map((bound) =>
-      createWarning(
-        "unknown-bound",
-        [bound],
-        `a node reports the bound ${bound}, which does not exist${formatDidYouMean(bound, known)}`,
-      ),
-    );
+  return exclude(reached, known).map((bound) =>
+    createWarning(
+      "unknown-bound",
+      [bound],
+      `a node reports the bound ${bound}, which does not exist${formatDidYouMean(bound, known)}`,
+    ),
+  );
 }
 
 /** Caps the messages scanned after a partial search, which usually fails to finish because inboxes keep growing. */
@@ -98,7 +97,7 @@ export function warnOfUnknownTypes(
   hasSeenAll: boolean,
 ) {
   const handled = listHandledTypes(nodes);
-  const unhandled = [...read].filter((type) => !handled.includes(type));
+  const unhandled = exclude([...read], handled);
   if (unhandled.length === 0) return [];
   const known = [...handled, ...collectSentMessages(nodes, valuesOf, hasSeenAll).keys()];
   const sends = hasSeenAll ? "sends" : "has sent so far";

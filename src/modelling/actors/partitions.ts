@@ -5,6 +5,7 @@
  * cut links.
  */
 
+import { dedupe, exclude } from "../../base/lists.ts";
 import { getOrCompute } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
 import { type Address, type Event, isSameEvent, listCutLinks, NETWORK } from "../define/event.ts";
@@ -40,7 +41,7 @@ export function addPartitionLayer(
     const newPartitions =
       remaining === 0 ? [] : partitions.filter(({ links }) => links.some((link) => !cut.includes(link)));
     return newPartitions.map(({ event, links, updates }) => {
-      const after = [...new Set([...cut, ...links])].sort();
+      const after = dedupe([...cut, ...links]).sort();
       const writes = [[budget.component, (remaining as number) - 1] as const, [component, after] as const];
       return { event, action: "partition", writes, updates };
     });
@@ -92,7 +93,7 @@ function listPartitionSides(nodes: readonly ActorNode[], { shape = "split", allo
       .filter((side) => side.length > 0 && side.length < members.length)
       // A two-way split equals its mirror image, so keep only the one with the first member on the first side.
       .filter((side) => shape === "one-way" || side[0] === members[0])
-      .map((side) => [side, members.filter((each) => !side.includes(each))])
+      .map((side) => [side, exclude(members, side)])
   );
 }
 

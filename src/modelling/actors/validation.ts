@@ -6,6 +6,7 @@
  * the warning about a misplaced option say where that belongs.
  */
 
+import { dedupe, exclude } from "../../base/lists.ts";
 import { createWarning } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
 import { type Fields, validateFields } from "../define/fields.ts";
@@ -121,7 +122,7 @@ export function validateActorSystem(definition: ActorSystem<NodesByRole, Observe
   const stepNames = Object.values(nodes)
     .flat()
     .flatMap(({ actions, timers }) => Object.keys({ ...actions, ...timers }));
-  const budgetWarnings = validateBudgets(omitSizes(definition), addresses, [...new Set(types)], stepNames);
+  const budgetWarnings = validateBudgets(omitSizes(definition), addresses, dedupe(types), stepNames);
   return [...warnings, ...(network.warnings ?? []), ...budgetWarnings, ...validateTime(definition)];
 }
 
@@ -192,7 +193,7 @@ function validateBudgets(
     if (typeof shape === "string") requireKnown(`the shape of ${what} is`, shape, ["split", "one-way", "link"]);
     if (budget.times === 0) return warnings;
     for (const address of budget.only || []) warnings.push(...validateAddress(what, address, addresses));
-    for (const type of (budget.messages || []).filter((each) => !types.includes(each)))
+    for (const type of exclude(budget.messages || [], types))
       warnings.push(
         createWarning(
           "unknown-message",

@@ -6,7 +6,7 @@
  * parts of its subject, joined by ": ". A key of `acceptWarnings` matches a whole label or its first parts. A warning
  * that is not accepted is *open*.
  */
-import { dedupeBy } from "../../base/lists.ts";
+import { dedupe, dedupeBy, findByName } from "../../base/lists.ts";
 import {
   ACCEPTABLE_WARNINGS,
   formatWarningLabel,
@@ -132,7 +132,7 @@ export const isAccepted = (warning: string, acceptances: WarningAcceptances | un
 
 /** Returns a line for each accepted warning. */
 export function formatAcceptedWarnings({ acceptedWarnings = [] }: ResultWarnings): string[] {
-  return [...new Set(acceptedWarnings.map((each) => `[${formatWarningLabel(each)}] ${each.reason}`))];
+  return dedupe(acceptedWarnings.map((each) => `[${formatWarningLabel(each)}] ${each.reason}`));
 }
 
 /** Explains how to accept the first warning that can be accepted, if there is one. */
@@ -141,7 +141,7 @@ export function explainHowToAccept({ namedWarnings = [] }: NamedWarnings): strin
   if (first === undefined) return undefined;
   const entry = `acceptWarnings: { ${JSON.stringify(formatWarningLabel(first))}: "<why>" }`;
   // A field that stays empty may cause both of these warnings. The advice for "empty-field" is then more specific.
-  const empty = first.name === "constant-field" ? namedWarnings.find(({ name }) => name === "empty-field") : undefined;
+  const empty = first.name === "constant-field" ? findByName(namedWarnings, "empty-field") : undefined;
   const place = "the result of `build`, or the options of a ready-made model";
   return `${suggestRemedy(empty ?? first)} Only if the warning is harmless, add this to ${place}: ${entry}`;
 }

@@ -4,7 +4,9 @@
  * A property is skipped if its `where` rejects the model's parameter values, or if the model's bounds rule it out
  * (`BoundRestrictions`). An exhaustive search also skips the properties that are marked `simulateOnly`.
  */
+
 import { incrementCount } from "../../base/counts.ts";
+import { exclude } from "../../base/lists.ts";
 import { createWarning } from "../../base/warning.ts";
 import { SynodError, summariseError } from "../../errors.ts";
 import { describeKind } from "../values/value.ts";
@@ -159,7 +161,7 @@ export function skipSimulateOnly<State, Model extends ApplicabilitySubject<State
   if (skipped.length === 0) return model;
   return {
     ...model,
-    properties: model.properties.filter((each) => !skipped.includes(each)),
+    properties: exclude(model.properties, skipped),
     skipped: [
       ...(model.skipped ?? []),
       ...skipped.map((property) => createSkippedProperty(property, { reason: "simulate-only" })),

@@ -7,6 +7,7 @@
  * trace/timetable.ts, for the concrete times of a trace.
  */
 
+import { exclude } from "../../base/lists.ts";
 import { UNBOUNDED } from "./durations.ts";
 import type { Address } from "./event.ts";
 
@@ -104,7 +105,7 @@ export function applyClockOperations(
   });
   const stop = (stopped: readonly RunningClock[]) => {
     for (const { deadline } of stopped) deadlines.lift(deadline);
-    running = running.filter((each) => !stopped.includes(each));
+    running = exclude(running, stopped);
   };
   const startMessageClock = (clock: ClockName, delay: number) => {
     const { node: receiver, name: sender } = parseClockName(clock);

@@ -5,6 +5,7 @@
  * into that call's list. At any other time, such as while Vitest loads a file, it goes into `loadedDefinitions`.
  */
 
+import { dedupe, listNames } from "../../base/lists.ts";
 import { findSecondCaller, isProjectFile, type LazyCallStack } from "../../base/site.ts";
 import { isKind } from "../values/value.ts";
 import type { PropertyMetadata } from "./evidence.ts";
@@ -108,7 +109,7 @@ export async function collectCreatedAsync<Result>(run: () => Promise<Result>): P
 export function listUnusedNames(created: readonly PropertyMetadata[], used: readonly PropertyMetadata[]): string[] {
   const isUsed = ({ name, definedAt }: PropertyMetadata) =>
     used.some((each) => each.name === name || each.definedAt === definedAt);
-  return [...new Set(created.filter((each) => !isUsed(each)).map(({ name }) => name))];
+  return dedupe(listNames(created.filter((each) => !isUsed(each))));
 }
 
 /** Calls a property factory with each set of values and returns all the properties. Ignores calls that throw. */

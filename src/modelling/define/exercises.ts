@@ -5,7 +5,9 @@
  * A configuration with `draws` picks some parameter values at random (draws.ts), and its actions may depend on them. So
  * this module also samples the combinations of those values.
  */
+
 import { combineHash } from "../../base/hash.ts";
+import { exclude } from "../../base/lists.ts";
 import { type DrawDomain, formatCombination, type ModelDraws, pickCombination } from "./draws.ts";
 import { requireKnown } from "./names.ts";
 import type { ParameterValues } from "./parameters.ts";
@@ -44,7 +46,7 @@ export function listIdleActions(
   return idle.flatMap((name) => {
     // A name also stands for the kinds of its action, which follow it in parentheses.
     const meant = system.actions.filter((action) => action === name || action.startsWith(`${name} (`));
-    const remaining = meant.filter((action) => !ownActions.includes(action));
+    const remaining = exclude(meant, ownActions);
     return remaining.length === meant.length ? name : remaining;
   });
 }

@@ -3,6 +3,7 @@
  * the ordinary model for one combination of their values. Until it is instantiated, such a model has the fields of an
  * example instance, and a field `draws` that can build the others.
  */
+import { exclude, listNames } from "../../base/lists.ts";
 import { SynodError } from "../../errors.ts";
 import { extractCombination } from "./draws.ts";
 import type { Checkable } from "./model.ts";
@@ -20,8 +21,8 @@ export function instantiateDraw<State>(model: Checkable<State>, values: Paramete
   const { draws, properties, skipped = [], ...fields } = model;
   if (draws === undefined) return model;
   const { example } = draws;
-  const removedNames = example.properties.filter((each) => !properties.includes(each)).map(({ name }) => name);
-  const added = properties.filter((each) => !example.properties.includes(each));
+  const removedNames = listNames(exclude(example.properties, properties));
+  const added = exclude(properties, example.properties);
   const replacedProperty = added.find(({ name }) => removedNames.includes(name))?.name;
   const replaced = model.system === example.system ? replacedProperty : "its system";
   if (replaced !== undefined)

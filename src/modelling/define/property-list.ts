@@ -5,6 +5,7 @@
  */
 
 import { groupBy } from "../../base/group-by.ts";
+import { dedupe, listNames } from "../../base/lists.ts";
 import { iterateWithPolling } from "../../base/long-work.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import type { Value } from "../values/value.ts";
@@ -28,7 +29,7 @@ export function finaliseProperties<State, Model extends PropertyListSubject<Stat
   context: ApplicabilityContext = { parameters: given.parameters },
 ): Model {
   const model = skipInapplicable<State, Model>(given, context);
-  const refinements = model.properties.filter(isRefinement).map(({ name }) => name);
+  const refinements = listNames(model.properties.filter(isRefinement));
   if (refinements.length === 0) return makeNamesUnique(model);
   const properties = model.properties.filter(({ companionOf = "" }) => !refinements.includes(companionOf));
   // Companions are named after their refinement, so its name must be final first. Their names may then clash in turn.
@@ -80,7 +81,7 @@ function makeNamesUnique<State, Model extends PropertyListSubject<State>>(
 ): Model {
   const byName = groupBy(model.properties, ({ name }) => name);
   if (byName.length === model.properties.length) return model;
-  return { ...model, properties: byName.flatMap((sameNamed) => numberNames(mergeSameNamed([...new Set(sameNamed)]))) };
+  return { ...model, properties: byName.flatMap((sameNamed) => numberNames(mergeSameNamed(dedupe(sameNamed)))) };
 }
 
 /** Renames same-named properties to `name`, `name (2)`, `name (3)` and so on. */

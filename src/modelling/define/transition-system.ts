@@ -7,6 +7,7 @@
  * `update`. The fewer components it reads, the faster the search.
  */
 
+import { dedupe, listNames } from "../../base/lists.ts";
 import { getOrCompute } from "../../base/memo.ts";
 import { captureCallers } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
@@ -151,7 +152,7 @@ function validateSystem<State>(definition: TransitionSystem<State>): string[] {
   const ofConstraints = constraints.flatMap((each, at) =>
     validateFields(`state constraint ${each?.name ?? at + 1}`, each, CONSTRAINT),
   );
-  return [...new Set([...warnings, ...ofActions, ...ofConstraints])];
+  return dedupe([...warnings, ...ofActions, ...ofConstraints]);
 }
 
 const FIXED_COMPONENTS_HINT = "The components are fixed. If the state is a union, put the union in one component.";
@@ -183,7 +184,7 @@ function compileSystem<State extends object>(
     groups: buildGroups(actions, names, audit).map(constrain),
     skippedAudits: audit.skipped,
     mayStutter: true,
-    actions: [...new Set(actions.map(({ name }) => name))],
+    actions: dedupe(listNames(actions)),
     bounds,
     ...collectFairness(actions),
     fresh: (mode = "checked") => compileSystem(definition, mode, oversights, deferred),
@@ -405,7 +406,7 @@ function compileConstraints<State>(
   components: readonly string[],
   audit: ComponentAudit,
 ): { readonly bounds: readonly ModelBound[]; readonly constrain: (group: Group) => Group } {
-  const duplicate = findDuplicateName(constraints.map(({ name }) => name));
+  const duplicate = findDuplicateName(listNames(constraints));
   if (duplicate !== undefined) throw new SynodError("badDefinition", `two state constraints are called ${duplicate}`);
   /** The constraints that have cut something off. */
   const reached = new Set<string>();
@@ -432,7 +433,7 @@ function compileConstraints<State>(
 
   /** Makes a group also read the constraints' components, and have no steps in a state that violates one. */
   function constrain(group: Group): Group {
-    const reads = [...new Set([...group.reads, ...compiled.flatMap((each) => each.reads)])].sort((a, b) => a - b);
+    const reads = dedupe([...group.reads, ...compiled.flatMap((each) => each.reads)]).sort((a, b) => a - b);
     /** Narrows `values`, which are in the order of `reads`, to those of the `wanted` components. */
     const pick = (values: readonly Value[], wanted: readonly number[]) =>
       wanted.map((component) => values[reads.indexOf(component)]);

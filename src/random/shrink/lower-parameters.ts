@@ -4,6 +4,7 @@
  * that no longer exist. Only values that could have been drawn are tried, because the model claims nothing about
  * others.
  */
+import { dedupe, exclude } from "../../base/lists.ts";
 import { extractCombination } from "../../modelling/define/draws.ts";
 import { type Address, parseNodeIndex, roleOf } from "../../modelling/define/event.ts";
 import { instantiateDraw } from "../../modelling/define/instances.ts";
@@ -36,7 +37,7 @@ export type CheckTargetGetter<State> = (instance: Checkable<State>) => {
 export function* generateLowerInstances<State>(model: Checkable<State>, from: ParameterValues, name: string) {
   const { draws } = model;
   if (draws === undefined) return;
-  const all = [...new Set(draws.values[name])];
+  const all = dedupe(draws.values[name]);
   const current = from[name]!;
   // Strings are ordered by their position among the drawn values. Other values are compared directly, which also works
   // for a saved run whose value is no longer drawn.
@@ -125,7 +126,7 @@ function listNodeMappings(old: readonly Address[], remaining: readonly Address[]
     const size = nodes.filter((node) => remaining.includes(node)).length;
     if (size === nodes.length) continue;
     // Each order has the nodes that remain first, and then the others. The node at position `at` becomes `nodes[at]`.
-    const orders = listArrangements(nodes, size).map((selection) => [...new Set([...selection, ...nodes])]);
+    const orders = listArrangements(nodes, size).map((selection) => dedupe([...selection, ...nodes]));
     const extend = (mapping: Map<Address, Address>) =>
       orders.map((order) => new Map([...mapping, ...order.map((node, at) => [node, nodes[at]!] as const)]));
     mappings = mappings.flatMap(extend).slice(0, MAX_MAPPINGS);
@@ -139,9 +140,7 @@ function listArrangements(nodes: readonly Address[], size: number): Address[][] 
     selection.every((node, at) => at === 0 || parseNodeIndex(selection[at - 1]!) < parseNodeIndex(node));
   let all: Address[][] = [[]];
   for (let length = 0; length < size; length++) {
-    const longer = all.flatMap((selection) =>
-      nodes.filter((node) => !selection.includes(node)).map((node) => [...selection, node]),
-    );
+    const longer = all.flatMap((selection) => exclude(nodes, selection).map((node) => [...selection, node]));
     const ascendingFirst = [...longer.filter(isAscending), ...longer.filter((selection) => !isAscending(selection))];
     all = ascendingFirst.slice(0, MAX_MAPPINGS);
   }

@@ -8,7 +8,7 @@
  */
 
 import { performance } from "node:perf_hooks";
-import { dedupeBy } from "../../base/lists.ts";
+import { dedupeBy, listNames } from "../../base/lists.ts";
 import { restoreBuild } from "../../modelling/define/builds.ts";
 import { suppressExceptionsByName } from "../../modelling/define/ignoring-exceptions.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
@@ -117,7 +117,7 @@ function createRecorder<State>(
 function createCheckRunner<State>(subject: WalkSubject<State>, options: RunnerOptions): RandomRunner<State> {
   // Ignore exceptions in witnesses. The search evaluates a witness only until it is reached, so it may never meet a
   // state in which the witness throws. Whether there is an error must not depend on the random runs beside it.
-  const witnesses = subject.properties.filter(({ kind }) => kind === "sometimes").map(({ name }) => name);
+  const witnesses = listNames(subject.properties.filter(({ kind }) => kind === "sometimes"));
   const lenient = { system: subject.system, properties: suppressExceptionsByName(witnesses, subject.properties) };
   // These runs need no purity audit: the search audits the model, and every failure is replayed.
   return new RandomRunner(lenient, { ...options, audit: "none" });

@@ -3,6 +3,7 @@
  * notes.
  */
 
+import { dedupe, listNames } from "../../base/lists.ts";
 import { toPrintable } from "../../base/printable.ts";
 import { type Event, parseNodeIndex, roleOf, unwrapInterrupted } from "../../modelling/define/event.ts";
 import { actsOn } from "../../modelling/define/event-kinds.ts";
@@ -82,8 +83,8 @@ export function listLaneNames(steps: readonly StepInLanes[]): string[] {
     const cause = unwrapInterrupted(event);
     return "from" in cause ? [cause.from, event.node] : [event.node];
   };
-  const names = [...new Set(steps.flatMap(({ event }) => listParticipants(event)))];
-  const roles = [...new Set(names.map(roleOf))];
+  const names = dedupe(steps.flatMap(({ event }) => listParticipants(event)));
+  const roles = dedupe(names.map(roleOf));
   const nodes = names.sort(
     (a, b) => roles.indexOf(roleOf(a)) - roles.indexOf(roleOf(b)) || parseNodeIndex(a) - parseNodeIndex(b),
   );
@@ -91,7 +92,7 @@ export function listLaneNames(steps: readonly StepInLanes[]): string[] {
   // A node keeps its own lane only if it takes part in some step outside of its requests.
   const used = new Set(steps.flatMap(({ event, lanes }) => listParticipants(applyLaneNames(event, lanes))));
   return nodes
-    .flatMap((node) => [node, ...requests.filter((lane) => lane.node === node).map(({ name }) => name)])
+    .flatMap((node) => [node, ...listNames(requests.filter((lane) => lane.node === node))])
     .filter((name) => used.has(name));
 }
 

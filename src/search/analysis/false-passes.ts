@@ -3,6 +3,7 @@
  * it seems to have. One cause is a *bound* (a limit that keeps the model finite) that *stops time*: it cuts off a timer
  * or a message with a deadline, so that no run gets past that deadline. This file also lists the bounds for the result.
  */
+import { exclude, findByName } from "../../base/lists.ts";
 import { NEVER_WAITED } from "../../modelling/define/fault-free-tally.ts";
 import type { Property } from "../../modelling/define/property.ts";
 import type { SeenValuesLookup, System } from "../../modelling/define/system.ts";
@@ -34,7 +35,7 @@ export function listUnacceptedTimeStops(
   property: object | undefined,
 ): string[] {
   const accepted = [...(assumptions?.upTo ?? []), ...((property && Reflect.get(property, "upTo")) ?? [])];
-  return [...(stoppingTime?.() ?? [])].filter((bound) => !accepted.includes(bound)).sort();
+  return exclude([...(stoppingTime?.() ?? [])], accepted).sort();
 }
 
 /**
@@ -56,10 +57,7 @@ export function withdrawFalsePasses<State>(
     const { undecided, hasWaited } = tracked?.continuations ?? {};
     if (undecided !== undefined) return reviseResult(result, { status: "unknown", undecided });
     if (result.status !== "held") return result;
-    const timeStoppedAt = listUnacceptedTimeStops(
-      system,
-      properties.find(({ name }) => name === result.name),
-    );
+    const timeStoppedAt = listUnacceptedTimeStops(system, findByName(properties, result.name));
     if (timeStoppedAt.length > 0) return reviseResult(result, { status: "unknown", timeStoppedAt });
     return result.isRecovery && !hasWaited
       ? reviseResult(result, { status: "unknown", saysNothing: NEVER_WAITED })

@@ -7,7 +7,7 @@
  * calls the latter `goals`. `decidedAt` is the first state that violated a property or satisfied a witness, or -1.
  */
 
-import { findByName } from "../../base/lists.ts";
+import { dedupe, findByName, listNames } from "../../base/lists.ts";
 import type { LimitKind } from "../../base/long-work.ts";
 import { attachDefinedAt, type LazyCallStack } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
@@ -162,7 +162,7 @@ export const isUnrefuted = ({ status, saysNothing }: PropertyResult): boolean =>
   status === "held" || saysNothing === NEVER_WAITED;
 
 export function listViolated({ properties }: SearchFindings): string[] {
-  return properties.filter(({ status }) => status === "violated").map(({ name }) => name);
+  return listNames(properties.filter(({ status }) => status === "violated"));
 }
 
 /** Adds the violations and warnings of a search that was replaced, if its successor has stopped at a limit. */
@@ -171,7 +171,7 @@ export function mergeEarlierFindings(findings: SearchFindings, earlier: SearchFi
   const violated = earlier.properties.filter(({ status }) => status === "violated");
   const properties = findings.properties.map((each) => {
     const isFinal = each.status === "violated" && each.isShortest !== false;
-    return isFinal ? each : (violated.find(({ name }) => name === each.name) ?? each);
+    return isFinal ? each : (findByName(violated, each.name) ?? each);
   });
   const obsolete = violated.map(({ name }) => formatNoTraceWarning(name));
   const warnings = dedupeWarnings([...findings.warnings, ...earlier.warnings]);
@@ -367,9 +367,9 @@ export function warnAboutUnknownBounds<State>(
   results: readonly PropertyResult[],
 ): string[] {
   const { bounds, reported } = space.system;
-  const declared = bounds.filter(({ isFault, isImplicit }) => !isFault && !isImplicit).map(({ name }) => name);
-  const implicit = bounds.filter(({ isImplicit }) => isImplicit).map(({ name }) => name);
-  const known = [...new Set([...declared, ...(reported?.() ?? [])])];
+  const declared = listNames(bounds.filter(({ isFault, isImplicit }) => !isFault && !isImplicit));
+  const implicit = listNames(bounds.filter(({ isImplicit }) => isImplicit));
+  const known = dedupe([...declared, ...(reported?.() ?? [])]);
   if (known.length === 0) return [];
   const isUnknown = (bound: string) => !known.includes(bound) && !implicit.includes(bound);
   const undecided = properties.filter(({ name }) => findByName(results, name)?.status === "unknown");

@@ -8,6 +8,7 @@
  */
 
 import { countOccurrences } from "../../base/counts.ts";
+import { findByName, includesName, listNames } from "../../base/lists.ts";
 import { getOrCompute } from "../../base/memo.ts";
 import { formatCount } from "../../base/numbers.ts";
 import { roleOf } from "../../modelling/define/event.ts";
@@ -112,7 +113,7 @@ function hasEndlessTimers({ stepCoverage, system }: StateSpace<unknown>): boolea
   return (
     findZoneComponent(system) < 0 &&
     stepCoverage.steps.some(({ sort }) => sort.startsWith("timeout ")) &&
-    !system.bounds.some(({ name }) => name === "timeout budget")
+    !includesName(system.bounds, "timeout budget")
   );
 }
 
@@ -201,7 +202,7 @@ function suggestBounds(
   { bounds, components }: System<unknown>,
   isMeant: (isBudget: boolean, limit: ModelBound["limit"]) => boolean,
 ): string | undefined {
-  const budgets = components.filter(({ isBudget }) => isBudget).map(({ name }) => name);
+  const budgets = listNames(components.filter(({ isBudget }) => isBudget));
   const texts = bounds.flatMap(({ name, limit, isImplicit }) =>
     !isImplicit && isMeant(budgets.includes(name), limit) ? [`${name} is ${limit}`] : [],
   );
@@ -213,7 +214,7 @@ function suggestFewerReads(
   { groups }: System<unknown>,
   { group, blocks }: ExpansionStatistics["busiest"],
 ): string | undefined {
-  const reads = groups.find(({ name }) => name === group)?.reads ?? [];
+  const reads = findByName(groups, group)?.reads ?? [];
   if (reads.length < 2 || blocks < NOTABLE_BLOCKS) return undefined;
   return `split the actions that read ${group.replaceAll(" × ", " and ")}: they ran for ${formatCount(blocks)} combinations of values`;
 }

@@ -3,6 +3,7 @@
  * summary of a passing test, and finds the handlers that never ran, which make the test vacuous.
  */
 
+import { exclude } from "../../base/lists.ts";
 import { getOrCompute } from "../../base/memo.ts";
 import { formatCount, pluralise } from "../../base/numbers.ts";
 import { actsOn, EVENT_KINDS, type EventKind, NODE_FAULTS } from "../../modelling/define/event-kinds.ts";
@@ -103,7 +104,7 @@ export class ConformanceCoverage {
     const taken = counts.filter(({ times }) => times > 0).map(toActionName);
     // The actions that the model declares as `idle` are allowed never to run.
     const required = actions.filter((action) => action.startsWith(`${role}: `) && !isIdle(action, model.idle ?? []));
-    return required.filter((action) => !taken.includes(action));
+    return exclude(required, taken);
   }
 
   buildResult(remarks: readonly string[]): Conformance {

@@ -12,6 +12,7 @@
  */
 
 import { relative, sep } from "node:path";
+import { dedupe, listNames } from "../../base/lists.ts";
 import { sum } from "../../base/numbers.ts";
 import { SynodError } from "../../errors.ts";
 import { sha256 } from "../../modelling/trace/encoding.ts";
@@ -413,7 +414,7 @@ function selectEdits(
       });
     const lines = Number.isFinite(unused.to) ? " on those lines" : "";
     throw new SynodError("badParameter", `${relative(folder, unused.path)} has no handler code to mutate${lines}`, {
-      hint: `Handler code is in ${[...new Set(all.map(({ source }) => toRelativePath(source, folder)))].join(", ")}.`,
+      hint: `Handler code is in ${dedupe(all.map(({ source }) => toRelativePath(source, folder))).join(", ")}.`,
     });
   }
   return all.filter((change) => places.length === 0 || places.some((place) => isAt(change, place)));
@@ -440,7 +441,7 @@ function buildPlanScope({ checked, tooLarge, declared, skipped }: Baselines, job
   const partial = checked.filter(({ result }) => isPartial(result)).map(({ result }) => result.name);
   return {
     configurations: [...checked.map(({ result }) => result.name), ...runs],
-    ...(tooLarge.length > 0 && { tooLarge: tooLarge.map(({ name }) => name) }),
+    ...(tooLarge.length > 0 && { tooLarge: listNames(tooLarge) }),
     ...(partial.length > 0 && { partial }),
     ...(skipped && { abridged: { searches: listSkipped(job.targets), runs, ...(tooSlow.length > 0 && { tooSlow }) } }),
     ...(notRun.length > 0 && { notRun }),
@@ -453,7 +454,7 @@ function buildMutationList(
   original: OriginalProgram,
   { folder, places }: MutationJob,
 ): Pick<MutationPlan, "sources" | "mutations" | "comments"> {
-  const sources = [...new Set(changes.map(({ source }) => source))];
+  const sources = dedupe(changes.map(({ source }) => source));
   const reasons = new Map<number, string>();
   const comments = loadDismissals(sources).flatMap((dismissal): DismissalComment[] => {
     // `seemsNamed` means that the note looks like a mistyped `[before → after]`. It was probably meant for one mutant,

@@ -8,7 +8,7 @@
  */
 
 import { resolve } from "node:path";
-import { dedupeWith } from "../../../base/lists.ts";
+import { dedupe, dedupeWith, listNames } from "../../../base/lists.ts";
 import { formatWithOptions } from "../../../base/shell.ts";
 import { SynodError } from "../../../errors.ts";
 import { asksForSearch, hasSettings, type JobPurpose, planJob } from "../../../job/job.ts";
@@ -84,7 +84,7 @@ async function resolveArguments(folder: string, words: readonly string[]): Promi
 
 /** Returns the distinct models of the entries, omitting those without configurations. */
 export const listDistinctModels = (entries: readonly ModelEntry[]): readonly Model[] =>
-  [...new Set(entries.map(({ model }) => model))].filter(({ configurations }) => configurations.length > 0);
+  dedupe(entries.map(({ model }) => model)).filter(({ configurations }) => configurations.length > 0);
 
 /**
  * Resolves a name to a model and a configuration. `raft/` selects the unnamed configuration, whereas `raft` selects all
@@ -94,7 +94,7 @@ function resolveEntry(models: readonly Model[], folder: string, file: string | u
   const model = getModelByName(models, folder, { file, name });
   const [, configuration, more] = name.split("/");
   if (configuration === undefined) return { model, file };
-  const known = model.configurations.map((each) => each.name);
+  const known = listNames(model.configurations);
   if (more === undefined && known.includes(configuration)) return { model, file, configuration };
   const names = known.map((each) => getEntryName({ model, configuration: each }));
   throw new SynodError(

@@ -2,8 +2,10 @@
  * Determines the files to watch for `--watch`. A change to a file affects the configurations whose definitions import
  * it. package.json and the tsconfig are watched too, but not the files that a model reads with `node:fs`.
  */
+
 import { dirname, resolve } from "node:path";
 import { findFilesAbove } from "../../../base/files-above.ts";
+import { dedupe, listNames } from "../../../base/lists.ts";
 import { isUserCode } from "../../../base/site.ts";
 import type { JobItem } from "../../../job/job-item.ts";
 import type { CommandOptions } from "../cli/options.ts";
@@ -51,7 +53,7 @@ export async function runWithWatch(
 
 /** Maps the watched files to the configurations they affect. A file that no definition imports affects all of them. */
 async function mapWatchedFiles(folder: string, items: readonly JobItem[], imports: ImportGraph): Promise<WatchedFiles> {
-  const names = items.map(({ name }) => name);
+  const names = listNames(items);
   const sources = items.map((each) => collectSourceFiles(folder, each, imports));
   const listAffectedNames = (path: string) => {
     const isImported = sources.some((files) => files?.has(path));
@@ -59,7 +61,7 @@ async function mapWatchedFiles(folder: string, items: readonly JobItem[], import
     return isImported ? names.filter((_, at) => sources[at]?.has(path) ?? true) : names;
   };
   const entries = items.flatMap(({ file }) => listModelFiles(folder, { file }));
-  const settings = await Promise.all([...new Set(entries)].map(listConfigFiles));
+  const settings = await Promise.all(dedupe(entries).map(listConfigFiles));
   return Object.fromEntries([
     ...[...imports.graph.keys()].filter(isUserCode).map((path) => [path, listAffectedNames(path)]),
     ...settings.flatMap((paths) => paths.filter(isUserCode).map((path) => [path, names])),

@@ -8,6 +8,7 @@
  */
 
 import { groupBy } from "../../../base/group-by.ts";
+import { findByName, includesName, listNames } from "../../../base/lists.ts";
 import type { JobItem } from "../../../job/job-item.ts";
 import type { ErrorOutcome, SearchOutcome, SimulationOutcome } from "../../../job/result/outcome.ts";
 import { formatCombination } from "../../../modelling/define/draws.ts";
@@ -159,7 +160,7 @@ export class SessionPrinter {
     finished.add(item);
     if (!group?.members.every((each) => finished.has(each))) return;
     this.status.dropNotes();
-    const ended = group.members.flatMap(({ name }) => outcomes.find((each) => each.name === name) ?? []);
+    const ended = group.members.flatMap(({ name }) => findByName(outcomes, name) ?? []);
     const left = group.members.length - ended.length;
     // If this thread has taken over from one that died, that one has printed the summary only if it had every outcome.
     const isPrinted = left === 0 && ended.every(({ name }) => this.terminal.previous?.found.has(name));
@@ -244,7 +245,7 @@ export class SessionPrinter {
       this.printBlocks([report, covered ? renderCoverage(covered, layout).join("\n") : ""]);
     }
     this.printRegressionTests([...(kept?.values() ?? [])]);
-    const files = this.items.find((each) => each.name === name) ?? {};
+    const files = findByName(this.items, name) ?? {};
     const formatNearCheck = (path: string) => formatNearCommand(terminal.formatInvocation("check"), path, files);
     this.print(renderGoneFailures(listGoneFailures(outcome), layout, formatNearCheck), isBrief ? "line" : "block");
     if (isFixedFailure(outcome)) this.print(renderWarnings(result, layout).join("\n"), "line");
@@ -274,9 +275,9 @@ export class SessionPrinter {
   }
 
   private collectAddedProperties(outcomes: readonly AnyOutcome[]) {
-    const items = this.items.filter(({ name }) => outcomes.some((each) => each.name === name));
+    const items = this.items.filter(({ name }) => includesName(outcomes, name));
     const skips = listResults(outcomes).flatMap(({ basis }) => basis?.skips ?? []);
-    const skipped = skips.filter(({ origin }) => origin === "--with").map(({ name }) => name);
+    const skipped = listNames(skips.filter(({ origin }) => origin === "--with"));
     return { names: [...items.flatMap(({ addedNames = [] }) => addedNames), ...skipped], files: this.options.with };
   }
 
@@ -289,7 +290,7 @@ export class SessionPrinter {
     const { name, path } = findLastTrace(outcomes) ?? {};
     if (path === undefined) return undefined;
     try {
-      recordLatestFailure(terminal.folder, options.out, path, this.items.find((each) => each.name === name) ?? {});
+      recordLatestFailure(terminal.folder, options.out, path, findByName(this.items, name) ?? {});
     } catch {
       // The report names the trace instead.
       return undefined;
@@ -326,6 +327,6 @@ export class SessionPrinter {
   }
 
   private findGroup(name: string) {
-    return this.groups.find(({ members }) => members.some((each) => each.name === name));
+    return this.groups.find(({ members }) => includesName(members, name));
   }
 }

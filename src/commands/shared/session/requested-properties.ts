@@ -3,6 +3,7 @@
  * property, which needs an exhaustive search, so the command would otherwise pass without having checked it.
  */
 
+import { exclude, includesName } from "../../../base/lists.ts";
 import { SynodError } from "../../../errors.ts";
 import { hasRuns, type JobItem } from "../../../job/job-item.ts";
 import { needsSearch } from "../../../random/simulate/results/inventory.ts";
@@ -21,7 +22,7 @@ export function requireRequestedProperties(
   const configurations = all.filter(({ replays }) => replays === undefined);
   for (const { members } of groupByModel(configurations, folder)) {
     const random = members.filter((each) => command === "simulate" || hasRuns(each));
-    const searches = members.filter((each) => !random.includes(each));
+    const searches = exclude(members, random);
     if (random.length > 0) requireCovered(requested, random, searches);
   }
 }
@@ -29,7 +30,7 @@ export function requireRequestedProperties(
 /** Throws SYN025 for a requested property that needs a search, and that only configurations with random runs have. */
 function requireCovered(requested: readonly string[], random: readonly JobItem[], searches: readonly JobItem[]): void {
   const searched = searches.flatMap(listRequiredProperties);
-  const open = requested.filter((name) => !searched.some((each) => each.name === name));
+  const open = requested.filter((name) => !includesName(searched, name));
   for (const item of random) {
     const skipped = listRequiredProperties(item).find((each) => open.includes(each.name) && needsSearch(each));
     // Runs with nothing else to check report an error of their own.

@@ -8,7 +8,7 @@
  * still settle.
  */
 
-import { dedupeBy } from "../../../base/lists.ts";
+import { dedupe, dedupeBy, exclude, listNames } from "../../../base/lists.ts";
 import type { LimitKind } from "../../../base/long-work.ts";
 import { sum } from "../../../base/numbers.ts";
 import { attachDefinedAt } from "../../../base/site.ts";
@@ -162,7 +162,7 @@ export function buildSimulationResult(
     engine: outline.engine,
     seconds,
     memory: outline.memory,
-    notIdle: notIdle.map((action) => action.name),
+    notIdle: listNames(notIdle),
     rate: steps / Math.max(seconds, 1e-6),
   };
   return attachDefinedAt(result, outline.definedAt);
@@ -298,14 +298,12 @@ function findInconclusiveReason(
   if (rounds.stoppedBy !== undefined) return { kind: "limit", limit: rounds.stoppedBy };
   if (runs === 0) return { kind: "empty" };
   if (expected !== undefined) return { kind: "missed", property: expected };
-  const cutOff = properties.filter(({ undecided }) => undecided !== undefined).map(({ name }) => name);
+  const cutOff = listNames(properties.filter(({ undecided }) => undecided !== undefined));
   if (cutOff.length > 0) return { kind: "cut off", properties: cutOff, witnesses: [], actions: [] };
   const vacuous = [...properties.filter(({ saysNothing }) => saysNothing !== undefined), ...warnIfAllEmpty(properties)];
   const unreached = witnesses.filter(({ reached }) => !reached);
-  const unmet = [...unreached, ...vacuous].map(({ name }) => name).filter((name) => !exempted.includes(name));
-  const neverEnabled = rounds.actions
-    .filter(({ isIdle, round }) => !isIdle && round === undefined)
-    .map(({ name }) => name);
+  const unmet = exclude(listNames([...unreached, ...vacuous]), exempted);
+  const neverEnabled = listNames(rounds.actions.filter(({ isIdle, round }) => !isIdle && round === undefined));
   if (unmet.length + neverEnabled.length === 0) return undefined;
   return {
     ...describeVacuity(unmet, neverEnabled, stoppedTimers, durableRoles),
@@ -380,7 +378,7 @@ export function mergeShardResults(parts: readonly [SimulationResult, ...Simulati
     skips: basis?.skips ?? unchecked,
     leavesOut: runs > 0 ? leavesOut : undefined,
   }));
-  const refuted = [...new Set(parts.flatMap(({ rounds }) => rounds.refuted ?? []))];
+  const refuted = dedupe(parts.flatMap(({ rounds }) => rounds.refuted ?? []));
   const { basis, warnings } = mergeTentativeWarnings(parts, refuted);
   const outline = {
     ...makeSiteLazy(first),
@@ -424,7 +422,7 @@ function toRoundTotals({ shard, runs, rounds }: SimulationResult): RoundTotals[]
 function toFindings({ runs, properties: all, witnesses, rounds, furthest = {} }: SimulationResult): RunFindings {
   const properties = all.filter(({ saysNothing }) => saysNothing !== NEVER_DRAWN);
   const collectNames = (isWanted: (property: PropertyResult) => boolean | undefined) =>
-    new Set(properties.filter(isWanted).map(({ name }) => name));
+    new Set(listNames(properties.filter(isWanted)));
   return {
     empty: collectNames(({ isEmpty }) => isEmpty || runs === 0),
     losing: collectNames(({ saysNothing }) => saysNothing === DISCARDED_VIOLATION),

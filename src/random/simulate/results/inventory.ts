@@ -4,7 +4,7 @@
  * these are merged. An *idle* action is one that the configuration expects never to be enabled.
  */
 
-import { dedupeBy, dedupeWith } from "../../../base/lists.ts";
+import { dedupe, dedupeBy, dedupeWith, findByName, includesName, listNames } from "../../../base/lists.ts";
 import type { LazyCallStack } from "../../../base/site.ts";
 import type { Checkable } from "../../../modelling/define/model.ts";
 import { getRecoveryFields, isEvaluable, type Property } from "../../../modelling/define/property.ts";
@@ -72,7 +72,7 @@ export function addSourceLocations<State>(
 ): SimulationInventory {
   const addLocation = <Each extends InventoryItem>(each: Each) => ({
     ...each,
-    definedAt: model.properties.find(({ name }) => name === each.name)?.definedAt,
+    definedAt: findByName(model.properties, each.name)?.definedAt,
   });
   return { properties: properties.map(addLocation), witnesses: witnesses.map(addLocation), ...rest };
 }
@@ -83,12 +83,12 @@ export function addSourceLocations<State>(
  */
 export function mergeInventories(all: readonly SimulationInventory[]): SimulationInventory {
   const actions = all.flatMap((each) => each.actions);
-  const required = new Set(actions.filter((action) => !action.isIdle).map(({ name }) => name));
+  const required = new Set(listNames(actions.filter((action) => !action.isIdle)));
   const properties = all.flatMap((each) => each.properties);
   // `down` describes the nodes that a `recovers` property lets stay down. The distinct descriptions are joined by "or".
   const mergeDownField = (name: string) => {
     const texts = properties.flatMap((each) => (each.name === name ? (each.down?.split(" or ") ?? "no nodes") : []));
-    return texts.every((text) => text === "no nodes") ? {} : { down: [...new Set(texts)].join(" or ") };
+    return texts.every((text) => text === "no nodes") ? {} : { down: dedupe(texts).join(" or ") };
   };
   const isInReach = (name: string) => properties.some((each) => each.name === name && !each.isOutOfReach);
   const witnesses = dedupeByName(all.flatMap((each) => each.witnesses));
@@ -111,8 +111,7 @@ export function mergeInventories(all: readonly SimulationInventory[]): Simulatio
 function listCommonSkips(all: readonly SimulationInventory[]): PropertySkip[] {
   const isSame = (a: PropertySkip, b: PropertySkip) => a.name === b.name && a.nth === b.nth;
   const checks = ({ properties, witnesses, skips }: SimulationInventory, wanted: PropertySkip) =>
-    [...properties, ...witnesses].some(({ name }) => name === wanted.name) &&
-    !skips.some((each) => isSame(each, wanted));
+    includesName([...properties, ...witnesses], wanted.name) && !skips.some((each) => isSame(each, wanted));
   const skips = all.flatMap((each) => each.skips);
   const distinct = dedupeWith(skips, isSame);
   return distinct.filter((skip) => !all.some((inventory) => checks(inventory, skip)));

@@ -12,7 +12,9 @@
  * Sweeps over the state graph, shared by all properties, usually discharge all states. Any that remain for a liveness
  * property are searched for a fair infinite run (fair-components.ts, lasso.ts).
  */
+
 import { performance } from "node:perf_hooks";
+import { dedupe, exclude } from "../../../base/lists.ts";
 import type { LimitKind } from "../../../base/long-work.ts";
 import {
   type Eventual,
@@ -191,11 +193,11 @@ function* findCutOffRun<State>(
   upTo: readonly string[],
 ): Generator<undefined, CutOffRun | undefined> {
   for (const { state, depth } of open.visitInOrder(open.isPersistent ? anyState : open.isOpen)) {
-    const unaccepted = open.graph.boundsAt(state).filter((bound) => !upTo.includes(bound));
+    const unaccepted = exclude(open.graph.boundsAt(state), upTo);
     if (unaccepted.length > 0) {
       // The property excuses an exempt state. `isExempt` makes `computeOutcome` test whether it holds only thereby.
       if (!open.isOpen(state) && open.is("exempt", state)) open.isExempt = true;
-      else return { bounds: [...new Set(unaccepted)], steps: depth, ...(!open.isOpen(state) && { goalHolds: true }) };
+      else return { bounds: dedupe(unaccepted), steps: depth, ...(!open.isOpen(state) && { goalHolds: true }) };
     }
     yield;
   }

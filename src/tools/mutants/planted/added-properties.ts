@@ -4,6 +4,7 @@
  * is the search of one configuration with the added properties.
  */
 
+import { includesName, listNames } from "../../../base/lists.ts";
 import { quoteForShell } from "../../../base/shell.ts";
 import { addResultWarnings, listLabelledWarnings } from "../../../modelling/define/accepted-warnings.ts";
 import { type Checkable, listAddedProperties } from "../../../modelling/define/model.ts";
@@ -37,8 +38,7 @@ export interface TrialFinding {
  * configuration.
  */
 export function buildTrial(model: Checkable, words: string, result: CheckResult): AddedPropertyTrial {
-  const isAdded = ({ name }: { readonly name: string }) =>
-    listAddedProperties(model).some((each) => each.name === name);
+  const isAdded = ({ name }: { readonly name: string }) => includesName(listAddedProperties(model), name);
   const { inconclusive } = result;
   const unmet = inconclusive?.kind === "vacuous" ? inconclusive.witnesses : [];
   // Whether a witness is reached with a planted bug is irrelevant.
@@ -97,8 +97,7 @@ function summariseProperty(property: string, all: readonly TriedConfiguration[])
   );
   const filterByStatus = (...statuses: readonly TrialFinding["status"][]) =>
     propertyFindings.filter(({ status }) => statuses.includes(status));
-  const listSoundNames = (some: typeof propertyFindings) =>
-    some.filter(({ isSound }) => isSound).map(({ name }) => name);
+  const listSoundNames = (some: typeof propertyFindings) => listNames(some.filter(({ isSound }) => isSound));
   const sortByLength = (some: typeof propertyFindings) => some.toSorted((a, b) => (a.steps ?? 0) - (b.steps ?? 0));
   const missed = filterByStatus("held", "vacuous", "unknown").filter(({ isSound }) => !isSound);
   return {
@@ -125,7 +124,7 @@ function summariseProperty(property: string, all: readonly TriedConfiguration[])
       return { name, steps, ...(existing && { existing }) };
     }),
     /** The planted bugs that it does not catch, and those whose search stopped before that was known. */
-    misses: missed.filter(({ status }) => status !== "unknown").map(({ name }) => name),
-    undecided: missed.filter(({ status }) => status === "unknown").map(({ name }) => name),
+    misses: listNames(missed.filter(({ status }) => status !== "unknown")),
+    undecided: listNames(missed.filter(({ status }) => status === "unknown")),
   };
 }

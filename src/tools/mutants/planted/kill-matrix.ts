@@ -5,6 +5,7 @@
  * fails late, the model lacks a property about the earlier steps.
  */
 
+import { findByName, listNames } from "../../../base/lists.ts";
 import { checkWithin } from "../../../check/check.ts";
 import type { CheckOptions } from "../../../check/options.ts";
 import { SEED } from "../../../check/random-runs.ts";
@@ -156,7 +157,7 @@ async function computeSimulatedRow(
   const isUndecided = row.verdict === "survives" || result.verdict === "inconclusive";
   return {
     row,
-    properties: result.properties.map(({ name }) => name),
+    properties: listNames(result.properties),
     ...(isUndecided && { doubt: describeUndecided(result) }),
   };
 }
@@ -194,7 +195,7 @@ function toRowResult(row: MatrixRow, result: CheckResult): MatrixRowResult {
   const isStopped = lacksViolation && (limit === "time" || limit === "memory" || listSampled(result).length > 0);
   return {
     row,
-    properties: result.properties.map(({ name }) => name),
+    properties: listNames(result.properties),
     ...(isStopped && { doubt: describeUndecided(result) }),
   };
 }
@@ -239,7 +240,7 @@ export function listCatches(properties: readonly string[], rows: readonly Matrix
   return properties.map((property) => {
     const caught = bugs.filter(({ kills }) => kills.some((kill) => kill.property === property));
     const alone = caught.filter(({ kills }) => kills.length === 1);
-    return { property, caught: caught.map(({ name }) => name), alone: alone.map(({ name }) => name) };
+    return { property, caught: listNames(caught), alone: listNames(alone) };
   });
 }
 
@@ -270,7 +271,7 @@ export async function measureRandomDetection(
   { time = Number.POSITIVE_INFINITY, maxMemory }: Pick<CheckOptions, "time" | "maxMemory"> = {},
 ): Promise<RandomDetection | undefined> {
   const model = build();
-  const property = model.properties.find(({ name }) => name === expected);
+  const property = findByName(model.properties, expected);
   if (property === undefined || property.kind === "possible") return undefined;
   const runner = new RandomRunner({ system: model.system, properties: [property] });
   const deadline = new ShrinkDeadline(time, signal, maxMemory);

@@ -6,6 +6,7 @@
 
 import { basename } from "node:path";
 import { groupBy } from "../../../base/group-by.ts";
+import { exclude } from "../../../base/lists.ts";
 import { formatCount, formatSeconds, pluralise } from "../../../base/numbers.ts";
 import {
   compact,
@@ -46,7 +47,7 @@ export function formatSourceRun(
   const findings = groupFindings(results);
   const groups = groupByCommand(findings);
   const holes = groups.flat();
-  const others = findings.filter((finding) => !holes.includes(finding));
+  const others = exclude(findings, holes);
   const shownGroups = verbose ? groups : fitToScreen(groups);
   const shownOthers = verbose ? others : others.slice(0, Math.max(0, MAX_FINDINGS - holes.length));
   const lines = formatHoles(shownGroups, layout);
