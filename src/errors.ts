@@ -83,6 +83,13 @@ export class SynodError extends Error {
   }
 }
 
+export function isErrorOfKind<Kind extends ErrorKind>(
+  thrown: unknown,
+  kind: Kind,
+): thrown is SynodError & { readonly kind: Kind } {
+  return thrown instanceof SynodError && thrown.kind === kind;
+}
+
 /** The hint for errors raised when repeating a run gives a different result. */
 export const IMPURITY_HINT = {
   hint: "A function of the model probably keeps data outside the state, compares objects by identity, or depends on the order of a Set or Map. If not, please report this as a bug in Synod.",

@@ -5,7 +5,7 @@
  * ignore exceptions in the properties that it has decided.
  */
 
-import { SynodError } from "../errors.ts";
+import { isErrorOfKind } from "../errors.ts";
 import { suppressExceptionsByName } from "../modelling/define/ignoring-exceptions.ts";
 import { ThrownAfter } from "../modelling/trace/exception.ts";
 import type { SearchFindings } from "../search/analysis/findings.ts";
@@ -25,7 +25,7 @@ export async function searchAfterFirstStates<State>(
   try {
     return await search({ system, properties: suppressExceptionsByName(decided, properties) });
   } catch (thrown) {
-    const isModelError = thrown instanceof ThrownAfter || (thrown instanceof SynodError && thrown.kind === "tooLarge");
+    const isModelError = thrown instanceof ThrownAfter || isErrorOfKind(thrown, "tooLarge");
     // If the explicit search has ended with a violation, it would never have come to this exception, so its findings
     // stand. Without a violation they cannot, because that search skips the purity audit and the liveness properties.
     if (isModelError && violated.length > 0 && first.stoppedBy === undefined) return first;

@@ -6,7 +6,7 @@
  */
 
 import { getOrCompute } from "../base/memo.ts";
-import { SynodError } from "../errors.ts";
+import { isErrorOfKind, SynodError } from "../errors.ts";
 import { listOpenWarnings } from "../modelling/define/accepted-warnings.ts";
 import { assumesViews } from "../modelling/define/host.ts";
 import type { Checkable } from "../modelling/define/model.ts";
@@ -64,7 +64,7 @@ export function confirmLongRuns<State>(model: Checkable<State>, findings: Search
  * would have had the warnings about the definition.
  */
 function addDefinitionWarnings<State>(thrown: unknown, { system, acceptWarnings }: Checkable<State>): unknown {
-  if (!(thrown instanceof SynodError) || thrown.kind !== "incompleteView") return thrown;
+  if (!isErrorOfKind(thrown, "incompleteView")) return thrown;
   const warnings = listOpenWarnings(system.oversights, acceptWarnings).map((each) => `warning: ${each}`);
   return new SynodError(thrown.kind, thrown.message, { hint: [thrown.hint, ...warnings].join("\n") });
 }

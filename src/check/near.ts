@@ -5,6 +5,7 @@
  */
 
 import { resolve } from "node:path";
+import { omitUndefined } from "../base/records.ts";
 import { formatWithOptions } from "../base/shell.ts";
 import { SynodError } from "../errors.ts";
 import { findMissingInSystem } from "../job/saved/renamed.ts";
@@ -131,11 +132,7 @@ export async function runNearTrace(
   options: NearRunOptions,
 ): Promise<SimulationResult> {
   const missing = findMissingInSystem(model.system, trace);
-  const near = {
-    ...(trace.path !== undefined && { trace: trace.path }),
-    ...measureMatch(model.system, trace),
-    ...(missing !== undefined && { missing }),
-  };
+  const near = { ...omitUndefined({ trace: trace.path, missing }), ...measureMatch(model.system, trace) };
   if (drawing === undefined) return withdrawIfMissing({ ...(await simulateNear(model, trace, options)), near });
 
   // However much time there is, the draws must not wait long for their turn.

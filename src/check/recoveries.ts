@@ -9,6 +9,7 @@
  */
 
 import { WorkAllowance } from "../base/allowance.ts";
+import { omitUndefined } from "../base/records.ts";
 import { isCheckableOnPrefix, isRecovery, type Property } from "../modelling/define/property.ts";
 import { dedupeWarnings } from "../modelling/define/tentative-warnings.ts";
 import { hasFailure, listViolated, type SearchFindings } from "../search/analysis/findings.ts";
@@ -164,7 +165,6 @@ function markSampled(result: PropertyResult): PropertyResult {
   const { undecided, saysNothing } = result;
   return reviseResult(result, {
     isSampled: true,
-    ...(undecided && { undecided }),
-    ...(saysNothing && { saysNothing }),
+    ...omitUndefined({ undecided, saysNothing }),
   });
 }

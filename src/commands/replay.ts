@@ -9,7 +9,7 @@
 import { resolve } from "node:path";
 import { findByName, includesName } from "../base/lists.ts";
 import { formatWithOptions } from "../base/shell.ts";
-import { SynodError, summariseError } from "../errors.ts";
+import { isErrorOfKind, SynodError, summariseError } from "../errors.ts";
 import { formatSetFlags } from "../job/job-item.ts";
 import { SAVED_FOLDER } from "../job/saved/folders.ts";
 import { isDeparture } from "../job/saved/load.ts";
@@ -134,8 +134,7 @@ function replayForAnyViolation(saved: TraceWithModel, options: CommandOptions) {
   }
 }
 
-const isImpossibleStep = (thrown: unknown): thrown is SynodError =>
-  thrown instanceof SynodError && thrown.kind === "stepNotEnabled";
+const isImpossibleStep = (thrown: unknown): thrown is SynodError => isErrorOfKind(thrown, "stepNotEnabled");
 
 /** Executes each step once more, to record its calls and its console output. Entry 0 is the initial state. */
 function executeSteps({ whole, trace }: TraceWithModel, outcome: ReplayCommandOutcome): StepExecution[] {

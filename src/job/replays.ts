@@ -9,7 +9,7 @@
 
 import { performance } from "node:perf_hooks";
 import type { CheckOptions } from "../check/options.ts";
-import { SynodError, summariseError } from "../errors.ts";
+import { isErrorOfKind, summariseError } from "../errors.ts";
 import { stripConfiguration } from "../modelling/define/configuration.ts";
 import { instantiateDraw, pickParameterFields } from "../modelling/define/instances.ts";
 import type { Checkable } from "../modelling/define/model.ts";
@@ -129,7 +129,7 @@ async function settleAlone(
   try {
     model = build();
   } catch (thrown) {
-    if (!(thrown instanceof SynodError) || thrown.kind !== "badParameter") throw thrown;
+    if (!isErrorOfKind(thrown, "badParameter")) throw thrown;
     return { replayed: { ...describeRejectedParameters(failure, thrown), hasNoModel: true } };
   }
   const outcomes = replayWithin(limits, () => replayMatching(model, [failure]));

@@ -7,6 +7,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import * as vitest from "vitest";
 import { toPrintable } from "../base/printable.ts";
+import { omitUndefined } from "../base/records.ts";
 import { parseSites } from "../base/site.ts";
 import { SynodError } from "../errors.ts";
 import {
@@ -153,7 +154,7 @@ function toJobOptions(testOptions: TestModelOptions): JobOptions {
   if (timeout < 0) throw new SynodError("badDefinition", "testModel: timeout cannot be negative");
   if (seed !== undefined) requireSeed(seed);
   requireRunsAndDepth("testModel", { runs, depth: undefined });
-  const limits = { ...(seed !== undefined && { seed }), ...(runs !== undefined && { runs }) };
+  const limits = omitUndefined({ seed, runs });
   return { ...DEFAULT_JOB_OPTIONS, set: set as ParameterValues, full, limits };
 }
 

@@ -6,13 +6,14 @@
  */
 
 import { exclude } from "../../base/lists.ts";
-import { SynodError } from "../../errors.ts";
+import { filterKeys, hasKeys } from "../../base/records.ts";
+import { isErrorOfKind } from "../../errors.ts";
 import { type Configuration, stripConfiguration } from "../../modelling/define/configuration.ts";
 import { buildDrawnModel, type Draw, expandDrawValues } from "../../modelling/define/draws.ts";
 import type { Checkable, Model } from "../../modelling/define/model.ts";
 import { type ParameterValues, resolveParameters } from "../../modelling/define/parameters.ts";
 import type { DrawnOrigin, Trace } from "../../modelling/trace/trace-file.ts";
-import { filterKeys, guessRenamedParameters } from "./renamed.ts";
+import { guessRenamedParameters } from "./renamed.ts";
 
 /** Returns what the traces of a selected configuration record about its draws. `draw` is from the command line. */
 export function createDrawnOrigin(model: Model, built: Checkable, draw: Draw): DrawnOrigin | undefined {
@@ -20,7 +21,7 @@ export function createDrawnOrigin(model: Model, built: Checkable, draw: Draw): D
   const declared = Object.keys(findConfigurationByName(model, built.name)?.draw ?? {});
   if (parameters.length + declared.length === 0) return undefined;
   const pinned = exclude(declared, parameters);
-  return { parameters, ...(pinned.length > 0 && { pinned }), ...(Object.keys(draw).length > 0 && { overrides: draw }) };
+  return { parameters, ...(pinned.length > 0 && { pinned }), ...(hasKeys(draw) && { overrides: draw }) };
 }
 
 /**
@@ -78,7 +79,7 @@ export function tryBuildDrawingModel(
     return buildDrawnModel(model.modelName, model.parameters, configuration, set, model);
   } catch (thrown) {
     // `where` may exclude the values that are set, but a trace can still be examined with them.
-    if (thrown instanceof SynodError && thrown.kind === "badParameter") return undefined;
+    if (isErrorOfKind(thrown, "badParameter")) return undefined;
     throw thrown;
   }
 }

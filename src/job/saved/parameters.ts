@@ -1,5 +1,6 @@
 /** Relates the parameters of a saved trace to those that its model has today, which may have been added or renamed. */
 
+import { filterKeys } from "../../base/records.ts";
 import { type Configuration, stripConfiguration } from "../../modelling/define/configuration.ts";
 import { canDraw } from "../../modelling/define/draws.ts";
 import { getFixedParameters } from "../../modelling/define/instances.ts";
@@ -7,7 +8,7 @@ import type { Checkable, Model } from "../../modelling/define/model.ts";
 import { type ParameterValue, type ParameterValues, resolveParameters } from "../../modelling/define/parameters.ts";
 import type { Trace } from "../../modelling/trace/trace-file.ts";
 import { canonicalText } from "../../modelling/values/value.ts";
-import { filterKeys, guessRenamedParameters } from "./renamed.ts";
+import { guessRenamedParameters } from "./renamed.ts";
 
 /**
  * Returns whether a trace belongs to a model: the names match, and so do all the parameters that they have in common. A

@@ -30,14 +30,6 @@ export function guessRenamedParameters(saved: TraceParameters, present: TracePar
 export const listExtraKeys = (these: object, those: object): string[] =>
   Object.keys(these).filter((name) => !Object.hasOwn(those, name));
 
-/** Returns a copy of an object with only the fields whose names pass a test. */
-export function filterKeys<Value>(
-  all: Readonly<Record<string, Value>>,
-  isKept: (name: string) => boolean,
-): Record<string, Value> {
-  return Object.fromEntries(Object.entries(all).filter(([name]) => isKept(name)));
-}
-
 /** Describes the first node or fault budget that the steps of a run need and that the system lacks. */
 export function findMissingInSystem(system: System<unknown>, run: EventSequence): string | undefined {
   const node = findMissingNode(system, run);

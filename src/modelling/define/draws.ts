@@ -7,8 +7,8 @@
  */
 
 import { combineHash } from "../../base/hash.ts";
-import { mapValues } from "../../base/map-values.ts";
 import { formatCount } from "../../base/numbers.ts";
+import { mapValues } from "../../base/records.ts";
 import { SynodError, summariseError } from "../../errors.ts";
 import { describeKind, isObject, requireKind } from "../values/value.ts";
 import {

@@ -3,7 +3,9 @@
  * the ordinary model for one combination of their values. Until it is instantiated, such a model has the fields of an
  * example instance, and a field `draws` that can build the others.
  */
+
 import { exclude, listNames } from "../../base/lists.ts";
+import { filterKeys } from "../../base/records.ts";
 import { SynodError } from "../../errors.ts";
 import { extractCombination } from "./draws.ts";
 import type { Checkable } from "./model.ts";
@@ -50,8 +52,7 @@ export function instantiateDraw<State>(model: Checkable<State>, values: Paramete
 export function getFixedParameters(model: ParameterAssignment & Pick<Checkable, "draws">): ParameterAssignment {
   const { parameters, changed, draws } = model;
   if (draws === undefined) return pickParameterFields(model);
-  const omitDrawn = (all: ParameterValues) =>
-    Object.fromEntries(Object.entries(all).filter(([name]) => !Object.hasOwn(draws.values, name)));
+  const omitDrawn = (all: ParameterValues) => filterKeys(all, (name) => !Object.hasOwn(draws.values, name));
   return { ...pickParameterFields(model), parameters: omitDrawn(parameters), changed: changed && omitDrawn(changed) };
 }
 

@@ -3,7 +3,9 @@
  * model expects to pass. The verdict uses this to report what the user has left out, for example by checking only one
  * configuration.
  */
+
 import { listNames } from "../../base/lists.ts";
+import { hasKeys } from "../../base/records.ts";
 import type { Configuration } from "./configuration.ts";
 import { isRoutine } from "./exercises.ts";
 import type { ParameterValues } from "./parameters.ts";
@@ -39,7 +41,7 @@ export function createJobPart(
   const routine = allConfigurations.filter(isRoutine);
   const simulated = allConfigurations.filter(({ simulateOnly }) => simulateOnly);
   const configuration = (current ?? routine.find(hasDefaults))?.name;
-  const hasSettings = Object.keys(overrides).length > 0;
+  const hasSettings = hasKeys(overrides);
   // A direct call without parameters counts as the configuration that sets none.
   const isConfiguration = current !== undefined || (configuration !== undefined && !hasSettings);
   const hasAlternatives = isConfiguration && allConfigurations.filter(({ expect }) => expect === undefined).length > 1;
@@ -57,7 +59,7 @@ export function createJobPart(
 }
 
 /** Returns whether a configuration is a search with the default parameters. */
-const hasDefaults = ({ set = {}, runs }: Configuration): boolean => runs === undefined && Object.keys(set).length === 0;
+const hasDefaults = ({ set = {}, runs }: Configuration): boolean => runs === undefined && !hasKeys(set);
 
 /** Returns whether a configuration draws parameters, but all of them are set. */
 export function isPinned({ draw = {} }: Pick<Configuration, "draw">, overrides: ParameterValues): boolean {

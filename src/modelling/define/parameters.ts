@@ -1,5 +1,6 @@
 /** Model parameters. Their types, defaults and limits are used to validate and document `--set name=value`. */
 
+import { filterKeys } from "../../base/records.ts";
 import { createWarning } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
 import { requireKind } from "../values/value.ts";
@@ -76,7 +77,7 @@ function suggestDraw(name: string, value: ParameterValue): string {
 
 /** Returns the values that differ from their defaults. */
 export function pickNonDefault(parameters: Parameters, values: ParameterValues): ParameterValues {
-  return Object.fromEntries(Object.entries(values).filter(([name, value]) => value !== parameters[name]?.default));
+  return filterKeys(values, (name, value) => value !== parameters[name]?.default);
 }
 
 /** Calls `build` again, and returns a warning for each parameter that it reads but that does not exist. */

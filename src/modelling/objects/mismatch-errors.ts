@@ -6,6 +6,7 @@
 
 import { pluralise } from "../../base/numbers.ts";
 import { toPrintable } from "../../base/printable.ts";
+import { hasKeys } from "../../base/records.ts";
 import { SynodError, summariseError } from "../../errors.ts";
 import type { ViewMutationError } from "../define/host.ts";
 import { showValue } from "../trace/describe.ts";
@@ -141,7 +142,7 @@ function formatInput({ cause, chose }: ObjectInput): string {
 }
 
 function formatMessage({ type, ...fields }: { readonly type: string }): string {
-  return Object.keys(fields).length === 0 ? toPrintable(type) : `${toPrintable(type)} ${formatBriefValue(fields)}`;
+  return !hasKeys(fields) ? toPrintable(type) : `${toPrintable(type)} ${formatBriefValue(fields)}`;
 }
 
 const formatBriefValue = (value: Value): string => abbreviate(showValue(value));
@@ -174,7 +175,7 @@ function formatOutputContent(output: ObjectOutput): string {
   if (output.kind !== "sends")
     return output.kind === "offers" ? (output.value as string[]).join(", ") : showValue(output.value);
   const { type: _, ...fields } = output.message;
-  return Object.keys(fields).length === 0 ? "" : showValue(fields);
+  return !hasKeys(fields) ? "" : showValue(fields);
 }
 
 function contrastFields(a: object, b: object): ValueContrast[] {

@@ -5,8 +5,8 @@
  */
 
 import { isDraft, original } from "immer";
-import { mapValues } from "../../base/map-values.ts";
 import { getOrCompute } from "../../base/memo.ts";
+import { mapValues } from "../../base/records.ts";
 import { SynodError } from "../../errors.ts";
 import { requireArguments, warnAboutExtraArgument } from "../define/arguments.ts";
 import type { Address, Message } from "../define/event.ts";

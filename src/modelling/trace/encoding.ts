@@ -5,7 +5,7 @@
  * only the first three, and bytes need version 5.
  */
 
-import { mapValues } from "../../base/map-values.ts";
+import { mapValues } from "../../base/records.ts";
 import { summariseError } from "../../errors.ts";
 import { copyBytes, encodeBytes, getBytesClass, isBytes } from "../values/bytes.ts";
 import { isObject } from "../values/value.ts";

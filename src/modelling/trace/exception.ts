@@ -11,7 +11,7 @@
 import { LoopAbandoned } from "../../base/long-work.ts";
 import type { Site } from "../../base/site.ts";
 import { findPackageSite, listUserSites, runWithLongStacks } from "../../base/throw-site.ts";
-import { SynodError, summariseError } from "../../errors.ts";
+import { isErrorOfKind, SynodError, summariseError } from "../../errors.ts";
 import {
   ALL_MEMBERS,
   decides,
@@ -160,8 +160,7 @@ export function attachTrace<State>(model: Checkable<State>, thrown: unknown): un
  */
 function traceChangingView<State>(model: Checkable<State>, cause: unknown, given: RunBeforeException | undefined) {
   // Only a system with object nodes has a `confirmation`.
-  if (!(cause instanceof SynodError) || cause.kind !== "impure" || model.system.confirmation === undefined)
-    return undefined;
+  if (!isErrorOfKind(cause, "impure") || model.system.confirmation === undefined) return undefined;
   const real = { ...model, system: createRealObjectSystem(model.system), properties: [] };
   const reproduceError = (start: RunBeforeException | undefined) => {
     const [found] = start === undefined ? [] : reproduceExceptions(real, start);
@@ -266,7 +265,7 @@ function replayToException(
     const end = run.states.findIndex((values) => findException(values) !== undefined);
     return end < 0 ? run : { ...run, states: run.states.slice(0, end + 1), steps: run.steps.slice(0, end) };
   } catch (failure) {
-    if (failure instanceof SynodError && failure.kind === "stepNotEnabled") return undefined;
+    if (isErrorOfKind(failure, "stepNotEnabled")) return undefined;
     throw failure;
   }
 }

@@ -3,8 +3,9 @@
  * between nodes usually explain the miss, so equal nodes share a line, and a line may list only the differences, as in
  * `server 2: like server 0, but term 3`. The section also has shorter versions, for a report with little room.
  */
-import { mapValues } from "../../base/map-values.ts";
+
 import { pluralise } from "../../base/numbers.ts";
+import { mapValues } from "../../base/records.ts";
 import { roleOf } from "../define/event.ts";
 import type { EvidenceSection } from "../define/evidence.ts";
 import { isRecord } from "../define/views.ts";

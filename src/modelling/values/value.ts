@@ -7,7 +7,7 @@
  */
 
 import { isDraft, isDraftable } from "immer";
-import { mapValues } from "../../base/map-values.ts";
+import { mapValues } from "../../base/records.ts";
 import { SynodError } from "../../errors.ts";
 import { areSameBytes, copyBytes, isBytes, isSnapshot, toCanonicalBytesText } from "./bytes.ts";
 import { FROZEN_DRAFT_HINT } from "./frozen-drafts.ts";

@@ -10,7 +10,7 @@
  *   indices, which skipping may confuse. A goal that skips the down nodes itself always passes it.
  */
 
-import { mapValues } from "../../base/map-values.ts";
+import { mapValues } from "../../base/records.ts";
 import type { Address } from "../../modelling/define/event.ts";
 import { isRecord } from "../../modelling/define/views.ts";
 import { isBytes } from "../../modelling/values/bytes.ts";

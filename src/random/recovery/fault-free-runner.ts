@@ -9,7 +9,7 @@
 
 import { createLoopPoller, LoopAbandoned } from "../../base/long-work.ts";
 import { getOrCompute } from "../../base/memo.ts";
-import { SynodError } from "../../errors.ts";
+import { isErrorOfKind, SynodError } from "../../errors.ts";
 import { getStateOrigin } from "../../modelling/actors/actors.ts";
 import type { Zone } from "../../modelling/define/clocks.ts";
 import type { Address } from "../../modelling/define/event.ts";
@@ -238,7 +238,7 @@ export function createRunLauncher<State>(createSetup: (source: System<unknown>) 
  * Adds to a handler's exception that it happened in a fault-free run, since its trace ends before the step that throws.
  */
 function addErrorContext(thrown: unknown): unknown {
-  if (!(thrown instanceof SynodError) || thrown.kind !== "reducerThrew") return thrown;
+  if (!isErrorOfKind(thrown, "reducerThrew")) return thrown;
   return new SynodError(thrown.kind, `in the fault-free run after the last step, ${thrown.message}`, {
     cause: thrown.cause,
   });

@@ -5,6 +5,7 @@
  */
 
 import { threadId } from "node:worker_threads";
+import { incrementCount } from "../../base/counts.ts";
 import { getOrCompute } from "../../base/memo.ts";
 import { sum } from "../../base/numbers.ts";
 import type { DrawsResult } from "../../modelling/define/draws.ts";
@@ -147,7 +148,7 @@ export class SimulationRecorder<State> implements ChunkRecorder<State> {
   private countCheckedRun(): void {
     const { evaluator, liveness } = this.runner.checked;
     for (const { property } of [...evaluator.properties, ...liveness.monitors])
-      this.checkedRuns.set(property.name, (this.checkedRuns.get(property.name) ?? 0) + 1);
+      incrementCount(this.checkedRuns, property.name);
   }
 
   private recordWaits(): void {
@@ -162,7 +163,7 @@ export class SimulationRecorder<State> implements ChunkRecorder<State> {
     for (const { property, isDecided } of this.runner.checked.evaluator.properties) {
       if (property.kind !== "sometimes" || !isDecided) continue;
       getOrCompute(this.reached, property.name, () => run + 1);
-      this.timesReached.set(property.name, (this.timesReached.get(property.name) ?? 0) + 1);
+      incrementCount(this.timesReached, property.name);
     }
   }
 

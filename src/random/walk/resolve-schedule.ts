@@ -3,7 +3,7 @@
  * replaying it on the model.
  */
 
-import { IMPURITY_HINT, SynodError } from "../../errors.ts";
+import { IMPURITY_HINT, isErrorOfKind, SynodError } from "../../errors.ts";
 import type { System } from "../../modelling/define/system.ts";
 import { getInitialValues, listStepsForEvent } from "../../modelling/trace/interpret.ts";
 import { type Replay, replay } from "../../modelling/trace/replay.ts";
@@ -34,7 +34,7 @@ export function replaySchedule(system: System<unknown>, { initial, steps }: Sche
   try {
     return replay(system, initial, steps, undefined, "own events");
   } catch (thrown) {
-    throw thrown instanceof SynodError && thrown.kind === "stepNotEnabled" ? createLostStepError() : thrown;
+    throw isErrorOfKind(thrown, "stepNotEnabled") ? createLostStepError() : thrown;
   }
 }
 

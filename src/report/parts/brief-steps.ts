@@ -7,6 +7,7 @@
  */
 
 import { getOrCompute } from "../../base/memo.ts";
+import { escapeText } from "../../base/printable.ts";
 import { findFittingForm, type StringInText, shortenToFit } from "../../base/shorten.ts";
 import type { Event } from "../../modelling/define/event.ts";
 import { formatSentNote } from "../../modelling/trace/change-text.ts";
@@ -22,7 +23,6 @@ import {
   measureWidth,
   padToWidth,
   type TextLayout,
-  toPrintable,
   wrapAfter,
   wrapText,
 } from "./layout.ts";
@@ -168,8 +168,6 @@ const isEmptyValue = (value: unknown): boolean => ["0", "–", "[]", "{}"].inclu
 const formatFullEvent = (step: ReplayedStep): string => formatEvent(getShownEvent(step)) + formatSentNote(step);
 
 export const getShownEvent = ({ shown, lanes }: ReplayedStep): Event => applyLaneNames(shown, lanes);
-const escapeText = (text: string): string => toPrintable(text, Number.POSITIVE_INFINITY);
-
 export function formatEvent(event: Event): string {
   const { what, details } = toEventColumns(event);
   return escapeText(`${what} ${details}`.trim());

@@ -3,6 +3,7 @@
  * certain values of others (its `needs`), and has no effect without them. A parameter is either fixed, or drawn at
  * random from a list of values for the random runs.
  */
+import { filterKeys } from "../../base/records.ts";
 import type { DrawsResult } from "../../modelling/define/draws.ts";
 import { hasEffect } from "../../modelling/define/needs.ts";
 import type { ParameterAssignment, ParameterValues } from "../../modelling/define/parameters.ts";
@@ -26,8 +27,7 @@ export function selectEffectiveParameters(result: ParameterChoices): ParameterCh
   const areNeedsMet = (name: string) => hasEffect(name, result, drawn);
   // `effective` lists the values that a parameter had in the draws that met its needs.
   const hadEffect = (name: string) => areNeedsMet(name) && draws?.effective?.[name]?.length !== 0;
-  const filterEffective = (all: ParameterValues) =>
-    Object.fromEntries(Object.entries(all).filter(([name]) => hadEffect(name)));
+  const filterEffective = (all: ParameterValues) => filterKeys(all, (name) => hadEffect(name));
   return {
     parameters: filterEffective(parameters),
     changed: changed && filterEffective(changed),

@@ -6,7 +6,7 @@
  * *reduced* search (`--reduce`), each stored state is the *representative* of several equivalent ones.
  */
 
-import { IMPURITY_HINT, SynodError, summariseError } from "../../errors.ts";
+import { IMPURITY_HINT, isErrorOfKind, SynodError, summariseError } from "../../errors.ts";
 import { isReached } from "../../modelling/define/evaluate.ts";
 import { createFilterForEvent, type Event } from "../../modelling/define/event.ts";
 import type { Evidence } from "../../modelling/define/evidence.ts";
@@ -66,7 +66,7 @@ export function buildCounterexample<State>(
     try {
       return reproduceViolation(search.space.system.fresh(), found.property, { initial, steps });
     } catch (thrown) {
-      if (!(thrown instanceof SynodError) || thrown.kind !== "notReproduced") throw thrown;
+      if (!isErrorOfKind(thrown, "notReproduced")) throw thrown;
       failure ??= thrown;
     }
   }
@@ -122,8 +122,7 @@ export function reproduceViolation<State>(
     // The run is no violation. For a liveness property, find out why not.
     if (isLiveness(property) && loop !== undefined) reason = String(checkLiveness(system, property, { ...run, loop }));
   } catch (thrown) {
-    if (!(thrown instanceof SynodError) || thrown.kind !== "stepNotEnabled")
-      throw new ThrownAfter(thrown, { initial, steps });
+    if (!isErrorOfKind(thrown, "stepNotEnabled")) throw new ThrownAfter(thrown, { initial, steps });
     reason = summariseError(thrown);
   }
   throw new SynodError(
@@ -138,7 +137,7 @@ function findEvidence<State>(system: System<State>, property: Property<State>, r
   try {
     return evaluateAtEnd(system, property, run, MAX_FOLLOWING_STATES);
   } catch (thrown) {
-    if (!(thrown instanceof SynodError) || thrown.kind !== "undecided" || property.kind !== "possible") throw thrown;
+    if (!isErrorOfKind(thrown, "undecided") || property.kind !== "possible") throw thrown;
     return createDeadEndEvidence(property, createStateView(system, run.states.at(-1)!), MAX_FOLLOWING_STATES);
   }
 }

@@ -11,7 +11,7 @@ import { dedupe, findByName, listNames } from "../../base/lists.ts";
 import type { LimitKind } from "../../base/long-work.ts";
 import { attachDefinedAt, type LazyCallStack } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
-import { SynodError } from "../../errors.ts";
+import { isErrorOfKind } from "../../errors.ts";
 import { listLabelledWarnings, type NamedWarnings } from "../../modelling/define/accepted-warnings.ts";
 import type { PropertyMetadata } from "../../modelling/define/evidence.ts";
 import { NEVER_WAITED } from "../../modelling/define/fault-free-tally.ts";
@@ -288,7 +288,7 @@ export function reproduceOrBlameImpurity<State, Result>(space: StateSpace<State>
   try {
     return reproduce();
   } catch (thrown) {
-    if (thrown instanceof SynodError && thrown.kind === "notReproduced") space.audit.run();
+    if (isErrorOfKind(thrown, "notReproduced")) space.audit.run();
     throw thrown;
   }
 }

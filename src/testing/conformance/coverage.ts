@@ -3,6 +3,7 @@
  * summary of a passing test, and finds the handlers that never ran, which make the test vacuous.
  */
 
+import { incrementCount } from "../../base/counts.ts";
 import { exclude } from "../../base/lists.ts";
 import { getOrCompute } from "../../base/memo.ts";
 import { formatCount, pluralise } from "../../base/numbers.ts";
@@ -17,8 +18,6 @@ import type { ExpectedStep, RoleUnderTest } from "./role.ts";
 
 /** A fault is counted under the name of its budget, if it has one. */
 const getFaultName = (kind: EventKind) => EVENT_KINDS[kind].budget ?? kind;
-
-const increment = (counts: Map<string, number>, name: string) => counts.set(name, (counts.get(name) ?? 0) + 1);
 
 export class ConformanceCoverage {
   /** Whether any node has saved something. The player sets it. */
@@ -52,15 +51,15 @@ export class ConformanceCoverage {
       const { fault } = EVENT_KINDS[event.kind];
       // A lasting fault, such as a partition, is counted when it begins, and not again when it ends.
       if (fault === "none" || fault === "ends") continue;
-      if (actsOn(event, "network") || this.role.findNode(event)) increment(this.faults, getFaultName(event.kind));
+      if (actsOn(event, "network") || this.role.findNode(event)) incrementCount(this.faults, getFaultName(event.kind));
     }
   }
 
   /** Counts a step that a node has been given. */
   recordStep(input: HostInput, { isIgnored }: Pick<ExpectedStep, "isIgnored">): void {
     if (input.kind === "deliver") this.getHandlerCounts(input.message.type)[isIgnored ? "ignored" : "handled"]++;
-    if (input.kind === "timeout") increment(this.timers, input.timer);
-    if (input.kind === "act") increment(this.actions, input.action);
+    if (input.kind === "timeout") incrementCount(this.timers, input.timer);
+    if (input.kind === "act") incrementCount(this.actions, input.action);
   }
 
   /** Records what a step was compared with. `state` is undefined if the node reports none. */

@@ -1,6 +1,7 @@
 /** Implements the Vitest matcher `toConformTo`, which runs `conforms` within the timeout of the test. */
+
 import { resolve } from "node:path";
-import { SynodError } from "../../errors.ts";
+import { isErrorOfKind, type SynodError } from "../../errors.ts";
 import {
   annotate,
   attach,
@@ -40,7 +41,7 @@ export async function toConformTo(
     await annotate(test, summary);
     return { pass: true, message: () => summary };
   } catch (thrown) {
-    if (!(thrown instanceof SynodError) || thrown.kind !== "departure") throw thrown;
+    if (!isErrorOfKind(thrown, "departure")) throw thrown;
     const { trace } = (thrown as SynodError & { readonly departure: Departure }).departure;
     if (trace !== undefined && !isNot) await attach(test, "the trace of the departure", resolve(trace));
     const { stack = "" } = thrown.cause instanceof Error ? thrown.cause : {};

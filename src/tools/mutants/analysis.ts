@@ -14,6 +14,7 @@
 import { relative, sep } from "node:path";
 import { dedupe, listNames } from "../../base/lists.ts";
 import { sum } from "../../base/numbers.ts";
+import { hasKeys } from "../../base/records.ts";
 import { SynodError } from "../../errors.ts";
 import { sha256 } from "../../modelling/trace/encoding.ts";
 import type { ModelError } from "../../modelling/trace/exception.ts";
@@ -230,7 +231,7 @@ export class MutationAnalysis {
     leads: LargerCheckResult["leads"],
   ): ExaminedMutant {
     // Only the configurations that the author has declared count, and not those with overridden parameters.
-    const declaredLeads = [...leads].filter(([target]) => Object.keys(target.set).length === 0);
+    const declaredLeads = [...leads].filter(([target]) => !hasKeys(target.set));
     const lead = difference ?? declaredLeads[0]?.[1];
     if (lead === undefined) return createWithoutTrace(this.explainNoCoverage(mutant, index));
     const { source, edit } = this.changes[index] as NumberedEdit;
@@ -321,7 +322,7 @@ export class MutationAnalysis {
   /** Returns the status of a mutant once a command is known with which it fails. */
   private applyProof(outcome: MutantStatus | SurvivedVerdict, proof: HoleProof): MutantStatus {
     const { kind, by, configuration, set, random } = proof;
-    const leftOut = this.tooLarge.find(({ name }) => name === configuration && Object.keys(set).length === 0);
+    const leftOut = this.tooLarge.find(({ name }) => name === configuration && !hasKeys(set));
     // The mutant fails in a configuration that was left out here for its size. `synod check` does search it, so the
     // mutant counts as caught. The exception is a random run in a staged configuration, since the stages may exclude
     // that run.

@@ -3,7 +3,7 @@
  * With such a model, every mutant would seem caught.
  */
 
-import { SynodError, summariseError } from "../../errors.ts";
+import { isErrorOfKind, SynodError, summariseError } from "../../errors.ts";
 import type { SimulationResult } from "../../random/simulate/results/result.ts";
 import type { CheckResult } from "../../search/analysis/result.ts";
 import { type CommandLimits, isOver } from "./budget.ts";
@@ -24,7 +24,7 @@ export function createBaselineError(target: MutationTarget, how: string): SynodE
 /** Returns a handler for an exception of the unchanged model. */
 export function createBaselineRejecter(target: MutationTarget): (thrown: unknown) => never {
   return (thrown) => {
-    if (thrown instanceof SynodError && thrown.kind === "noModels") throw thrown;
+    if (isErrorOfKind(thrown, "noModels")) throw thrown;
     throw createBaselineError(target, `throws (${summariseError(thrown)})`);
   };
 }

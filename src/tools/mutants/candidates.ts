@@ -4,6 +4,7 @@
  * The *routine* ones are those that the check covers, and a *sound* one has no planted bug.
  */
 
+import { hasKeys } from "../../base/records.ts";
 import { findSoundValues, type Model } from "../../modelling/define/model.ts";
 import { type ParameterValues, resolveParameters } from "../../modelling/define/parameters.ts";
 import { canonicalText } from "../../modelling/values/value.ts";
@@ -24,8 +25,8 @@ function formatSelector(models: readonly Model[], model: Model, target: Mutation
   const { set = {}, stages } = findConfiguration(model, target) ?? {};
   // With `--set`, the name of a model alone stands for its default parameters. So an unnamed configuration that changes
   // nothing is implied, and can be left out.
-  const isPlain = configuration === "" && Object.keys(set).length === 0 && stages === undefined;
-  const isImplied = isPlain && Object.keys(target.set).length > 0;
+  const isPlain = configuration === "" && !hasKeys(set) && stages === undefined;
+  const isImplied = isPlain && hasKeys(target.set);
   const name = isImplied ? model.modelName : `${model.modelName}/${configuration}`;
   if (file === undefined) return name;
   // After a file, the model's name is needed only if the argument would be ambiguous without it.

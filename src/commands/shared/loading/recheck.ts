@@ -8,6 +8,7 @@
  * pinned if `--set` gives it a fixed value instead.
  */
 
+import { filterKeys, hasKeys } from "../../../base/records.ts";
 import { formatWithOptions, quoteForShell } from "../../../base/shell.ts";
 import { SEED } from "../../../check/random-runs.ts";
 import { isInWholeCheck, keepsJob, listConfiguredParameters } from "../../../job/job.ts";
@@ -63,7 +64,7 @@ export function isSearchedCompletely(model: Model, trace: Trace): boolean {
  */
 export function hasDeclaredSettings(model: Model, trace: Trace): boolean {
   const { configuration, set } = inferTraceCommand(model, trace, { set: {}, limits: {} });
-  return configuration !== undefined && Object.keys({ ...set, ...trace.drawn?.overrides }).length === 0;
+  return configuration !== undefined && !hasKeys({ ...set, ...trace.drawn?.overrides });
 }
 
 /** The command that would find a trace again. `runFlags` has its flags for random runs. */
@@ -83,7 +84,7 @@ const isPartOfCheck = ({ command, configuration, runFlags }: TraceCommand): bool
  */
 function selectVariantValues(set: ParameterValues, model: Model): ParameterValues {
   const configured = listConfiguredParameters(set, model);
-  const variant = Object.fromEntries(Object.entries(set).filter(([name]) => !configured.includes(name)));
+  const variant = filterKeys(set, (name) => !configured.includes(name));
   // With some values, the model's name stands for a single check instead of all its configurations (see `keepsJob`).
   return keepsJob(model, { ...DEFAULT_JOB_OPTIONS, set: variant }, "check") ? variant : {};
 }

@@ -2,6 +2,7 @@
  * Tallies how long random runs wait for the goal of a liveness property, and warns if every run seems stuck. A *wait*
  * lasts from the step that triggers the property until its goal holds, and is measured in steps.
  */
+import { incrementCount } from "../../../base/counts.ts";
 import { pluralise } from "../../../base/numbers.ts";
 import { createWarning } from "../../../base/warning.ts";
 import type { GoalTimes } from "../../../verdict/result.ts";
@@ -20,7 +21,7 @@ export class WaitTally {
 
   /** Counts a run, given the lengths of the waits that ended, and that of the one that is still pending, if any. */
   addRun(met: readonly number[], pending: number | undefined): void {
-    for (const steps of met) this.met.set(steps, (this.met.get(steps) ?? 0) + 1);
+    for (const steps of met) incrementCount(this.met, steps);
     if (pending !== undefined) this.open++;
     this.leastAtEnd = Math.min(this.leastAtEnd, pending ?? 0);
   }

@@ -11,6 +11,7 @@
 import { dedupe, dedupeBy, exclude, listNames } from "../../../base/lists.ts";
 import type { LimitKind } from "../../../base/long-work.ts";
 import { sum } from "../../../base/numbers.ts";
+import { omitUndefined } from "../../../base/records.ts";
 import { attachDefinedAt } from "../../../base/site.ts";
 import { formatWarningLabel, getWarningKey, type NamedWarning, parseWarning } from "../../../base/warning.ts";
 import {
@@ -97,6 +98,7 @@ export function buildSimulationResult(
   parts: readonly RunFindings[],
 ): SimulationResult {
   const { name, expected, seed, strategy, shard, depth, seconds, skips, leavesOut = [] } = outline;
+  const { startsFrom, withoutSimulator, draws, assumedViews, faked } = outline;
   const sums = aggregate(outline, totals, mergeFindings(parts));
   const { runs, steps, cut, failures, properties, witnesses, rounds, furthest } = sums;
   const { part, doubts = [], seen: stateFacts = [] } = outline.basis ?? {};
@@ -126,10 +128,8 @@ export function buildSimulationResult(
     name,
     method: "runs",
     ...pickParameterFields(outline),
-    ...(expected !== undefined && { expected }),
-    ...(outline.startsFrom !== undefined && { startsFrom: outline.startsFrom }),
+    ...omitUndefined({ expected, startsFrom, inconclusive, withoutSimulator, draws, assumedViews, faked }),
     verdict: inconclusive === undefined ? conclusiveVerdict : "inconclusive",
-    ...(inconclusive && { inconclusive }),
     asExpected: inconclusive === undefined && (expected !== undefined || !isViolated),
     seed,
     strategy,
@@ -137,19 +137,15 @@ export function buildSimulationResult(
     runs,
     steps,
     ...(rounds.inPlace && { inPlace: sumSimulatedRuns(rounds.inPlace) }),
-    ...(outline.withoutSimulator !== undefined && { withoutSimulator: outline.withoutSimulator }),
     ...(outline.hasStoppedProbes && { hasStoppedTrials: true }),
     depth,
     cut,
     ...(furthest.length > 0 && { furthest: Object.fromEntries(furthest) }),
-    ...(outline.draws && { draws: outline.draws }),
     failures,
     properties,
     witnesses,
     ...(leavesOut.length > 0 && { leavesOut }),
     ...(unchecked.length > 0 && { unchecked }),
-    ...(outline.assumedViews && { assumedViews: outline.assumedViews }),
-    ...(outline.faked && { faked: outline.faked }),
     basis: {
       ...outline.basis,
       skips,
@@ -195,43 +191,33 @@ function aggregate(outline: SimulationOutline, totals: readonly RoundTotals[], f
     // out.
     const isComplete = !decisiveFailure && !violated && extent.runs > 0;
     const isEmpty = isComplete && findings.empty.has(name);
-    const saysNothing = isComplete ? findVacuityReason(name, findings) : undefined;
-    const examined = isComplete ? findings.examined.get(name) : undefined;
-    const undecided = isComplete ? findUndecidedReason(property, findings) : undefined;
-    const undecidedRun = isComplete ? findings.undecidedRuns.get(name) : undefined;
-    const status = getStatusAfterRuns(
-      { name, ...(undecided && { undecided }), ...(saysNothing && { saysNothing }) },
-      extent,
-    );
+    const details = omitUndefined({
+      saysNothing: findVacuityReason(name, findings),
+      examined: findings.examined.get(name),
+      undecided: findUndecidedReason(property, findings),
+      undecidedRun: findings.undecidedRuns.get(name),
+    });
+    const known = { name, ...(isComplete && details) };
+    const status = getStatusAfterRuns(known, extent);
     const tracked = {
       evaluations,
-      ...(examined && { examined }),
       ...(isEmpty && { isEmpty }),
-      ...(isOutOfReach && { isOutOfReach }),
-      ...(role && { role }),
-      ...(isRecovery && { isRecovery }),
-      ...(down && { down }),
-      ...(undecided !== undefined && { undecided }),
-      ...(undecidedRun && { undecidedRun }),
-      ...(saysNothing !== undefined && { saysNothing }),
+      ...omitUndefined({ isOutOfReach, role, isRecovery, down }),
       ...(times && { goalTimes: { met: times.met, open: times.open } }),
     };
     return attachDefinedAt(
-      { name, kind: kind as PropertyResult["kind"], about, source, status, ...tracked },
+      { ...known, kind: kind as PropertyResult["kind"], about, source, status, ...tracked },
       definedAt,
     );
   });
   const witnesses = outline.witnesses.map(({ name, about, definedAt }) => {
     const run = findEarliest("reached", name, lastRun);
     const times = outline.draws && !decisiveFailure && { runs: findings.timesReached.get(name) ?? 0 };
-    return attachDefinedAt(
-      { name, about, reached: run !== undefined, ...(run !== undefined && { run }), ...times },
-      definedAt,
-    );
+    return attachDefinedAt({ name, about, reached: run !== undefined, ...omitUndefined({ run }), ...times }, definedAt);
   });
   const actions = outline.actions.map(({ name, isIdle }) => {
     const round = findEarliest("enabled", name, lastRound);
-    return { name, isIdle, ...(round !== undefined && { round }) };
+    return { name, isIdle, ...omitUndefined({ round }) };
   });
   const counted = totals.filter(({ round }) => round <= lastRound).sort((a, b) => a.round - b.round);
   const listPerRound = (field: "runs" | "steps" | "cut") => counted.map((round) => round[field]);
@@ -241,9 +227,8 @@ function aggregate(outline: SimulationOutline, totals: readonly RoundTotals[], f
     cut: listPerRound("cut"),
     ...(sumSimulatedRuns(inPlace).runs > 0 && { inPlace }),
     actions,
-    ...(definition !== undefined && { definition }),
+    ...omitUndefined({ definition, stoppedBy }),
     ...(refuted.length > 0 && { refuted: refuted.toSorted() }),
-    ...(stoppedBy && { stoppedBy }),
   };
   const counts = { runs: sum(listPerRound("runs")), steps: sum(rounds.steps), cut: sum(rounds.cut) };
   const furthest = decisiveFailure ? [] : [...findings.furthest].sort(([a], [b]) => (a < b ? -1 : 1));

@@ -8,6 +8,7 @@
  * properties, each of which makes a fault-free run of its own.
  */
 
+import { incrementCount } from "../../../base/counts.ts";
 import { getOrCompute } from "../../../base/memo.ts";
 import { createWarning } from "../../../base/warning.ts";
 import { hasObjects } from "../../../modelling/define/host.ts";
@@ -281,7 +282,7 @@ export class Simulator<State> {
     totals.runs++;
     // A run that ends at an exception which only the simulator sees has not looked at the rest.
     const examined = this.ignoresExceptions ? [] : [...settings.safety, ...settings.recoveries];
-    for (const { name } of examined) totals.runsByProperty.set(name, (totals.runsByProperty.get(name) ?? 0) + 1);
+    for (const { name } of examined) incrementCount(totals.runsByProperty, name);
     this.runs++;
     this.steps += steps;
     this.carefulSteps += Math.min(steps, settings.carefulSteps);

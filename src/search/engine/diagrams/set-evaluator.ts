@@ -14,7 +14,7 @@
  * Sets and projections are passed as the numbers of their root nodes (store.ts).
  */
 
-import { SynodError } from "../../../errors.ts";
+import { isErrorOfKind } from "../../../errors.ts";
 import type { Property } from "../../../modelling/define/property.ts";
 import type { PropertyEvaluator, TrackedProperty } from "../evaluation/evaluator.ts";
 import type { Coroutine } from "./coroutine.ts";
@@ -180,7 +180,7 @@ export class SetEvaluator<State> {
             if (isDecided && tracked.property.kind !== "sometimes") return tracked.property;
           } catch (thrown) {
             // Any other exception is thrown again during the walk, which can tell where.
-            if (thrown instanceof SynodError && thrown.kind === "impure") throw thrown;
+            if (isErrorOfKind(thrown, "impure")) throw thrown;
           }
         }
     }

@@ -6,6 +6,7 @@
  */
 
 import { findByName, listNames } from "../../../base/lists.ts";
+import { omitUndefined } from "../../../base/records.ts";
 import { checkWithin } from "../../../check/check.ts";
 import type { CheckOptions } from "../../../check/options.ts";
 import { SEED } from "../../../check/random-runs.ts";
@@ -165,7 +166,7 @@ async function computeSimulatedRow(
 type MatrixHooks = Required<Pick<CheckOptions, "signal" | "onProgress">>;
 
 function toCheckLimits({ until = Number.POSITIVE_INFINITY, maxMemory }: KillMatrixLimits, hooks: MatrixHooks) {
-  return { ...hooks, time: Math.max(0, until - Date.now()) / 1000, ...(maxMemory !== undefined && { maxMemory }) };
+  return { ...hooks, time: Math.max(0, until - Date.now()) / 1000, ...omitUndefined({ maxMemory }) };
 }
 
 const listViolableNames = ({ properties }: Checkable): string[] =>
@@ -182,7 +183,7 @@ async function searchMutant(
   maxStates: number | undefined,
   limits: () => ReturnType<typeof toCheckLimits>,
 ): Promise<CheckResult> {
-  const result = await checkWithin(model, { until, ...(maxStates !== undefined && { maxStates }), ...limits() });
+  const result = await checkWithin(model, { until, ...omitUndefined({ maxStates }), ...limits() });
   const { verdict, isComplete } = toMatrixRow(mutant, result);
   const needsFullSearch = verdict === "survives" && !isComplete && !limits().signal.aborted;
   return needsFullSearch ? await checkWithin(model, limits()) : result;
