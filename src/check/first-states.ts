@@ -5,6 +5,7 @@
  * ignore exceptions in the properties that it has decided.
  */
 
+import { listNames } from "../base/lists.ts";
 import { isErrorOfKind } from "../errors.ts";
 import { suppressExceptionsByName } from "../modelling/define/ignoring-exceptions.ts";
 import { ThrownAfter } from "../modelling/trace/exception.ts";
@@ -21,7 +22,7 @@ export async function searchAfterFirstStates<State>(
   search: (part: ReductionInput<State>) => Promise<SearchFindings>,
 ): Promise<SearchFindings> {
   const violated = first.properties.filter(({ status }) => status === "violated");
-  const decided = [...violated, ...first.witnesses.filter(({ reached }) => reached)].map(({ name }) => name);
+  const decided = listNames([...violated, ...first.witnesses.filter(({ reached }) => reached)]);
   try {
     return await search({ system, properties: suppressExceptionsByName(decided, properties) });
   } catch (thrown) {

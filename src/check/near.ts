@@ -5,6 +5,7 @@
  */
 
 import { resolve } from "node:path";
+import { findByName } from "../base/lists.ts";
 import { omitUndefined } from "../base/records.ts";
 import { formatWithOptions } from "../base/shell.ts";
 import { SynodError } from "../errors.ts";
@@ -99,7 +100,7 @@ export async function confirmFix(
   const { model } = subject;
   const trace = resolveProperty(model, given);
   const { path = "the given trace", property: name, verdict } = trace;
-  const property = model.properties.find((each) => each.name === name);
+  const property = findByName(model.properties, name);
   const lacksProperty = verdict !== "step threw" && property === undefined;
   const replayed = replayFailure(model, { path, trace });
   const failure = findRemainingViolation(model, { path, trace }, lacksProperty, replayed);

@@ -9,6 +9,7 @@
  */
 
 import { WorkAllowance } from "../base/allowance.ts";
+import { findByName } from "../base/lists.ts";
 import { omitUndefined } from "../base/records.ts";
 import { isCheckableOnPrefix, isRecovery, type Property } from "../modelling/define/property.ts";
 import { dedupeWarnings } from "../modelling/define/tentative-warnings.ts";
@@ -148,7 +149,7 @@ function combineFindings({ all, others, isGivenUp }: RecoverySearchResult): Sear
   const properties = all.properties.map((each) => {
     if (each.status !== "unknown") return each;
     if (each.isRecovery) return hasFailure(others) ? each : markSampled(each);
-    return others.properties.find(({ name }) => name === each.name) ?? each;
+    return findByName(others.properties, each.name) ?? each;
   });
   const findings = {
     ...others,

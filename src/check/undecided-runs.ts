@@ -3,6 +3,7 @@
  * from each state, and is undecided if one of those runs is cut off. The trace shows the user how to reach that state.
  */
 
+import { findByName } from "../base/lists.ts";
 import type { Checkable } from "../modelling/define/model.ts";
 import { treatUndecidedAsViolated } from "../modelling/define/undecided.ts";
 import type { SearchFindings } from "../search/analysis/findings.ts";
@@ -23,7 +24,7 @@ export async function findUndecidedRuns<State>(
     const { name, undecided, isRecovery } = result;
     if (undecided === undefined || !isRecovery) return result;
     const { properties } = await search(treatUndecidedAsViolated(model, name), name);
-    const undecidedRun = properties.find((each) => each.name === name)?.counterexample;
+    const undecidedRun = findByName(properties, name)?.counterexample;
     return undecidedRun === undefined ? result : reviseResult(result, { undecided, undecidedRun });
   }
   const properties: PropertyResult[] = [];

@@ -5,6 +5,7 @@
  */
 
 import { join, resolve } from "node:path";
+import { listNames } from "../base/lists.ts";
 import { SynodError } from "../errors.ts";
 import { buildEntry, type ModelEntry } from "../job/job-item.ts";
 import { MAX_SIZES } from "../modelling/define/costs.ts";
@@ -81,7 +82,7 @@ function buildCustomSheet(entry: ModelEntry, { set, from, to }: CommandOptions):
   const built = settings.map((each) => buildEntry(entry, each));
   // Reject a configuration that draws its parameters at random.
   for (const each of built) requireFixed("costs", each);
-  const wanted = to.length > 0 ? to : built.flatMap((each) => listWitnesses(each).map(({ name }) => name));
+  const wanted = to.length > 0 ? to : built.flatMap((each) => listNames(listWitnesses(each)));
   const [witness = "", ...witnesses] = new Set(wanted);
   if (witness === "")
     throw new SynodError("unknownProperty", `${entry.model.modelName} has no witness to measure`, {

@@ -2,8 +2,10 @@
  * Looks for the bugs of *saved failures* (traces kept as regression tests) that no longer fail, since a fix may only
  * have moved them. Each one that no finished search covers gets about a second of random runs near its trace.
  */
+
 import { performance } from "node:perf_hooks";
 import { WorkAllowance } from "../base/allowance.ts";
+import { findByName } from "../base/lists.ts";
 import { recordCurrentModel } from "../base/thread-status.ts";
 import { tryOrUndefined } from "../base/try-or-undefined.ts";
 import { checkWithin } from "../check/check.ts";
@@ -87,7 +89,7 @@ async function lookForBug(
   if (found !== undefined) return toStillFailing(found, path);
   const { inconclusive } = result;
   if (isStale || result.near === undefined || inconclusive?.kind === "limit") return replayed;
-  const { undecided } = result.properties.find(({ name }) => name === trace.property) ?? {};
+  const { undecided } = findByName(result.properties, trace.property) ?? {};
   if (undecided !== undefined) return { path, property: trace.property, outcome: "lost", reason: undecided, undecided };
   // A few runs with the least parameters may well miss a witness. But if none of the trace's steps is left either, the
   // model has stopped doing what the trace is about.

@@ -1,4 +1,5 @@
 /** Finds a parameter value that gives a model a property which it otherwise lacks. */
+import { includesName } from "../base/lists.ts";
 import type { Checkable } from "../modelling/define/model.ts";
 import type { Parameters, ParameterValue, ParameterValues } from "../modelling/define/parameters.ts";
 
@@ -14,7 +15,7 @@ export function findSettingThatAdds(
   );
   return changes.find((change) => {
     try {
-      return buildWith(change).properties.some(({ name }) => name === property);
+      return includesName(buildWith(change).properties, property);
     } catch {
       // The model rejects this value, or its combination with the others.
       return false;

@@ -8,6 +8,7 @@
  */
 
 import { dedupeWith, findByName } from "../base/lists.ts";
+import { filterKeys } from "../base/records.ts";
 import { tryOrUndefined } from "../base/try-or-undefined.ts";
 import { stripConfiguration } from "../modelling/define/configuration.ts";
 import { type Checkable, listAddedNames } from "../modelling/define/model.ts";
@@ -107,10 +108,9 @@ function listSelectedModels(items: readonly JobItem[], models: readonly ModelEnt
     return { name, file, build, findFiles };
   };
   const selectEntry = ({ model, file }: ModelEntry) =>
-    select(model.modelName, file, (values) => {
-      const known = Object.entries(values).filter(([name]) => Object.hasOwn(model.parameters, name));
-      return model(Object.fromEntries(known));
-    });
+    select(model.modelName, file, (values) =>
+      model(filterKeys(values, (name) => Object.hasOwn(model.parameters, name))),
+    );
   const selectItem = ({ name, file, entry, build, whole = build }: JobItem) =>
     entry === undefined ? select(stripConfiguration(name), file, whole) : selectEntry(entry);
   const all = [...models.map(selectEntry), ...items.map(selectItem)];

@@ -4,6 +4,7 @@
  * it was drawn only together with other values under which it has no effect.
  */
 
+import { includesName } from "../base/lists.ts";
 import { getOrCompute } from "../base/memo.ts";
 import { pluralise } from "../base/numbers.ts";
 import type { DrawsResult } from "../modelling/define/draws.ts";
@@ -49,7 +50,7 @@ function listTriedValues({ parameters, draws }: ParameterChoices): (readonly [st
   const drawn = selectDrawnValues(draws, "tried");
   return [
     ...drawn.flatMap(({ name, values }) => values.map((value) => [name, value] as const)),
-    ...Object.entries(parameters).filter(([name]) => !drawn.some((each) => each.name === name)),
+    ...Object.entries(parameters).filter(([name]) => !includesName(drawn, name)),
   ];
 }
 

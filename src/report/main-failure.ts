@@ -5,6 +5,7 @@
  */
 
 import { groupBy } from "../base/group-by.ts";
+import { listNames } from "../base/lists.ts";
 import { formatCount, pluralise } from "../base/numbers.ts";
 import { compareByInterest, type FoundFailure, listFailures } from "../job/result/failures.ts";
 import type { CompletedOutcome, ErrorOutcome } from "../job/result/outcome.ts";
@@ -84,7 +85,7 @@ function groupExceptions(outcomes: readonly ErrorOutcome[]) {
 
 export function renderExceptions(outcomes: readonly ErrorOutcome[], layout: TextLayout, download?: string): string[] {
   return groupExceptions(outcomes).flatMap(([first, ...others]) => {
-    const names = others.map(({ name }) => name);
+    const names = listNames(others);
     const notes = names.length === 0 ? [] : [appendConfigurations("also thrown", names, layout)];
     return first ? renderException(first.exception, first.error.message, layout, { download, notes }) : [];
   });

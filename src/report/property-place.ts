@@ -2,7 +2,9 @@
  * Finds where a violated property is defined in the source, for the explanation of a failure. `alwaysEach` and
  * `stepEach` check each member of a collection, such as each server, so for them it also finds the failing member.
  */
+
 import { basename, join, relative, sep } from "node:path";
+import { findByName } from "../base/lists.ts";
 import { isProjectFile, listDefiningSites, PACKAGE_ROOT, type Site } from "../base/site.ts";
 import type { SourcePlace } from "../job/result/code.ts";
 import type { FailureExplanation } from "../job/result/explanation.ts";
@@ -19,7 +21,7 @@ export function locateProperty<State>(
   name: string,
   states: readonly StateVector[],
 ): Pick<FailureExplanation, "place" | "member"> {
-  const whole = properties.find((each) => each.name === name);
+  const whole = findByName(properties, name);
   if (whole === undefined) return {};
   const { property = whole, member } = findFailingPart(system, whole, states);
   const sites = [...listDefiningSites(property.definedAt), ...listDefiningSites(definedAt)];

@@ -8,6 +8,7 @@
  */
 
 import { groupBy } from "../base/group-by.ts";
+import { listNames } from "../base/lists.ts";
 import { formatCount } from "../base/numbers.ts";
 import type { ConfigurationResult } from "../job/result/outcome.ts";
 import { createLedger, isExamined, type LedgerEntry } from "../verdict/ledger.ts";
@@ -54,7 +55,7 @@ export function renderPropertyTable(
   const renderRow = (name: string, getCell: (column: (typeof columns)[number]) => string) => {
     const cells = columns.map((column) => padToWidth(getCell(column), column.heading.length)).join("  ");
     const room = Math.max(NAME_HEADING.length, layout.width - cells.length - 2);
-    const nameColumn = measureWidest([NAME_HEADING, ...entries.map((each) => each.name)], room);
+    const nameColumn = measureWidest([NAME_HEADING, ...listNames(entries)], room);
     const [first = "", ...rest] = wrapText(name, nameColumn);
     const line = `${padToWidth(first, nameColumn)}  ${cells}`.trimEnd();
     return [...(measureWidest([line]) <= layout.width ? [line] : wrapText(line, layout.width)), ...rest];

@@ -1,5 +1,6 @@
 /** Remarks on what makes a search slow, and on what to do about it. advice.ts prints them with `--verbose`. */
 
+import { findByName } from "../base/lists.ts";
 import { formatCount, formatSeconds, pluralise } from "../base/numbers.ts";
 import { toPrintable } from "../base/printable.ts";
 import type { CheckResult } from "../search/analysis/result.ts";
@@ -46,7 +47,7 @@ function describeTimeSpent({ seconds: total, delays, properties, growth }: Check
   if (slowest === undefined || (delays.properties ?? 0) < BLAMED_TIME_SHARE * total)
     return largest === undefined || growth !== undefined ? [] : describeGrowth(largest, "slow");
   const { property, reads } = slowest;
-  const evaluations = properties.find(({ name }) => name === property)?.evaluations;
+  const evaluations = findByName(properties, property)?.evaluations;
   const ran = evaluations === undefined ? "" : ` for ${pluralise(evaluations, "evaluation")}`;
   const took = `slow: property ${toPrintable(property)} took ${formatSeconds(slowest.seconds)}${ran}`;
   if (reads === undefined) return [took];

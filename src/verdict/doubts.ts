@@ -3,6 +3,7 @@
  * that the model has not accepted. base/warning.ts says which names are doubts, which are errors, and which are only
  * advice. In strict mode, every warning is an error.
  */
+import { includesName } from "../base/lists.ts";
 import { findErrorKind, isAdvice, type NamedWarning } from "../base/warning.ts";
 import { SynodError } from "../errors.ts";
 import {
@@ -18,7 +19,7 @@ import type { CommonResult } from "./result.ts";
 export const hasDoubt = ({ namedWarnings = [] }: ResultWarnings): boolean => !namedWarnings.every(isAdvice);
 
 export const hasUnrelatedViolation = ({ namedWarnings = [] }: ResultWarnings): boolean =>
-  namedWarnings.some(({ name }) => name === "unrelated-violation");
+  includesName(namedWarnings, "unrelated-violation");
 
 /** Returns the error with which warnings end a check that would otherwise pass, if they do. */
 function findError(namedWarnings: readonly NamedWarning[], strict: boolean): SynodError | undefined {

@@ -108,10 +108,8 @@ export const getTentativeWarnings = (record: LedgerEntry): readonly TentativeWar
 /** Returns whether some of these configurations, taken together, have exercised the subject of a ledger entry. */
 export function isExercisedBy(ledgers: readonly Ledger[], record: LedgerEntry): boolean {
   const seen = collectSeenFacts(ledgers);
-  return (
-    getTentativeWarnings(record).length > 0 &&
-    getTentativeWarnings(record).every((tentative) => listMissingFacts(tentative, seen).length === 0)
-  );
+  const warnings = getTentativeWarnings(record);
+  return warnings.length > 0 && warnings.every((tentative) => listMissingFacts(tentative, seen).length === 0);
 }
 
 const collectSeenFacts = (ledgers: readonly Ledger[]): SeenFacts[] => ledgers.flatMap(({ seen = [] }) => seen);

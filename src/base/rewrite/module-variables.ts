@@ -170,13 +170,10 @@ const listReturns = (code: Node): AstPath[] =>
 const listEarlierStatements = (block: Node, node: Node): Node[] =>
   block.type === "BlockStatement" ? block.body.filter(({ end }) => Number(end) <= Number(node.start)) : [];
 
-const hasName = (code: Node | null | undefined, name: string): boolean =>
-  findAstPaths(code ?? undefined, (node) => node.type === "Identifier" && node.name === name).length > 0;
-
 /** Returns whether all branches of a statement mention a variable, or a function that may set one. */
 function isOnEveryBranch(code: Node, name: string): boolean {
   const isOn = (branch: Node | null | undefined): boolean =>
-    branch?.type === "IfStatement" ? isOnEveryBranch(branch, name) : hasName(branch, name);
+    branch?.type === "IfStatement" ? isOnEveryBranch(branch, name) : listNames(branch ?? undefined).includes(name);
   if ("alternate" in code) return isOn(code.consequent) && isOn(code.alternate);
   return code.type === "SwitchStatement" && code.cases.every((each) => each.consequent.length === 0 || isOn(each));
 }
@@ -185,7 +182,7 @@ function isOnEveryBranch(code: Node, name: string): boolean {
 function isLazy({ name, path }: { readonly name: string; readonly path: AstPath }): boolean {
   const assignment = findAssignment(path);
   if (assignment?.type !== "AssignmentExpression") return false;
-  const parameters = path.filter(isFunction).flatMap(({ params }) => params.flatMap((each) => listNames(each)));
+  const parameters = path.filter(isFunction).flatMap(({ params }) => params.flatMap(listNames));
   if (listNames(assignment.right).some((each) => each === name || parameters.includes(each))) return false;
   if (["??=", "||="].includes(assignment.operator)) return true;
   // The test is either around the assignment, or returns before it.
@@ -198,5 +195,5 @@ function isLazy({ name, path }: { readonly name: string; readonly path: AstPath 
   return assignment.operator === "=" && guards.some(isGuard);
 }
 
-const listNames = (code: Node): string[] =>
+const listNames = (code: Node | undefined): string[] =>
   findAstPaths(code, (node) => node.type === "Identifier").map(([node]) => readName(node));

@@ -4,6 +4,7 @@
  * it does only its share of that work. `CheckSource` computes the results, and `runSession` reports them.
  */
 
+import { listNames } from "../../base/lists.ts";
 import { createWarning } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
 import { warnAboutUncheckedModels } from "../../job/job.ts";
@@ -36,7 +37,7 @@ async function checkOnce(terminal: Terminal, options: CommandOptions, onSelected
   // A replay is a job item that replays saved failures. `unreadable` reports the traces that could not be loaded.
   const { saved, replays, unreadable } = loadReplays(job, folder, options, "check");
   const all = [...configurations, ...replays];
-  const names = all.map(({ name }) => name);
+  const names = listNames(all);
   const shardIndices = shard && assignToShard(names, readShardWeights(folder, weightsFile), shard);
   const items = shardIndices ? shardIndices.flatMap((at) => all[at] ?? []) : all;
   // With `--watch`, this starts watching the files of these items.

@@ -7,6 +7,7 @@
  * With `--with`, the command instead runs a trial of the added properties. They must hold in the sound configurations
  * (those without a planted bug), and the report says which bugs they catch.
  */
+import { listNames } from "../../base/lists.ts";
 import { formatWithOptions, quoteForShell } from "../../base/shell.ts";
 import { buildEntry, formatSelector, getEntryName, type ModelEntry } from "../../job/job-item.ts";
 import type { OnProgress } from "../../job/progress.ts";
@@ -104,7 +105,7 @@ export function createRowPrinter(
   options: CommandOptions,
   all: readonly { readonly name: string }[],
 ) {
-  const column = measureNameColumn(all.map(({ name }) => name));
+  const column = measureNameColumn(listNames(all));
   return ({ row, trial }: MatrixRowResult): void => {
     // A trial ends with a summary that replaces its rows, so only the row of a surviving bug is printed.
     const isShown = trial === undefined ? !(options.quiet && isRowAsExpected(row)) : row.verdict === "survives";

@@ -1,5 +1,6 @@
 /** The failures of a result, in the order in which reports show them. */
 
+import { findByName } from "../../base/lists.ts";
 import type { RandomRunOrigin } from "../../modelling/trace/exception.ts";
 import type { Counterexample } from "../../verdict/result.ts";
 import type { ConfigurationResult, ShrunkFailure } from "./outcome.ts";
@@ -21,7 +22,7 @@ const RANKS = { expected: 0, guarantee: 1, plain: 2, auxiliary: 3, withoutTrace:
 
 function getRank({ result, counterexample: { property, steps } }: RankedFailure): number {
   if (property === result.expected) return RANKS.expected;
-  const { kind, role } = result.properties.find(({ name }) => name === property) ?? {};
+  const { kind, role } = findByName(result.properties, property) ?? {};
   // The goal is unreachable from the initial state, so there is nothing to see.
   if (kind === "possible" && steps.length === 0) return RANKS.withoutTrace;
   return role === "guarantee" || role === "auxiliary" ? RANKS[role] : RANKS.plain;

@@ -1,5 +1,6 @@
 /** Relates the parameters of a saved trace to those that its model has today, which may have been added or renamed. */
 
+import { includesName } from "../../base/lists.ts";
 import { filterKeys } from "../../base/records.ts";
 import { type Configuration, stripConfiguration } from "../../modelling/define/configuration.ts";
 import { canDraw } from "../../modelling/define/draws.ts";
@@ -76,7 +77,7 @@ export function buildForTrace(model: Model, trace: Trace, set: ParameterValues):
     .filter((each) => Object.keys(set).every((name) => each.set?.[name] === undefined))
     .flatMap((each) => each.expect ?? []);
   if (expect === undefined) return built;
-  return { ...built, expect: built.properties.some(({ name }) => name === property) ? { violates: property } : expect };
+  return { ...built, expect: includesName(built.properties, property) ? { violates: property } : expect };
 }
 
 const getDefaults = ({ modelName, parameters }: Model) => resolveParameters(modelName, parameters, {});

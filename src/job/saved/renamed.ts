@@ -2,6 +2,7 @@
  * Finds what a saved trace needs and its model no longer has: parameters, nodes and fault budgets. Their absence stops
  * a trace from failing just as a fix does, but only after a fix would the trace fail again if the bug returned.
  */
+import { findByName } from "../../base/lists.ts";
 import type { AnyNodeDefinition } from "../../modelling/actors/actors.ts";
 import { type Event, NETWORK, unwrapInterrupted } from "../../modelling/define/event.ts";
 import { listComponentOwners, type System } from "../../modelling/define/system.ts";
@@ -58,7 +59,7 @@ function findMissingNode(system: System<unknown>, { steps }: EventSequence): str
 
 function hasHandler({ components }: System<unknown>, event: Event): boolean {
   if (!("message" in event)) return true;
-  const receiver = components.find(({ name }) => name === event.node)?.definition as AnyNodeDefinition | undefined;
+  const receiver = findByName(components, event.node)?.definition as AnyNodeDefinition | undefined;
   // Sequential code has no table of handlers.
   return receiver === undefined || receiver.sequential !== undefined || receiver.on?.[event.message.type] !== undefined;
 }

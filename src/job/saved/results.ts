@@ -3,6 +3,7 @@
  * runs. It also builds the result for a saved failure that is replayed on its own.
  */
 
+import { listNames } from "../../base/lists.ts";
 import { attachDefinedAt } from "../../base/site.ts";
 import { pickParameterFields } from "../../modelling/define/instances.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
@@ -35,7 +36,7 @@ export function addToRuns(result: SimulationResult, outcomes: readonly ReplayOut
   // A saved failure may violate a property that none of the draws had. Its outcome has `parameters` if it was replayed
   // in a model that was built for it.
   const names = new Set([
-    ...result.properties.map(({ name }) => name),
+    ...listNames(result.properties),
     ...outcomes.filter((each) => "parameters" in each).map(({ property }) => property),
   ]);
   const added = [...names].flatMap((name): RunFailure[] => {

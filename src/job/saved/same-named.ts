@@ -3,6 +3,7 @@
  * have the same name. The model then renames its own (`toBundledName`). Newer traces of an added property are marked
  * with `isOfAddedProperty`.
  */
+import { findByName } from "../../base/lists.ts";
 import { isProjectDefinition } from "../../base/site.ts";
 import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
@@ -19,7 +20,7 @@ export function resolveProperty<State, Run extends FailingRun>(
   trace: Run,
   selected: readonly string[] = [],
 ): Run {
-  const findProperty = (name: string) => whole.properties.find((each) => each.name === name);
+  const findProperty = (name: string) => findByName(whole.properties, name);
   const sameNamed = findProperty(trace.property);
   if (sameNamed === undefined) return trace;
   if (trace.isOfAddedProperty) {

@@ -4,6 +4,7 @@
  */
 
 import { performance } from "node:perf_hooks";
+import { includesName } from "../../base/lists.ts";
 import { LoopAbandoned, runWithPolling } from "../../base/long-work.ts";
 import { isStopRequested } from "../../base/thread-status.ts";
 import { tryOrUndefined } from "../../base/try-or-undefined.ts";
@@ -46,7 +47,7 @@ export function renameForSelection(build: () => Checkable, trace: Trace, propert
 
 /** Returns whether the property of a saved failure is gone from `whole`, and its run violates one of `selected`. */
 export function failsUnderNewName(whole: Checkable, selected: Checkable, saved: SavedFailure): boolean {
-  if (whole.properties.some(({ name }) => name === saved.trace.property)) return false;
+  if (includesName(whole.properties, saved.trace.property)) return false;
   return replayMatching(selected, [saved]).some(({ outcome }) => outcome === "fails");
 }
 

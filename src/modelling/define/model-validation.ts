@@ -1,5 +1,6 @@
 /** Validates a model definition and the result of its `build` function. */
 
+import { listNames } from "../../base/lists.ts";
 import { formatCount } from "../../base/numbers.ts";
 import { createWarning } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
@@ -209,7 +210,7 @@ function warnAboutUncheckedLandmarks({ properties, landmarks = [] }: Unvalidated
 
 /** Throws SYN006 unless the model and its configurations have kebab-case names, and no configuration name repeats. */
 export function requireNames(model: string, configurations: readonly { readonly name: string }[]): void {
-  const names = configurations.map(({ name }) => name);
+  const names = listNames(configurations);
   for (const name of [model, ...names.filter((each) => each !== "")])
     if (!/^[a-z0-9]+(-[a-z0-9]+)*$/.test(name))
       throw new SynodError("badDefinition", `a model or configuration cannot be named ${JSON.stringify(name)}`, {

@@ -4,6 +4,7 @@
  * A new release of Synod may give one of its *bundled* (built-in) models a property whose name a user has already
  * chosen. The user's property then keeps its name, and the model's is renamed to `<name> (bundled)`.
  */
+import { includesName } from "../../base/lists.ts";
 import { isProjectDefinition } from "../../base/site.ts";
 import { SynodError } from "../../errors.ts";
 import type { Configuration } from "./configuration.ts";
@@ -30,7 +31,7 @@ export function resolveNameClashes<State, Model extends NameClashSubject<State>>
   added: readonly PropertyMetadata[],
   isReserved: (added: PropertyMetadata) => boolean,
 ): Model {
-  const isTaken = (name: string) => added.some((each) => each.name === name);
+  const isTaken = (name: string) => includesName(added, name);
   function canRename(property: Property<never>): boolean {
     const { name, isAdded, definedAt, companionOf } = property;
     const isUsersOwn = isAdded || isProjectDefinition(definedAt);

@@ -11,7 +11,7 @@ import { freeze } from "../values/purity/freeze.ts";
 import type { Value } from "../values/value.ts";
 import { type ApplicabilityContext, skipInapplicable } from "./applicability.ts";
 import type { Finding } from "./evidence.ts";
-import { createAllMembersCheck, isRecovery, type Property } from "./property.ts";
+import { createAllMembersCheck, isRecovery, isWitness, type Property } from "./property.ts";
 import type { System } from "./system.ts";
 
 interface PropertyListSubject<State> extends Pick<ApplicabilityContext, "parameters"> {
@@ -103,7 +103,7 @@ function mergeSameNamed<State>(sameNamed: readonly Property<State>[]): readonly 
     ...conjoin(steps.filter((each) => !staysApart(each))),
     ...steps.filter(staysApart),
     ...sameNamed.filter(({ kind }) => kind !== "always" && kind !== "step" && kind !== "sometimes"),
-    ...sameNamed.filter(({ kind }) => kind === "sometimes"),
+    ...sameNamed.filter(isWitness),
   ];
 }
 

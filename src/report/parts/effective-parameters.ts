@@ -27,7 +27,7 @@ export function selectEffectiveParameters(result: ParameterChoices): ParameterCh
   const areNeedsMet = (name: string) => hasEffect(name, result, drawn);
   // `effective` lists the values that a parameter had in the draws that met its needs.
   const hadEffect = (name: string) => areNeedsMet(name) && draws?.effective?.[name]?.length !== 0;
-  const filterEffective = (all: ParameterValues) => filterKeys(all, (name) => hadEffect(name));
+  const filterEffective = (all: ParameterValues) => filterKeys(all, hadEffect);
   return {
     parameters: filterEffective(parameters),
     changed: changed && filterEffective(changed),

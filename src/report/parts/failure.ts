@@ -6,6 +6,7 @@
  * earlier check, which later checks replay. A `picture` is the path of a failure's HTML page.
  */
 
+import { findByName } from "../../base/lists.ts";
 import { formatCount, formatSeconds, pluralise } from "../../base/numbers.ts";
 import type { FailureExplanation } from "../../job/result/explanation.ts";
 import type { FoundFailure } from "../../job/result/failures.ts";
@@ -190,7 +191,7 @@ function describeDiscoveryBySearch(result: CheckResult, counterexample: Countere
   const { saved } = counterexample;
   if (counterexample.isFoundBySearch) return [describeFoundNear(saved)];
   if (result.replayOf !== undefined) return [`saved in ${saved}, and replayed with its parameters`];
-  const { isShortest } = result.properties.find(({ name }) => name === counterexample.property) ?? {};
+  const { isShortest } = findByName(result.properties, counterexample.property) ?? {};
   const hasRandomRuns = isShortest === false && result.guided !== undefined;
   const states = result.zones === undefined ? formatStates(result) : `${formatStates(result)} (${formatZones(result)})`;
   const effort = `${states}${hasRandomRuns ? ` and ${describeGuidedRuns(result)}` : ""} in ${formatSeconds(result.seconds)}`;

@@ -2,14 +2,16 @@
  * Adds a source location such as `service.ts:14` to the steps of a printed trace. Only steps of sequential code have
  * one, which is the place where the user's code made the call.
  */
+
 import { sep } from "node:path";
 import { stripVTControlCharacters } from "node:util";
+import { dedupe } from "../../base/lists.ts";
 import type { Site } from "../../base/site.ts";
 import { measureWidest, measureWidth, type TextLayout, toPrintable } from "./layout.ts";
 
 /** Returns `file:line` for each site. A file is named with only as many directories as it takes to be unique. */
 export function formatSourceSites(sites: readonly (Site | undefined)[]): (string | undefined)[] {
-  const files = [...new Set(sites.flatMap((site) => site?.file ?? []))];
+  const files = dedupe(sites.flatMap((site) => site?.file ?? []));
   const getPathSuffix = (file: string, parts: number) => file.split(sep).slice(-parts).join("/");
   const formatFileName = (file: string) => {
     let parts = 1;
@@ -41,7 +43,7 @@ const measureStyledLine = (line: string): number => measureWidth(stripVTControlC
 export function appendSources(steps: readonly RenderedStep[], { style, width }: TextLayout): string[] {
   const sources = steps.flatMap(({ source }) => source ?? []);
   const longest = steps.reduce((most, { lines: [first = ""] }) => Math.max(most, measureStyledLine(first)), 0);
-  const margin = Math.min(width, longest + GAP + measureWidest([...new Set(sources)]));
+  const margin = Math.min(width, longest + GAP + measureWidest(dedupe(sources)));
   const appendAtMargin = (line: string, text: string) =>
     line + " ".repeat(Math.max(GAP, margin - measureStyledLine(line) - measureWidth(text))) + style.dim(text);
   let previous: string | undefined;

@@ -3,6 +3,7 @@
  * draws the happens-before order, in which a delivery follows the step that sent the message.
  */
 
+import { listNames } from "../../base/lists.ts";
 import { toPrintable } from "../../base/printable.ts";
 import { type Event, findCall, NETWORK } from "../../modelling/define/event.ts";
 import { isBetweenNodes } from "../../modelling/define/event-kinds.ts";
@@ -29,7 +30,7 @@ export function toShiviz({ components, states, steps }: Replay & Pick<System<unk
   const nodes = components.flatMap(({ inboxOf }) => inboxOf ?? []);
   const requests = listUsedLanes(steps);
   const names = nodes.length === 0 ? [SYSTEM] : nodes;
-  const log = new ShivizLog([...names, NETWORK, ...requests.map(({ name }) => name)]);
+  const log = new ShivizLog([...names, NETWORK, ...listNames(requests)]);
   const initial = new Map(names.map((name) => [name, log.add(name, "initial state")]));
   for (const lane of requests) log.add(lane.name, `runs ${lane.requests.join(", ")}`);
   /** The requests of a node share its state, so the steps that may access it are ordered across their lanes. */

@@ -11,6 +11,7 @@
  * a property selects what it reads from the state.
  */
 
+import { listNames } from "../../base/lists.ts";
 import { getOrCompute } from "../../base/memo.ts";
 import { isProjectFile, listStackFiles } from "../../base/site.ts";
 import { hasNoMembers } from "../../modelling/define/evaluate.ts";
@@ -161,7 +162,7 @@ export class Census<State> {
 
   constructor(system: System<State>, properties: readonly Property<State>[]) {
     this.system = system;
-    this.names = properties.map(({ name }) => name);
+    this.names = listNames(properties);
     this.tallies = system.components.map((component, at) => {
       const { name, inboxOf, isBudget, observer } = component;
       const initial = observer === undefined ? system.initial[0]?.[at] : observer.initial;

@@ -4,7 +4,7 @@
  */
 
 import type { LazyCallStack } from "../../base/site.ts";
-import { isEnding, isEvaluable, type Property } from "../../modelling/define/property.ts";
+import { isEnding, isEvaluable, isWitness, type Property } from "../../modelling/define/property.ts";
 import type { PropertyResult } from "../../verdict/result.ts";
 import type { DiagramSearch } from "../engine/diagrams/search.ts";
 import type { SearchStatistics } from "../engine/limits.ts";
@@ -76,7 +76,7 @@ export function collectDiagramFindings<State>(
     reduction: undefined,
     properties,
     witnesses: all
-      .filter(({ kind }) => kind === "sometimes")
+      .filter(isWitness)
       .map((each) => buildWitnessResult(each, decided.has(each), decided.get(each)?.depth)),
     ...collectSpaceFindings(space, search.isComplete),
     vacuous: search.progress.vacuous,

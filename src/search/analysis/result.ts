@@ -1,5 +1,6 @@
 /** The result of a search. It adds the statistics of the search to what every result has (verdict/result.ts). */
 
+import { listNames } from "../../base/lists.ts";
 import type { TimingAssumptions } from "../../modelling/define/system.ts";
 import type { CommonResult } from "../../verdict/result.ts";
 import type { SearchStatistics } from "../engine/limits.ts";
@@ -17,7 +18,7 @@ export type CheckVerdict = "held" | "violated" | "inconclusive";
 
 /** Returns the names of the `recovers` properties that are undecided because they were only sampled. */
 export function listSampled({ properties }: Pick<CommonResult, "properties">): string[] {
-  return properties.filter(({ isSampled, status }) => isSampled && status === "unknown").map(({ name }) => name);
+  return listNames(properties.filter(({ isSampled, status }) => isSampled && status === "unknown"));
 }
 
 /** Returns whether a longer search could have decided more. */

@@ -3,7 +3,9 @@
  * considers the model's file, the `invariants` file that `synod init` creates, and each imported file of the project
  * that supplies a listed property. Any other file may be a library, whose properties need not all be used.
  */
+
 import { basename } from "node:path";
+import { dedupe } from "../../base/lists.ts";
 import { getOrCompute } from "../../base/memo.ts";
 import { LaterUseAnalyser } from "../../base/rewrite/later-uses.ts";
 import { collectWithImports, readSourceText } from "../../base/rewrite/source-files.ts";
@@ -34,7 +36,7 @@ export function warnAboutUnlistedProperties<State>(model: Checkable<State>): str
       const sentence = `${basename(file)} defines property ${name}, but it is never checked; add it to ${where}`;
       return createWarning("unchecked-property", [name], sentence);
     });
-  return [...new Set(warnings)];
+  return dedupe(warnings);
 }
 
 const isAmong = (listed: readonly PropertyMetadata[], property: PropertyMetadata): boolean =>
@@ -89,7 +91,7 @@ function findMissing(definedAt: LazyCallStack | undefined, listed: readonly Prop
   const propertyFiles = collectWithImports(ownFiles, isProjectFile).filter(
     (file) => suppliers.includes(file) || hasInvariantList(file),
   );
-  return [...new Set([...ownFiles, ...propertyFiles])].flatMap((file) =>
+  return dedupe([...ownFiles, ...propertyFiles]).flatMap((file) =>
     missing
       .filter((each) => each.definedAt?.().some((site) => site.file === file))
       .map((property) => ({ property, file })),

@@ -3,6 +3,7 @@
  * is described in one clause of the error message.
  */
 
+import { dedupe } from "../../base/lists.ts";
 import { isRecord } from "../../modelling/define/views.ts";
 import type { AddressedMessage } from "../../modelling/trace/interpret.ts";
 import { formatBytes, isBytes } from "../../modelling/values/bytes.ts";
@@ -54,7 +55,7 @@ function subtractMessages(all: readonly OutgoingMessage[], others: readonly Outg
 }
 
 function listOrderDifferences(expected: readonly OutgoingMessage[], actual: readonly OutgoingMessage[]): string[] {
-  return [...new Set(expected.map(({ to }) => to))].flatMap((receiver) => {
+  return dedupe(expected.map(({ to }) => to)).flatMap((receiver) => {
     const isToReceiver = ({ to }: OutgoingMessage) => to === receiver;
     const sent = actual.filter(isToReceiver);
     const pairs = expected.filter(isToReceiver).map((each, at) => [each, sent[at] as OutgoingMessage] as const);
@@ -71,7 +72,7 @@ const formatMessage = ({ to, message }: OutgoingMessage) => `${formatValue(messa
 export function listValueDifferences(expected: Value, actual: Value, path = ""): string[] {
   if (sameValue(expected, actual)) return [];
   if (isRecord(expected) && isRecord(actual))
-    return [...new Set([...Object.keys(expected), ...Object.keys(actual)])].flatMap((key) =>
+    return dedupe([...Object.keys(expected), ...Object.keys(actual)]).flatMap((key) =>
       listValueDifferences(expected[key], actual[key], path === "" ? key : `${path}.${key}`),
     );
   if (Array.isArray(expected) && Array.isArray(actual) && expected.length === actual.length)

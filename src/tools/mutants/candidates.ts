@@ -4,6 +4,7 @@
  * The *routine* ones are those that the check covers, and a *sound* one has no planted bug.
  */
 
+import { findByName } from "../../base/lists.ts";
 import { hasKeys } from "../../base/records.ts";
 import { findSoundValues, type Model } from "../../modelling/define/model.ts";
 import { type ParameterValues, resolveParameters } from "../../modelling/define/parameters.ts";
@@ -69,7 +70,7 @@ export function listCandidates(
 const MAX_VARIATIONS = 12;
 
 const findConfiguration = ({ configurations }: Model, target: MutationTarget) =>
-  configurations.find(({ name }) => name === target.configuration);
+  findByName(configurations, target.configuration);
 
 function resolveValues(model: Model, target: MutationTarget): ParameterValues {
   const defaults = resolveParameters(model.modelName, model.parameters, {});

@@ -7,6 +7,7 @@
  * a value that identifies what it does.
  */
 
+import { dedupe } from "../../base/lists.ts";
 import { findFirstDifference } from "../../base/shorten.ts";
 import { ALL_SYNCED, type UnsyncedCells } from "../../modelling/actors/disk.ts";
 import { tryToDisplay } from "../../modelling/define/display.ts";
@@ -102,7 +103,7 @@ function listEffectChanges(original: Effect, changed: Effect, system: System<unk
     ...listMessageChanges(original, changed, system),
     ...listUpdateChanges(original, changed, system),
   ];
-  if (changes.length > 0) return [...new Set(changes)];
+  if (changes.length > 0) return dedupe(changes);
   if (!sameValue(original.event, changed.event)) return ["gets a different answer"];
   // Timers and disks are mentioned only if nothing else differs, since any other change would explain theirs.
   return [...listTimerChanges(original, changed), ...listDiskChanges(original, changed, system)];
@@ -110,7 +111,7 @@ function listEffectChanges(original: Effect, changed: Effect, system: System<unk
 
 function listTimerChanges(original: Effect, changed: Effect): string[] {
   const [before, after] = [new Map(original.timers?.started), new Map(changed.timers?.started)];
-  return [...new Set([...before.keys(), ...after.keys()])].flatMap((timer) => {
+  return dedupe([...before.keys(), ...after.keys()]).flatMap((timer) => {
     if (!after.has(timer)) return `does not start the timer ${timer}`;
     if (!before.has(timer)) return `also starts the timer ${timer}`;
     return sameValue(before.get(timer), after.get(timer)) ? [] : `starts the timer ${timer} with another duration`;

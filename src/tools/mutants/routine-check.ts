@@ -8,6 +8,7 @@
  * of steps is always searched, and values that are computed while the model is built are not mutated.
  */
 
+import { findByName } from "../../base/lists.ts";
 import { formatCount } from "../../base/numbers.ts";
 import { checkWithin } from "../../check/check.ts";
 import type { CheckOptions } from "../../check/options.ts";
@@ -161,7 +162,7 @@ export function compareSteps(
  * violation. Returns false for a staged search, which might take another route and miss it.
  */
 function stillViolates({ result }: BaselineSearch, mutant: Checkable): boolean {
-  const found = result.properties.find(({ name }) => name === result.expected);
+  const found = findByName(result.properties, result.expected);
   if (found?.counterexample === undefined || mutant.stages !== undefined) return false;
   if (found.kind !== "always" && found.kind !== "step") return false;
   const { initial, steps } = found.counterexample;

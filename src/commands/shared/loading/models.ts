@@ -1,6 +1,8 @@
 /** Finds models, in a file that is passed on the command line or in the files that the project declares. */
+
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
+import { dedupe } from "../../../base/lists.ts";
 import { findBundledModelFile } from "../../../base/site.ts";
 import { SynodError } from "../../../errors.ts";
 import { stripConfiguration } from "../../../modelling/define/configuration.ts";
@@ -22,7 +24,7 @@ export async function loadModels(folder: string, { file, name = "" }: ModelArgum
   if (bundledFile) return await loadListedModels(manifest, bundledFile, resolve(folder, bundledFile));
   const models: Model[] = [];
   for (const listed of manifest.models) models.push(...(await loadListedModels(manifest, listed)));
-  return requireDistinctModelNames([...new Set(models)], `the files named by ${manifest.path} export`);
+  return requireDistinctModelNames(dedupe(models), `the files named by ${manifest.path} export`);
 }
 
 function loadListedModels(
@@ -80,7 +82,7 @@ async function loadExportedModels(path: string, subject: string, origin: string)
     throw new SynodError("noModels", `${path} is a folder${origin}`, {
       hint: "Pass the file that exports the models.",
     });
-  const models = [...new Set((await loadExportedValues(path, path, origin)).flat().filter(isModel))];
+  const models = dedupe((await loadExportedValues(path, path, origin)).flat().filter(isModel));
   if (models.length === 0)
     throw new SynodError("noModels", `${subject} exports no models`, { hint: "Export the result of defineModel." });
   return requireDistinctModelNames(models, `${path} exports`);

@@ -9,6 +9,7 @@
 
 import { resolve } from "node:path";
 import { dedupe, dedupeWith, listNames } from "../../../base/lists.ts";
+import { filterKeys } from "../../../base/records.ts";
 import { formatWithOptions } from "../../../base/shell.ts";
 import { SynodError } from "../../../errors.ts";
 import { asksForSearch, hasSettings, type JobPurpose, planJob } from "../../../job/job.ts";
@@ -211,9 +212,10 @@ function createItemForTrace(entry: ModelEntry, name: string, trace: Trace, optio
 
 /** Returns the parameters of a trace that the model has, and that differ from its defaults. */
 function listChangedParameters(trace: Trace, { parameters }: Model): CommandOptions["set"] {
-  const isChanged = ([name, value]: [string, unknown]) =>
-    Object.hasOwn(parameters, name) && parameters[name]?.default !== value;
-  return Object.fromEntries(Object.entries(trace.parameters).filter(isChanged));
+  return filterKeys(
+    trace.parameters,
+    (name, value) => Object.hasOwn(parameters, name) && parameters[name]?.default !== value,
+  );
 }
 
 /**

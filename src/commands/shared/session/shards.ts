@@ -5,6 +5,7 @@
 
 import { join, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { listNames } from "../../../base/lists.ts";
 import { pluralise } from "../../../base/numbers.ts";
 import { readJsonFile } from "../../../base/read-text.ts";
 import { SynodError } from "../../../errors.ts";
@@ -154,7 +155,7 @@ const MODEL_ASPECTS: Readonly<Record<string, (result: SimulationResult) => unkno
   // With drawn parameters, the next three depend on the draws.
   definitions: ({ rounds }) => rounds.definition,
   properties: ({ draws, properties }) => !draws && properties.map(({ name, kind }) => [name, kind]),
-  witnesses: ({ draws, witnesses }) => !draws && witnesses.map(({ name }) => name),
+  witnesses: ({ draws, witnesses }) => !draws && listNames(witnesses),
   actions: ({ draws, rounds }) => !draws && rounds.actions.map(({ name, isIdle }) => [name, isIdle]),
   "expected violations": ({ expected = "" }) => expected,
 };

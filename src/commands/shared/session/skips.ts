@@ -7,7 +7,7 @@
  * - "seeded bug": it is a planted bug, which is expected to fail.
  */
 
-import { listNames } from "../../../base/lists.ts";
+import { dedupe, listNames } from "../../../base/lists.ts";
 import { formatWithOptions, quoteForShell } from "../../../base/shell.ts";
 import { SEED } from "../../../check/random-runs.ts";
 import { SynodError } from "../../../errors.ts";
@@ -132,7 +132,7 @@ function buildRerunAdvice(
 }
 
 function describeSkipCause(skipped: readonly SkippedConfiguration[], options: CommandOptions): string {
-  const configured = [...new Set(skipped.flatMap(({ entry }) => listConfiguredParameters(options.set, entry.model)))];
+  const configured = dedupe(skipped.flatMap(({ entry }) => listConfiguredParameters(options.set, entry.model)));
   if (configured.length > 0) return `a configuration sets or draws ${configured.join(", ")}`;
   if (asksForSearch(options)) return "--set with --engine starts from the defaults";
   return `${Object.keys(options.draw).length > 0 ? "--draw" : "--set"} starts from the defaults`;

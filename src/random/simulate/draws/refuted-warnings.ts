@@ -5,6 +5,7 @@
  * the warning does not, since it may lack the faulty option too.
  */
 
+import { listNames } from "../../../base/lists.ts";
 import { formatWarningLabel, type NamedWarning, parseWarning } from "../../../base/warning.ts";
 import { roleOf } from "../../../modelling/define/event.ts";
 import type { Checkable } from "../../../modelling/define/model.ts";
@@ -35,7 +36,7 @@ export function listRefutedWarnings<State>({ system, properties }: Checkable<Sta
 /** Lists the nonzero budgets and other options that the system uses, except those that it warns about itself. */
 function listEffectiveOptions(system: System<unknown>): string[] {
   const budgets = system.components.filter(({ isBudget }, at) => isBudget && system.initial[0]?.[at] !== 0);
-  const options = budgets.map(({ name }) => name);
+  const options = listNames(budgets);
   if (options.includes("restart budget")) options.push("unsynced");
   if (findZoneComponent(system) >= 0) options.push("time");
   const warnedAbout = (system.oversights ?? []).map((each) => parseWarning(each).subject);

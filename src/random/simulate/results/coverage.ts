@@ -2,6 +2,7 @@
  * Aggregates the coverage of random runs: distinct states, the discovery rate, and step types per phase.
  * Each thread records its own rounds (coverage-recorder.ts). Coverage never affects the verdict.
  */
+import { dedupe } from "../../../base/lists.ts";
 import { FingerprintSet } from "./fingerprint-set.ts";
 
 /** How often a type of step (`sort`) was taken in a phase, which is a node's role with its `phase` field, if any. */
@@ -78,8 +79,8 @@ export class CoverageTally {
 function listMissingSteps(exercised: readonly PhaseStepCount[]): Omit<PhaseStepCount, "times">[] {
   // The name of a phase begins with the node's role.
   const getRole = (phase: string) => phase.split(" ")[0] ?? "";
-  const phases = [...new Set(exercised.map(({ phase }) => phase))];
-  const stepTypes = [...new Set(exercised.map(({ sort }) => sort))];
+  const phases = dedupe(exercised.map(({ phase }) => phase));
+  const stepTypes = dedupe(exercised.map(({ sort }) => sort));
   return stepTypes.flatMap((sort) => {
     const present = exercised.filter((each) => each.sort === sort).map(({ phase }) => phase);
     const roles = new Set(present.map(getRole));

@@ -7,7 +7,7 @@
 import { dedupe, dedupeBy, dedupeWith, findByName, includesName, listNames } from "../../../base/lists.ts";
 import type { LazyCallStack } from "../../../base/site.ts";
 import type { Checkable } from "../../../modelling/define/model.ts";
-import { getRecoveryFields, isEvaluable, type Property } from "../../../modelling/define/property.ts";
+import { getRecoveryFields, isEvaluable, isWitness, type Property } from "../../../modelling/define/property.ts";
 import { listSkips, type PropertySkip } from "../../../modelling/define/unchecked.ts";
 import { isIdle } from "../../../search/analysis/idle-actions.ts";
 import type { PropertyResult } from "../../../verdict/result.ts";
@@ -41,7 +41,7 @@ export function buildInventory<State>(model: Checkable<State>): SimulationInvent
   });
   return {
     properties: all.filter(({ kind }) => kind !== "sometimes"),
-    witnesses: all.filter(({ kind }) => kind === "sometimes"),
+    witnesses: all.filter(isWitness),
     actions: system.actions
       .filter((name) => !isIdle(name, exempted))
       .map((name) => ({ name, isIdle: isIdle(name, idle) })),

@@ -3,6 +3,7 @@
  * *sound* configurations (those without a bug), and which planted bugs it catches.
  */
 
+import { listNames } from "../../../base/lists.ts";
 import { getOrCompute } from "../../../base/memo.ts";
 import { formatCount, pluralise } from "../../../base/numbers.ts";
 import {
@@ -69,10 +70,7 @@ function formatViolationLines(
   const [first, ...others] = violations;
   if (first === undefined) return [];
   const how = first.hasBug ? ", also without its bug" : "";
-  const also = formatNames(
-    others.map(({ name }) => name),
-    verbose,
-  );
+  const also = formatNames(listNames(others), verbose);
   const lines = compact(
     `violated after ${pluralise(first.steps, "step")} in ${toPrintable(first.name)}${how}`,
     toPrintable(first.message),
