@@ -11,7 +11,6 @@
  */
 
 import { checkWithin } from "../../check/check.ts";
-import type { ConfigurationResult } from "../../job/result/outcome.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { sameValue } from "../../modelling/values/value.ts";
 import { simulateInTurns } from "../../random/simulate/simulate.ts";
@@ -19,7 +18,7 @@ import { isUnfinished } from "../../search/analysis/result.ts";
 import { type CommandLimits, CpuBudget } from "./budget.ts";
 import { type CandidateConfiguration, listCandidates } from "./candidates.ts";
 import type { LocalStateFacts } from "./facts.ts";
-import { findFirstCounterexample, type SourceMutant } from "./mutant.ts";
+import { type EngineResult, findFirstCounterexample, type SourceMutant } from "./mutant.ts";
 import { listPhaseTallies, type MutationTarget, type OriginalProgram, type ProbedRun } from "./original.ts";
 import { HoleProver, type ProofCommand } from "./proofs.ts";
 import type { HoleProof, MutantFailure } from "./result.ts";
@@ -217,7 +216,7 @@ export class LargerConfigurations {
  * Searches or simulates a model without the purity checks, for speed. That is safe because every counterexample is
  * replayed.
  */
-function runUnaudited(model: Checkable, method: AttemptMethod, { limits }: CpuBudget): Promise<ConfigurationResult> {
+function runUnaudited(model: Checkable, method: AttemptMethod, { limits }: CpuBudget): Promise<EngineResult> {
   const stages = model.stages?.map((stage) => ({ ...stage, system: stage.system.fresh("trusting") }));
   const trusting = { ...model, system: model.system.fresh("trusting"), ...(stages && { stages }) };
   return "seed" in method

@@ -7,10 +7,11 @@
 import { getOrCompute } from "../../base/memo.ts";
 import { sum } from "../../base/numbers.ts";
 import { summariseError } from "../../errors.ts";
-import type { ConfigurationResult } from "../../job/result/outcome.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { ModelError } from "../../modelling/trace/exception.ts";
 import { shrink } from "../../random/shrink/index.ts";
+import type { SimulationResult } from "../../random/simulate/results/result.ts";
+import type { CheckResult } from "../../search/analysis/result.ts";
 import type { Counterexample } from "../../verdict/result.ts";
 import type { CpuBudget } from "./budget.ts";
 import {
@@ -105,14 +106,14 @@ export class SourceMutant {
   async findFailure(
     target: MutationTarget,
     budget: CpuBudget,
-    check: (model: Checkable) => Promise<ConfigurationResult>,
+    check: (model: Checkable) => Promise<EngineResult>,
   ): Promise<MutantFailure | undefined> {
     const { result, failure } = await this.run(target, budget, check);
     return result === undefined ? failure : this.recordViolation(result);
   }
 
   /** Returns the violation that a search or simulation of this mutant found, and keeps its counterexample. */
-  recordViolation(result: ConfigurationResult): MutantFailure | undefined {
+  recordViolation(result: EngineResult): MutantFailure | undefined {
     return this.recordCounterexample(findFirstCounterexample(result), result.name);
   }
 
@@ -131,10 +132,12 @@ export class SourceMutant {
   }
 }
 
+export type EngineResult = CheckResult | SimulationResult;
+
 /** A run has a result or a failure, or neither if it was stopped. */
 export type MutantRunOutcome<Result> = { readonly result?: Result; readonly failure?: MutantFailure };
 
-export function findFirstCounterexample(result: ConfigurationResult): Counterexample | undefined {
+export function findFirstCounterexample(result: EngineResult): Counterexample | undefined {
   if ("failures" in result) return result.failures[0]?.counterexample;
   return result.properties.find(({ status }) => status === "violated")?.counterexample;
 }

@@ -5,13 +5,12 @@
  */
 
 import { checkWithin } from "../../check/check.ts";
-import type { ConfigurationResult } from "../../job/result/outcome.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { canonicalText } from "../../modelling/values/value.ts";
 import { simulateInTurns } from "../../random/simulate/simulate.ts";
 import { type CommandLimits, CpuBudget } from "./budget.ts";
 import type { CandidateConfiguration } from "./candidates.ts";
-import { findFirstCounterexample, type SourceMutant } from "./mutant.ts";
+import { type EngineResult, findFirstCounterexample, type SourceMutant } from "./mutant.ts";
 import { listPhaseTallies, type OriginalProgram } from "./original.ts";
 import type { HoleProof } from "./result.ts";
 import type { ProbeTally } from "./source/probes.ts";
@@ -75,6 +74,6 @@ export class HoleProver {
   }
 }
 
-function runCommand({ random }: ProofCommand, model: Checkable, { limits }: CpuBudget): Promise<ConfigurationResult> {
+function runCommand({ random }: ProofCommand, model: Checkable, { limits }: CpuBudget): Promise<EngineResult> {
   return random === undefined ? checkWithin(model, limits) : simulateInTurns(model, { ...random, ...limits });
 }

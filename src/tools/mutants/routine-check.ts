@@ -12,7 +12,6 @@ import { findByName } from "../../base/lists.ts";
 import { formatCount } from "../../base/numbers.ts";
 import { checkWithin } from "../../check/check.ts";
 import type { CheckOptions } from "../../check/options.ts";
-import type { ConfigurationResult } from "../../job/result/outcome.ts";
 import { type Checkable, requireProperty } from "../../modelling/define/model.ts";
 import { evaluateAtEnd, replay } from "../../modelling/trace/replay.ts";
 import { simulateInTurns } from "../../random/simulate/simulate.ts";
@@ -20,7 +19,7 @@ import { type CheckResult, isUnfinished } from "../../search/analysis/result.ts"
 import type { CpuBudget } from "./budget.ts";
 import { describeStepDifference } from "./difference.ts";
 import { LocalStateFacts } from "./facts.ts";
-import type { SourceMutant } from "./mutant.ts";
+import type { EngineResult, SourceMutant } from "./mutant.ts";
 import { type BaselineSearch, listPhaseTallies, type MutationTarget, type ProbedRun } from "./original.ts";
 import { findFirstDifference, type GroupCall, hasSameStartAndActions, listSystems } from "./recording.ts";
 import type { MutantFailure, MutantStatus } from "./result.ts";
@@ -179,13 +178,13 @@ function stillViolates({ result }: BaselineSearch, mutant: Checkable): boolean {
  * Returns the properties that were never triggered. They are among the tentative warnings (`doubts`), since they make
  * the check vacuous only if no other configuration triggers them.
  */
-const listUntriggered = ({ basis }: ConfigurationResult): string[] =>
+const listUntriggered = ({ basis }: EngineResult): string[] =>
   (basis?.doubts ?? []).flatMap(({ name, isFatal }) => (isFatal ? name : []));
 
 /** Describes how a result that no limit has cut short is worse than that of the unchanged model, if it is. */
 export function findMutantFailure(
-  result: ConfigurationResult,
-  unchanged: ConfigurationResult,
+  result: EngineResult,
+  unchanged: EngineResult,
   mutant: SourceMutant,
 ): MutantFailure | undefined {
   const { name: configuration, expected, inconclusive } = result;

@@ -10,7 +10,6 @@ import { omitUndefined } from "../../../base/records.ts";
 import { checkWithin } from "../../../check/check.ts";
 import type { CheckOptions } from "../../../check/options.ts";
 import { SEED } from "../../../check/random-runs.ts";
-import type { ConfigurationResult } from "../../../job/result/outcome.ts";
 import { type Checkable, listAddedProperties, type Model } from "../../../modelling/define/model.ts";
 import { shrink } from "../../../random/shrink/index.ts";
 import { ShrinkDeadline } from "../../../random/shrink/shrink.ts";
@@ -19,6 +18,7 @@ import { DEFAULT_RUNS, simulateInTurns } from "../../../random/simulate/simulate
 import { PORTFOLIO } from "../../../random/simulate/strategies.ts";
 import { resolveSchedule } from "../../../random/walk/resolve-schedule.ts";
 import { type CheckResult, listSampled } from "../../../search/analysis/result.ts";
+import type { EngineResult } from "../mutant.ts";
 import { type AddedPropertyTrial, buildTrial } from "./added-properties.ts";
 
 export interface PlantedMutant {
@@ -201,7 +201,7 @@ function toRowResult(row: MatrixRow, result: CheckResult): MatrixRowResult {
   };
 }
 
-function describeUndecided({ inconclusive }: ConfigurationResult): string {
+function describeUndecided({ inconclusive }: EngineResult): string {
   if (inconclusive?.kind === "missed") return "missed by its random runs";
   if (inconclusive?.kind !== "limit") return "inconclusive";
   return inconclusive.limit === "states" ? "state limit" : `${inconclusive.limit} limit`;
