@@ -5,7 +5,8 @@
  * ignore exceptions in the properties that it has decided.
  */
 
-import { SynodError } from "../errors.ts";
+import { listNames } from "../base/lists.ts";
+import { isErrorOfKind } from "../errors.ts";
 import { suppressExceptionsByName } from "../modelling/define/ignoring-exceptions.ts";
 import { ThrownAfter } from "../modelling/trace/exception.ts";
 import type { SearchFindings } from "../search/analysis/findings.ts";
@@ -21,11 +22,11 @@ export async function searchAfterFirstStates<State>(
   search: (part: ReductionInput<State>) => Promise<SearchFindings>,
 ): Promise<SearchFindings> {
   const violated = first.properties.filter(({ status }) => status === "violated");
-  const decided = [...violated, ...first.witnesses.filter(({ reached }) => reached)].map(({ name }) => name);
+  const decided = listNames([...violated, ...first.witnesses.filter(({ reached }) => reached)]);
   try {
     return await search({ system, properties: suppressExceptionsByName(decided, properties) });
   } catch (thrown) {
-    const isModelError = thrown instanceof ThrownAfter || (thrown instanceof SynodError && thrown.kind === "tooLarge");
+    const isModelError = thrown instanceof ThrownAfter || isErrorOfKind(thrown, "tooLarge");
     // If the explicit search has ended with a violation, it would never have come to this exception, so its findings
     // stand. Without a violation they cannot, because that search skips the purity audit and the liveness properties.
     if (isModelError && violated.length > 0 && first.stoppedBy === undefined) return first;

@@ -7,15 +7,16 @@
  */
 
 import { resolve } from "node:path";
+import { findByName, includesName } from "../base/lists.ts";
 import { formatWithOptions } from "../base/shell.ts";
-import { SynodError, summariseError } from "../errors.ts";
+import { isErrorOfKind, SynodError, summariseError } from "../errors.ts";
 import { formatSetFlags } from "../job/job-item.ts";
 import { SAVED_FOLDER } from "../job/saved/folders.ts";
 import { isDeparture } from "../job/saved/load.ts";
 import { findMissingInSystem } from "../job/saved/renamed.ts";
 import { findRemainingViolation } from "../job/saved/replay.ts";
 import { resolveProperty } from "../job/saved/same-named.ts";
-import { listOpenWarnings } from "../modelling/define/deferred-reports.ts";
+import { listOpenWarnings } from "../modelling/define/accepted-warnings.ts";
 import { getCutOffReason } from "../modelling/define/fault-free-tally.ts";
 import { pickParameterFields } from "../modelling/define/instances.ts";
 import type { Checkable } from "../modelling/define/model.ts";
@@ -73,7 +74,7 @@ export async function replayCommand(terminal: Terminal, givenOptions: CommandOpt
   try {
     const { loaded, outcome, notes } = replayForAnyViolation(saved, options);
     const { system, acceptWarnings } = loaded.whole;
-    for (const each of listOpenWarnings(system.deferred, acceptWarnings))
+    for (const each of listOpenWarnings(system.deferred?.warnings, acceptWarnings))
       terminal.stderr.write(`warning: ${toPrintable(each, 1000)}\n`);
     // Let the callbacks that handlers have left behind run, and throw the first error that they cause.
     await system.deferred?.settle();
@@ -133,13 +134,12 @@ function replayForAnyViolation(saved: TraceWithModel, options: CommandOptions) {
   }
 }
 
-const isImpossibleStep = (thrown: unknown): thrown is SynodError =>
-  thrown instanceof SynodError && thrown.kind === "stepNotEnabled";
+const isImpossibleStep = (thrown: unknown): thrown is SynodError => isErrorOfKind(thrown, "stepNotEnabled");
 
 /** Executes each step once more, to record its calls and its console output. Entry 0 is the initial state. */
 function executeSteps({ whole, trace }: TraceWithModel, outcome: ReplayCommandOutcome): StepExecution[] {
   const execute = (run: EventSequence, propertyName = trace.property) => {
-    const property = whole.properties.find(({ name }) => name === propertyName);
+    const property = findByName(whole.properties, propertyName);
     return recordExecutions(whole.system, property, run);
   };
   if ("run" in outcome) return execute({ initial: outcome.initial, steps: outcome.run.steps });
@@ -383,7 +383,7 @@ export function printRemark({ remark }: Pick<TraceWithModel, "remark">, { stderr
 
 /** Throws SYN002 if the trace needs a property that was added with `--with`, and that is now missing. */
 function requireAddedProperty({ name, properties }: Checkable, trace: Trace, options: CommandOptions): void {
-  const isMissing = trace.verdict !== "step threw" && !properties.some((each) => each.name === trace.property);
+  const isMissing = trace.verdict !== "step threw" && !includesName(properties, trace.property);
   if (isMissing && options.with.length === 0 && trace.with !== undefined)
     throw new SynodError("unknownProperty", `${name} has no property ${trace.property}`, {
       hint: `The trace was saved with more properties. Add${formatWithOptions(trace.with)}`,

@@ -7,6 +7,8 @@
  * random runs choose values for them.
  */
 
+import { dedupeWith, findByName } from "../base/lists.ts";
+import { filterKeys } from "../base/records.ts";
 import { tryOrUndefined } from "../base/try-or-undefined.ts";
 import { stripConfiguration } from "../modelling/define/configuration.ts";
 import { type Checkable, listAddedNames } from "../modelling/define/model.ts";
@@ -106,14 +108,13 @@ function listSelectedModels(items: readonly JobItem[], models: readonly ModelEnt
     return { name, file, build, findFiles };
   };
   const selectEntry = ({ model, file }: ModelEntry) =>
-    select(model.modelName, file, (values) => {
-      const known = Object.entries(values).filter(([name]) => Object.hasOwn(model.parameters, name));
-      return model(Object.fromEntries(known));
-    });
+    select(model.modelName, file, (values) =>
+      model(filterKeys(values, (name) => Object.hasOwn(model.parameters, name))),
+    );
   const selectItem = ({ name, file, entry, build, whole = build }: JobItem) =>
     entry === undefined ? select(stripConfiguration(name), file, whole) : selectEntry(entry);
   const all = [...models.map(selectEntry), ...items.map(selectItem)];
-  return all.filter((each, at) => all.findIndex(({ name, file }) => name === each.name && file === each.file) === at);
+  return dedupeWith(all, (a, b) => a.name === b.name && a.file === b.file);
 }
 
 /** Creates a job item for one saved failure. Returns undefined if a configuration replays it or the options omit it. */
@@ -199,7 +200,7 @@ export function attachReplays(items: readonly JobItem[], replays: readonly JobIt
     const sameModel = sound.filter(
       ({ name, file }) => stripConfiguration(name) === stripConfiguration(replay.name) && file === replay.file,
     );
-    const to = sameModel.find(({ name }) => name === replay.replays?.trace.model) ?? sameModel[0];
+    const to = findByName(sameModel, replay.replays?.trace.model) ?? sameModel[0];
     return to === undefined ? { to: sound[0] ?? items[0], replay: leaveUntried(replay) } : { to, replay };
   });
   return items.map((each) => ({

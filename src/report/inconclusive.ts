@@ -9,11 +9,14 @@
  *   part of the state space (`unjudged`). A bound is a limit in the model that keeps its state space finite.
  */
 
-import { getOrCompute } from "../base/memo.ts";
+import { indexBy } from "../base/group-by.ts";
+import { dedupe, exclude, findByName, listNames } from "../base/lists.ts";
 import { formatCount, pluralise } from "../base/numbers.ts";
 import type { ConfigurationResult } from "../job/result/outcome.ts";
+import { FAULTS } from "../modelling/actors/faults.ts";
 import { hasDeferredWorkWarning, listLabelledWarnings } from "../modelling/define/accepted-warnings.ts";
 import { NEVER_WAITED } from "../modelling/define/fault-free-tally.ts";
+import { formatDidYouMean } from "../modelling/define/names.ts";
 import { ROUND_LENGTH } from "../random/simulate/runner.ts";
 import { type CheckResult, listSampled } from "../search/analysis/result.ts";
 import { ALWAYS_EMPTY } from "../search/analysis/unexercised.ts";
@@ -67,9 +70,9 @@ function formatCutOffAdvice({ persistence, cutOff }: PropertyResult): string {
 /** Explains why the property `name` is undecided. The most specific reason wins. */
 function explainUndecided(result: ConfigurationResult, kind: keyof typeof UNDECIDED_REASONS, name: string): string {
   // A property may come with its own explanation.
-  const property = result.properties.find((each) => each.name === name);
+  const property = findByName(result.properties, name);
   if (property?.undecided !== undefined) return toPrintable(property.undecided);
-  const stops = [...new Set(result.properties.flatMap((each) => each.timeStoppedAt ?? []))];
+  const stops = dedupe(result.properties.flatMap((each) => each.timeStoppedAt ?? []));
   if (stops.length > 0)
     return toPrintable(
       `the bound ${stops.join(" and ")} cuts off a step that has a deadline, which can stop time for all nodes; let the node give up instead, as with \`enabled\` on its timer, or accept this with time: { upTo: ${JSON.stringify(stops)} }`,
@@ -109,11 +112,17 @@ const CRASH_ADVICE = "a crash counts only if it has an effect, so check that `du
  */
 function explainDisabledActions(vacuous: VacuousInconclusive, result: ConfigurationResult): InconclusiveReason[] {
   const { actions, stoppedTimers: stopped = [], durableRoles, isOutOfTimeouts, usesExercises } = vacuous;
-  const timers = stopped.map(({ name }) => name);
-  const others = actions.filter((action) => !timers.includes(action));
+  const timers = listNames(stopped);
+  const others = exclude(actions, timers);
+  const misspellings = (result.basis?.unknownIdle ?? []).map((name) => {
+    // A fault is no action while it is turned off.
+    const suggestion = !FAULTS.some((fault) => name.endsWith(fault)) && formatDidYouMean(name, actions);
+    return suggestion && `${name} is declared idle, but no action has that name${suggestion}`;
+  });
   const problems = compact(
     timers.length > 0 && `the timeout budget stops ${timers.join(", ")} in every run, so raise \`faults.timeout\``,
     others.length > 0 && `never enabled: ${others.join(", ")}`,
+    ...misspellings,
     durableRoles && `a crash changes nothing, since every field of ${durableRoles.join(" and ")} is durable`,
     others.some((action) => action.endsWith(": restart")) && CRASH_ADVICE,
   );
@@ -138,9 +147,8 @@ function listVacuityReasons(vacuous: VacuousInconclusive, result: ConfigurationR
   if (missing) return [{ message: `the trace needs ${missing}, which the model lacks, so no fix is confirmed` }];
   // `witnesses` also names the properties that could not have failed.
   const explainVacuous = (name: string) => {
-    if (result.properties.some((each) => each.name === name && each.isEmpty))
-      return `${name} is vacuous: ${ALWAYS_EMPTY}`;
-    const { saysNothing: reason, down } = result.properties.find((each) => each.name === name) ?? {};
+    const { isEmpty, saysNothing: reason, down } = findByName(result.properties, name) ?? {};
+    if (isEmpty) return `${name} is vacuous: ${ALWAYS_EMPTY}`;
     if (reason === NEVER_WAITED && down)
       return `${name} is vacuous: ${reason}, or too many nodes are recovering or needed`;
     if (reason !== undefined) return `${name} is vacuous: ${reason}`;
@@ -188,7 +196,7 @@ export function listInconclusiveReasons(result: ConfigurationResult): Inconclusi
     case "unjudged":
     case "cut off":
       return inconclusive.properties.map((name) => {
-        const property = result.properties.find((each) => each.name === name);
+        const property = findByName(result.properties, name);
         const reason =
           property?.cutOff === undefined
             ? explainUndecided(result, inconclusive.kind, name)
@@ -204,9 +212,7 @@ export function describeInconclusive(result: ConfigurationResult): string {
   // The terminal shows the warnings themselves apart.
   if (inconclusive?.kind === "warning") return "no violation was found, but the cause of a warning could hide one";
   if (inconclusive !== undefined && "properties" in inconclusive) {
-    const byReason = new Map<string, string[]>();
-    for (const name of inconclusive.properties)
-      getOrCompute(byReason, explainUndecided(result, inconclusive.kind, name), () => []).push(name);
+    const byReason = indexBy(inconclusive.properties, (name) => explainUndecided(result, inconclusive.kind, name));
     return [...byReason].map(([reason, names]) => `${toPrintable(names.join(", "))}: ${reason}`).join("; ");
   }
   const reasons = listInconclusiveReasons(result).map(({ message }) => toPrintable(message));

@@ -5,8 +5,9 @@
  */
 
 import { groupBy } from "../base/group-by.ts";
+import { listNames } from "../base/lists.ts";
 import { formatCount, pluralise } from "../base/numbers.ts";
-import { compareByInterest, type FoundFailure } from "../job/result/failures.ts";
+import { compareByInterest, type FoundFailure, listFailures } from "../job/result/failures.ts";
 import type { CompletedOutcome, ErrorOutcome } from "../job/result/outcome.ts";
 import {
   explainWarningLabels,
@@ -16,7 +17,6 @@ import {
 import type { Counterexample } from "../verdict/result.ts";
 import { type FailureFollowUp, getShownFailure, renderException, renderFailure } from "./parts/failure.ts";
 import { fitsIn, type TextLayout, toPrintable, wrapUnindented } from "./parts/layout.ts";
-import { summariseResult } from "./result-summary.ts";
 import { isCompleted } from "./run.ts";
 import { describeSharedChange } from "./same-change.ts";
 
@@ -31,7 +31,7 @@ interface ConfigurationFailure {
 
 function collectFailures(outcomes: readonly CompletedOutcome[]): ConfigurationFailure[] {
   return outcomes.flatMap((outcome) =>
-    summariseResult(outcome.result).failures.map((failure) => {
+    listFailures(outcome.result).map((failure) => {
       const { counterexample } = failure.shrunk ?? failure;
       return { outcome, failure, counterexample, result: outcome.result };
     }),
@@ -85,7 +85,7 @@ function groupExceptions(outcomes: readonly ErrorOutcome[]) {
 
 export function renderExceptions(outcomes: readonly ErrorOutcome[], layout: TextLayout, download?: string): string[] {
   return groupExceptions(outcomes).flatMap(([first, ...others]) => {
-    const names = others.map(({ name }) => name);
+    const names = listNames(others);
     const notes = names.length === 0 ? [] : [appendConfigurations("also thrown", names, layout)];
     return first ? renderException(first.exception, first.error.message, layout, { download, notes }) : [];
   });

@@ -7,6 +7,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import * as vitest from "vitest";
 import { toPrintable } from "../base/printable.ts";
+import { omitUndefined } from "../base/records.ts";
 import { parseSites } from "../base/site.ts";
 import { SynodError } from "../errors.ts";
 import {
@@ -16,8 +17,7 @@ import {
   planJob,
   type SkippedConfiguration,
 } from "../job/job.ts";
-import type { JobItem } from "../job/job-item.ts";
-import { hasRuns } from "../job/job-item.ts";
+import { hasRuns, type JobItem } from "../job/job-item.ts";
 import { DEFAULT_JOB_OPTIONS, type JobOptions } from "../job/options.ts";
 import { planReplays } from "../job/replay-plan.ts";
 import type { ConfigurationResult } from "../job/result/outcome.ts";
@@ -154,7 +154,7 @@ function toJobOptions(testOptions: TestModelOptions): JobOptions {
   if (timeout < 0) throw new SynodError("badDefinition", "testModel: timeout cannot be negative");
   if (seed !== undefined) requireSeed(seed);
   requireRunsAndDepth("testModel", { runs, depth: undefined });
-  const limits = { ...(seed !== undefined && { seed }), ...(runs !== undefined && { runs }) };
+  const limits = omitUndefined({ seed, runs });
   return { ...DEFAULT_JOB_OPTIONS, set: set as ParameterValues, full, limits };
 }
 

@@ -3,6 +3,7 @@
  * that the model has not accepted. base/warning.ts says which names are doubts, which are errors, and which are only
  * advice. In strict mode, every warning is an error.
  */
+import { includesName } from "../base/lists.ts";
 import { findErrorKind, isAdvice, type NamedWarning } from "../base/warning.ts";
 import { SynodError } from "../errors.ts";
 import {
@@ -18,7 +19,7 @@ import type { CommonResult } from "./result.ts";
 export const hasDoubt = ({ namedWarnings = [] }: ResultWarnings): boolean => !namedWarnings.every(isAdvice);
 
 export const hasUnrelatedViolation = ({ namedWarnings = [] }: ResultWarnings): boolean =>
-  namedWarnings.some(({ name }) => name === "unrelated-violation");
+  includesName(namedWarnings, "unrelated-violation");
 
 /** Returns the error with which warnings end a check that would otherwise pass, if they do. */
 function findError(namedWarnings: readonly NamedWarning[], strict: boolean): SynodError | undefined {
@@ -72,14 +73,7 @@ export function withholdPass<Result extends CommonResult>(result: Result, strict
 }
 
 /** The warnings that a single choice of the drawn parameters can refute (random/simulate/draws/refuted-warnings.ts). */
-const REFUTABLE_BY_DRAWS = [
-  "no-properties",
-  "no-nodes",
-  "unknown-address",
-  "unknown-action",
-  "unknown-message",
-  "ineffective-option",
-];
+const REFUTABLE_BY_DRAWS = ["no-properties", "no-nodes", "unknown-address", "unknown-message", "ineffective-option"];
 
 /** Such a warning is left to the merge. `long-wait` is a claim about all runs, of which a shard has seen only some. */
 function isRefutableByOtherShards({ name }: NamedWarning, result: CommonResult): boolean {

@@ -11,9 +11,11 @@
  * The fields named `doubts` hold tentative warnings. A *ledger* is the record of one configuration (ledger.ts), and the
  * *job* is all the selected configurations of a model.
  */
+
+import { dedupe, exclude, listNames } from "../base/lists.ts";
 import { createWarning, parseWarning } from "../base/warning.ts";
 import { SynodError } from "../errors.ts";
-import { triageWarnings, type WarningAcceptances } from "../modelling/define/accepted-warnings.ts";
+import { isAccepted, type WarningAcceptances } from "../modelling/define/accepted-warnings.ts";
 import type { JobPart } from "../modelling/define/job-part.ts";
 import {
   dedupeWarnings,
@@ -46,16 +48,13 @@ function listWarnings(
   acceptances: WarningAcceptances | undefined,
 ): string[] {
   if (open.length === 0) return [];
-  if (isAccepted(tentative, acceptances) || open.length === tentative.lacks.length) return [tentative.warning];
+  if (isAccepted(tentative.warning, acceptances) || open.length === tentative.lacks.length) return [tentative.warning];
   return open.map((each) => each.warning ?? tentative.warning);
 }
 
-const isAccepted = ({ warning }: TentativeWarning, acceptances: WarningAcceptances | undefined): boolean =>
-  triageWarnings([warning], acceptances).warnings.length === 0;
-
 /** Splits a warning into one for each of its missing facts, except the `dropped` ones. */
 function splitWithout(tentative: TentativeWarning, dropped: readonly MissingFact[]): TentativeWarning[] {
-  const remaining = tentative.lacks.filter((each) => !dropped.includes(each));
+  const remaining = exclude(tentative.lacks, dropped);
   return remaining.map((lack) => ({ ...tentative, warning: lack.warning ?? tentative.warning, lacks: [lack] }));
 }
 
@@ -78,7 +77,7 @@ export function divideLikelyMistakes(
     const open = listMissingFacts(suspect, seen);
     // These facts are reported now. The other open ones wait, since another configuration may still see them.
     const certain = open.filter(({ isMisspelt }) => isFinal || isMisspelt);
-    warnings.push(...listWarnings(suspect, certain, acceptWarnings).filter((each) => !warnings.includes(each)));
+    warnings.push(...exclude(listWarnings(suspect, certain, acceptWarnings), warnings));
     if (certain.length === open.length) continue;
     if (certain.length === 0) doubts.push(suspect);
     // Only the remaining facts wait, and none do if the joint warning about all of them has been reported.
@@ -99,7 +98,7 @@ export function createFatalWarning(name: string, reason: string, facts = [FACTS.
  */
 export function exemptFatalWarnings(fatal: readonly TentativeWarning[], seen: readonly SeenFacts[], mayWait: boolean) {
   const open = fatal.filter((tentative) => listMissingFacts(tentative, seen).length > 0);
-  const excused = fatal.filter((tentative) => mayWait || !open.includes(tentative)).map(({ name }) => name);
+  const excused = listNames(fatal.filter((tentative) => mayWait || !open.includes(tentative)));
   return { excused, doubts: mayWait ? open : [] };
 }
 
@@ -109,10 +108,8 @@ export const getTentativeWarnings = (record: LedgerEntry): readonly TentativeWar
 /** Returns whether some of these configurations, taken together, have exercised the subject of a ledger entry. */
 export function isExercisedBy(ledgers: readonly Ledger[], record: LedgerEntry): boolean {
   const seen = collectSeenFacts(ledgers);
-  return (
-    getTentativeWarnings(record).length > 0 &&
-    getTentativeWarnings(record).every((tentative) => listMissingFacts(tentative, seen).length === 0)
-  );
+  const warnings = getTentativeWarnings(record);
+  return warnings.length > 0 && warnings.every((tentative) => listMissingFacts(tentative, seen).length === 0);
 }
 
 const collectSeenFacts = (ledgers: readonly Ledger[]): SeenFacts[] => ledgers.flatMap(({ seen = [] }) => seen);
@@ -130,7 +127,7 @@ export function isSettledBy(facts: readonly SeenFacts[], { records, seen = [], a
   const open = records
     .flatMap(getTentativeWarnings)
     .flatMap((tentative) => listWarnings(tentative, listMissingFacts(tentative, [...seen, ...facts]), acceptWarnings));
-  return triageWarnings(open, acceptWarnings).warnings.length === 0;
+  return open.every((warning) => isAccepted(warning, acceptWarnings));
 }
 
 /** Returns a false pass for each tentative warning that no configuration of the job has cancelled. */
@@ -143,7 +140,7 @@ export function findVacuities(ledgers: readonly Ledger[]): FalsePass[] {
   const falsePasses = counted.flatMap((ledger) =>
     ledger.records.flatMap(getTentativeWarnings).flatMap((tentative) => {
       // An accepted warning about several fields also covers another configuration's warning about one of them.
-      const known = isAccepted(tentative, ledger.acceptWarnings) ? seen : [...seen, ...assumed];
+      const known = isAccepted(tentative.warning, ledger.acceptWarnings) ? seen : [...seen, ...assumed];
       const texts = listWarnings(tentative, listMissingFacts(tentative, known), ledger.acceptWarnings);
       return texts.map((text) => createFalsePass(ledger, tentative, text));
     }),
@@ -157,12 +154,12 @@ export function findVacuities(ledgers: readonly Ledger[]): FalsePass[] {
 function listAssumedFacts({ records, acceptWarnings }: Ledger): SeenFacts[] {
   return records
     .flatMap(getTentativeWarnings)
-    .filter((each) => each.of === "property" && each.lacks.length > 1 && isAccepted(each, acceptWarnings))
+    .filter((each) => each.of === "property" && each.lacks.length > 1 && isAccepted(each.warning, acceptWarnings))
     .map(({ name, lacks }) => ({ properties: [name], facts: lacks.flatMap(({ facts }) => facts) }));
 }
 
 function createFalsePass(ledger: Ledger, { name, isFatal }: TentativeWarning, text: string): FalsePass {
-  if (!isFatal) return { ledger, warning: text, isTentative: true };
+  if (!isFatal) return { ledger, warning: text };
   const hint =
     "Correct the property, or add or select a configuration that exercises it; the option `where` can limit it to those. " +
     "One that is marked `full` counts only with --full.";
@@ -175,6 +172,6 @@ function createFalsePass(ledger: Ledger, { name, isFatal }: TentativeWarning, te
 /** Withdraws the pass of a result in which some properties are vacuous. */
 export function markVacuous<Result extends object>(result: Result, names: readonly string[]): Result {
   if (names.length === 0) return result;
-  const inconclusive = { kind: "vacuous", witnesses: [...new Set(names)], actions: [] };
+  const inconclusive = { kind: "vacuous", witnesses: dedupe(names), actions: [] };
   return { ...result, verdict: "inconclusive", inconclusive, asExpected: false };
 }

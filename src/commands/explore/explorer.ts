@@ -5,12 +5,12 @@
  * state that satisfies a `sometimes` property) is from there.
  */
 
+import { dedupeWith, findByName } from "../../base/lists.ts";
 import { SynodError } from "../../errors.ts";
 import { stripConfiguration } from "../../modelling/define/configuration.ts";
 import { toDisplayedEvent } from "../../modelling/define/display.ts";
 import { isSameEvent } from "../../modelling/define/event.ts";
-import type { Checkable } from "../../modelling/define/model.ts";
-import { listAddedNames } from "../../modelling/define/model.ts";
+import { type Checkable, listAddedNames } from "../../modelling/define/model.ts";
 import { describeChanges } from "../../modelling/trace/change-text.ts";
 import { showValue, toEventColumns } from "../../modelling/trace/describe.ts";
 import { diffStates } from "../../modelling/trace/difference.ts";
@@ -119,8 +119,7 @@ export class Explorer<State> {
    * it knows no way there. Its distances may reach further than an on-demand search would.
    */
   private followDistances(name: string, from: ExplorerPath): ExplorerPath | undefined {
-    const getDistance = ({ aims }: LookaheadResult) =>
-      aims.find((aim) => aim.name === name)?.steps ?? Number.POSITIVE_INFINITY;
+    const getDistance = ({ aims }: LookaheadResult) => findByName(aims, name)?.steps ?? Number.POSITIVE_INFINITY;
     let path = from;
     for (;;) {
       const { outlook, choices } = this.describePosition(path);
@@ -216,7 +215,7 @@ export class Explorer<State> {
   /** Returns the enabled steps, with duplicates removed. */
   private listEnabledSteps(values: StateVector) {
     const all = listStepsWithChoices(this.model.system, values);
-    return all.filter((each, at) => all.findIndex((other) => isSameStep(each, other)) === at);
+    return dedupeWith(all, isSameStep);
   }
 
   /** Extends a path with the given steps. Throws SYN022 if one of them is not enabled. */
@@ -243,7 +242,7 @@ export class Explorer<State> {
   private findFinalViolation(run: Replay) {
     const { system, properties } = this.model;
     const violated = evaluateAlongRun(this.model, run.states).find(({ statuses }) => statuses.at(-1) === "violated");
-    const property = properties.find(({ name }) => name === violated?.name);
+    const property = findByName(properties, violated?.name);
     const evidence = property && evaluateAtEnd(system, property, run);
     return property && evidence && { property, evidence };
   }

@@ -2,6 +2,7 @@
  * Finds what a saved trace needs and its model no longer has: parameters, nodes and fault budgets. Their absence stops
  * a trace from failing just as a fix does, but only after a fix would the trace fail again if the bug returned.
  */
+import { findByName } from "../../base/lists.ts";
 import type { AnyNodeDefinition } from "../../modelling/actors/actors.ts";
 import { type Event, NETWORK, unwrapInterrupted } from "../../modelling/define/event.ts";
 import { listComponentOwners, type System } from "../../modelling/define/system.ts";
@@ -29,14 +30,6 @@ export function guessRenamedParameters(saved: TraceParameters, present: TracePar
 
 export const listExtraKeys = (these: object, those: object): string[] =>
   Object.keys(these).filter((name) => !Object.hasOwn(those, name));
-
-/** Returns a copy of an object with only the fields whose names pass a test. */
-export function filterKeys<Value>(
-  all: Readonly<Record<string, Value>>,
-  isKept: (name: string) => boolean,
-): Record<string, Value> {
-  return Object.fromEntries(Object.entries(all).filter(([name]) => isKept(name)));
-}
 
 /** Describes the first node or fault budget that the steps of a run need and that the system lacks. */
 export function findMissingInSystem(system: System<unknown>, run: EventSequence): string | undefined {
@@ -66,7 +59,7 @@ function findMissingNode(system: System<unknown>, { steps }: EventSequence): str
 
 function hasHandler({ components }: System<unknown>, event: Event): boolean {
   if (!("message" in event)) return true;
-  const receiver = components.find(({ name }) => name === event.node)?.definition as AnyNodeDefinition | undefined;
+  const receiver = findByName(components, event.node)?.definition as AnyNodeDefinition | undefined;
   // Sequential code has no table of handlers.
   return receiver === undefined || receiver.sequential !== undefined || receiver.on?.[event.message.type] !== undefined;
 }

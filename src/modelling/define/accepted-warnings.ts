@@ -6,6 +6,7 @@
  * parts of its subject, joined by ": ". A key of `acceptWarnings` matches a whole label or its first parts. A warning
  * that is not accepted is *open*.
  */
+import { dedupe, dedupeBy, findByName } from "../../base/lists.ts";
 import {
   ACCEPTABLE_WARNINGS,
   formatWarningLabel,
@@ -34,6 +35,8 @@ export interface ResultWarnings {
   /** The warnings that the model has accepted, if there are any. They are not among `warnings`. */
   readonly acceptedWarnings?: readonly AcceptedWarning[] | undefined;
 }
+
+export type NamedWarnings = Pick<ResultWarnings, "namedWarnings">;
 
 const isAcceptable = (name: string): boolean => ACCEPTABLE_WARNINGS.includes(name);
 
@@ -74,6 +77,10 @@ export function triageWarnings(
     if (reason === undefined) open.push(named);
     else accepted.push({ ...named, reason });
   }
+  return toResultWarnings(open, accepted);
+}
+
+export function toResultWarnings(open: readonly NamedWarning[], accepted: readonly AcceptedWarning[]): ResultWarnings {
   return {
     warnings: open.map(({ message }) => message),
     ...(open.length > 0 && { namedWarnings: open }),
@@ -92,11 +99,10 @@ const isAboutCall = (named: NamedWarning): boolean => isDeferredWork(named) || n
 
 /**
  * Moves the warnings about deferred work, clocks and random numbers to the front, since they may be the cause of the
- * others. Keeps one per subject, since several engines and threads may each have reported it.
+ * others. Keeps one per label, since several engines and threads may each have reported it.
  */
 function putDeferredWorkFirst(warnings: readonly NamedWarning[]): NamedWarning[] {
-  const ofCalls = warnings.filter(isAboutCall);
-  const distinct = ofCalls.filter((each) => each === ofCalls.find(({ subject }) => subject === each.subject));
+  const distinct = dedupeBy(warnings.filter(isAboutCall), formatWarningLabel);
   return [...distinct, ...warnings.filter((each) => !isAboutCall(each))];
 }
 
@@ -110,21 +116,32 @@ function findAcceptanceReason(named: NamedWarning, acceptances: WarningAcceptanc
 export const formatLabelledWarning = (named: NamedWarning): string => `${named.message} [${formatWarningLabel(named)}]`;
 
 /** Returns the warnings that are not accepted, with their labels. */
-export const listLabelledWarnings = ({ namedWarnings = [] }: ResultWarnings): string[] =>
+export const listLabelledWarnings = ({ namedWarnings = [] }: NamedWarnings): string[] =>
   namedWarnings.map(formatLabelledWarning);
+
+/** Returns those of some labelled warnings that a model has not accepted. */
+export function listOpenWarnings(
+  warnings: readonly string[] | undefined,
+  acceptances: WarningAcceptances | undefined,
+): string[] {
+  return listLabelledWarnings(triageWarnings(warnings ?? [], acceptances));
+}
+
+export const isAccepted = (warning: string, acceptances: WarningAcceptances | undefined): boolean =>
+  findAcceptanceReason(parseWarning(warning), acceptances || {}) !== undefined;
 
 /** Returns a line for each accepted warning. */
 export function formatAcceptedWarnings({ acceptedWarnings = [] }: ResultWarnings): string[] {
-  return [...new Set(acceptedWarnings.map((each) => `[${formatWarningLabel(each)}] ${each.reason}`))];
+  return dedupe(acceptedWarnings.map((each) => `[${formatWarningLabel(each)}] ${each.reason}`));
 }
 
 /** Explains how to accept the first warning that can be accepted, if there is one. */
-export function explainHowToAccept({ namedWarnings = [] }: Partial<ResultWarnings>): string | undefined {
+export function explainHowToAccept({ namedWarnings = [] }: NamedWarnings): string | undefined {
   const first = namedWarnings.find(({ name }) => isAcceptable(name));
   if (first === undefined) return undefined;
   const entry = `acceptWarnings: { ${JSON.stringify(formatWarningLabel(first))}: "<why>" }`;
   // A field that stays empty may cause both of these warnings. The advice for "empty-field" is then more specific.
-  const empty = first.name === "constant-field" ? namedWarnings.find(({ name }) => name === "empty-field") : undefined;
+  const empty = first.name === "constant-field" ? findByName(namedWarnings, "empty-field") : undefined;
   const place = "the result of `build`, or the options of a ready-made model";
   return `${suggestRemedy(empty ?? first)} Only if the warning is harmless, add this to ${place}: ${entry}`;
 }

@@ -3,6 +3,9 @@
  * the ordinary model for one combination of their values. Until it is instantiated, such a model has the fields of an
  * example instance, and a field `draws` that can build the others.
  */
+
+import { exclude, listNames } from "../../base/lists.ts";
+import { filterKeys } from "../../base/records.ts";
 import { SynodError } from "../../errors.ts";
 import { extractCombination } from "./draws.ts";
 import type { Checkable } from "./model.ts";
@@ -20,8 +23,8 @@ export function instantiateDraw<State>(model: Checkable<State>, values: Paramete
   const { draws, properties, skipped = [], ...fields } = model;
   if (draws === undefined) return model;
   const { example } = draws;
-  const removedNames = example.properties.filter((each) => !properties.includes(each)).map(({ name }) => name);
-  const added = properties.filter((each) => !example.properties.includes(each));
+  const removedNames = listNames(exclude(example.properties, properties));
+  const added = exclude(properties, example.properties);
   const replacedProperty = added.find(({ name }) => removedNames.includes(name))?.name;
   const replaced = model.system === example.system ? replacedProperty : "its system";
   if (replaced !== undefined)
@@ -59,8 +62,7 @@ export function filterProperties(
 export function getFixedParameters(model: ParameterAssignment & Pick<Checkable, "draws">): ParameterAssignment {
   const { parameters, changed, draws } = model;
   if (draws === undefined) return pickParameterFields(model);
-  const omitDrawn = (all: ParameterValues) =>
-    Object.fromEntries(Object.entries(all).filter(([name]) => !Object.hasOwn(draws.values, name)));
+  const omitDrawn = (all: ParameterValues) => filterKeys(all, (name) => !Object.hasOwn(draws.values, name));
   return { ...pickParameterFields(model), parameters: omitDrawn(parameters), changed: changed && omitDrawn(changed) };
 }
 

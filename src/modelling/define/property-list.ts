@@ -5,20 +5,19 @@
  */
 
 import { groupBy } from "../../base/group-by.ts";
+import { dedupe, listNames } from "../../base/lists.ts";
 import { iterateWithPolling } from "../../base/long-work.ts";
-import { createWarning } from "../../base/warning.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import type { Value } from "../values/value.ts";
 import { type ApplicabilityContext, skipInapplicable } from "./applicability.ts";
 import type { Finding } from "./evidence.ts";
-import { createAllMembersCheck, isRecovery, type Property } from "./property.ts";
+import { createAllMembersCheck, isRecovery, isWitness, type Property } from "./property.ts";
 import type { System } from "./system.ts";
 
 interface PropertyListSubject<State> extends Pick<ApplicabilityContext, "parameters"> {
   readonly system: System<State>;
   readonly properties: readonly Property<State>[];
   readonly startsFrom?: string | undefined;
-  readonly warnings?: readonly string[];
 }
 
 /**
@@ -30,7 +29,7 @@ export function finaliseProperties<State, Model extends PropertyListSubject<Stat
   context: ApplicabilityContext = { parameters: given.parameters },
 ): Model {
   const model = skipInapplicable<State, Model>(given, context);
-  const refinements = model.properties.filter(isRefinement).map(({ name }) => name);
+  const refinements = listNames(model.properties.filter(isRefinement));
   if (refinements.length === 0) return makeNamesUnique(model);
   const properties = model.properties.filter(({ companionOf = "" }) => !refinements.includes(companionOf));
   // Companions are named after their refinement, so its name must be final first. Their names may then clash in turn.
@@ -75,22 +74,14 @@ function addCompanions<State, Model extends PropertyListSubject<State>>(
 /**
  * Makes property names unique, because results and traces identify properties by name. Invariants that share a name are
  * merged into their conjunction. Other properties are numbered instead, since two witnesses, for example, may be
- * reached in different states. Numbering causes a warning unless all of the properties are witnesses.
+ * reached in different states.
  */
 function makeNamesUnique<State, Model extends PropertyListSubject<State>>(
   model: Model & PropertyListSubject<State>,
 ): Model {
   const byName = groupBy(model.properties, ({ name }) => name);
   if (byName.length === model.properties.length) return model;
-  const groups = byName.map((sameNamed) => numberNames(mergeSameNamed([...new Set(sameNamed)])));
-  // Witnesses are last in a group, so a group that begins with one has nothing else.
-  const clashes = groups.filter(([first, second]) => second !== undefined && first?.kind !== "sometimes");
-  const warnings = clashes.map((group) => {
-    const names = group.map(({ name }) => name);
-    const sentence = `properties with the same name are reported as ${names.join(", ")}`;
-    return createWarning("duplicate-property", names.slice(0, 1), sentence);
-  });
-  return { ...model, properties: groups.flat(), warnings: [...(model.warnings ?? []), ...warnings] };
+  return { ...model, properties: byName.flatMap((sameNamed) => numberNames(mergeSameNamed(dedupe(sameNamed)))) };
 }
 
 /** Renames same-named properties to `name`, `name (2)`, `name (3)` and so on. */
@@ -112,7 +103,7 @@ function mergeSameNamed<State>(sameNamed: readonly Property<State>[]): readonly 
     ...conjoin(steps.filter((each) => !staysApart(each))),
     ...steps.filter(staysApart),
     ...sameNamed.filter(({ kind }) => kind !== "always" && kind !== "step" && kind !== "sometimes"),
-    ...sameNamed.filter(({ kind }) => kind === "sometimes"),
+    ...sameNamed.filter(isWitness),
   ];
 }
 

@@ -7,12 +7,13 @@
  * calls the latter `goals`. `decidedAt` is the first state that violated a property or satisfied a witness, or -1.
  */
 
+import { dedupe, findByName, listNames } from "../../base/lists.ts";
 import type { LimitKind } from "../../base/long-work.ts";
-import type { LazyCallStack } from "../../base/site.ts";
-import { attachDefinedAt } from "../../base/site.ts";
+import { attachDefinedAt, type LazyCallStack } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
-import { SynodError } from "../../errors.ts";
-import { listLabelledWarnings, type ResultWarnings } from "../../modelling/define/accepted-warnings.ts";
+import { isErrorOfKind } from "../../errors.ts";
+import { listLabelledWarnings, type NamedWarnings } from "../../modelling/define/accepted-warnings.ts";
+import type { PropertyMetadata } from "../../modelling/define/evidence.ts";
 import { NEVER_WAITED } from "../../modelling/define/fault-free-tally.ts";
 import type { Ending } from "../../modelling/define/liveness.ts";
 import { getRecoveryFields, isEnding, isRecovery, type Property } from "../../modelling/define/property.ts";
@@ -82,7 +83,6 @@ export function collectExplicitFindings<State>(
     space.system,
     evaluator,
   );
-  const open = properties.filter(({ status }) => status === "unknown").map(({ name }) => name);
   const isCompletePass = search.isComplete && !search.isPart && properties.every(isUnrefuted);
   const sampled = sampleUnviolatedProperties(search, progress, results);
   return {
@@ -92,11 +92,7 @@ export function collectExplicitFindings<State>(
     reduction: search.reduction?.summarise(search),
     properties,
     witnesses: buildWitnessResults(search),
-    stages: [],
-    bounds: listBoundResults(space.system, space.listSeenValues),
-    exercised: space.stepCoverage.actions,
-    ...(search.isComplete && { stoppedTimers: createStoppedTimerFinder(space) }),
-    covered: space.stepCoverage.steps,
+    ...collectSpaceFindings(space, search.isComplete),
     vacuous: progress.vacuous,
     waited: evaluator.properties.flatMap(({ property, continuations }) =>
       continuations.hasWaited ? property.name : [],
@@ -104,7 +100,7 @@ export function collectExplicitFindings<State>(
     ...examineSearch({ space, evaluator, sampled, hasSeenAll: isCompletePass, definedAt }, [
       ...collectWarnings(space, evaluator, isCompletePass),
       ...(search.isComplete
-        ? warnAboutUnknownBounds(space, [...search.liveness, ...search.terminalProperties], open)
+        ? warnAboutUnknownBounds(space, [...search.liveness, ...search.terminalProperties], properties)
         : []),
     ]),
     engine: {
@@ -115,6 +111,20 @@ export function collectExplicitFindings<State>(
       threads: 1,
     },
     delays: { relayouts: search.relayouts.seconds, ...diagnoseSlowness(space, evaluator, search.guard.seconds) },
+  };
+}
+
+/** Returns the findings that both engines read off their state space. */
+export function collectSpaceFindings<State>(space: StateSpace<State>, isComplete: boolean) {
+  const { system, listSeenValues, stepCoverage } = space;
+  // Finding the timers runs handlers, so it is done lazily, and on a copy of the system that no result depends on.
+  const stoppedTimers = () => system.fresh().stoppedTimers?.(listSeenValues) ?? [];
+  return {
+    stages: [],
+    bounds: listBoundResults(system, listSeenValues),
+    exercised: stepCoverage.actions,
+    covered: stepCoverage.steps,
+    ...(isComplete && { stoppedTimers }),
   };
 }
 
@@ -151,19 +161,8 @@ function sampleUnviolatedProperties<State>(
 export const isUnrefuted = ({ status, saysNothing }: PropertyResult): boolean =>
   status === "held" || saysNothing === NEVER_WAITED;
 
-/**
- * Returns a function that lists the timers which the timeout budget has stopped. Finding them runs handlers, so it is
- * done lazily, and on a copy of the system that no result depends on.
- */
-export function createStoppedTimerFinder<State>({
-  system,
-  listSeenValues,
-}: StateSpace<State>): () => readonly StoppedTimer[] {
-  return () => system.fresh().stoppedTimers?.(listSeenValues) ?? [];
-}
-
 export function listViolated({ properties }: SearchFindings): string[] {
-  return properties.filter(({ status }) => status === "violated").map(({ name }) => name);
+  return listNames(properties.filter(({ status }) => status === "violated"));
 }
 
 /** Adds the violations and warnings of a search that was replaced, if its successor has stopped at a limit. */
@@ -172,7 +171,7 @@ export function mergeEarlierFindings(findings: SearchFindings, earlier: SearchFi
   const violated = earlier.properties.filter(({ status }) => status === "violated");
   const properties = findings.properties.map((each) => {
     const isFinal = each.status === "violated" && each.isShortest !== false;
-    return isFinal ? each : (violated.find(({ name }) => name === each.name) ?? each);
+    return isFinal ? each : (findByName(violated, each.name) ?? each);
   });
   const obsolete = violated.map(({ name }) => formatNoTraceWarning(name));
   const warnings = dedupeWarnings([...findings.warnings, ...earlier.warnings]);
@@ -207,12 +206,10 @@ export function formatNoTraceWarning(property: string): string {
 
 /** Returns whether some property is known to fail, although a limit has left it without a counterexample. */
 export function knowsViolationWithoutTrace(
-  found: Pick<SearchFindings, "properties" | "warnings"> & Omit<ResultWarnings, "warnings">,
+  found: Pick<SearchFindings, "properties" | "warnings"> & NamedWarnings,
 ): boolean {
-  const warnings = listLabelledWarnings({
-    namedWarnings: found.namedWarnings,
-    warnings: found.warnings.map(getWarningText),
-  });
+  // Findings have the labels in their `warnings`, whereas a result has them apart.
+  const warnings = [...found.warnings.map(getWarningText), ...listLabelledWarnings(found)];
   return found.properties.some(({ name }) => warnings.includes(formatNoTraceWarning(name)));
 }
 
@@ -220,9 +217,9 @@ export function knowsViolationWithoutTrace(
 export const hasFailure = (findings: SearchFindings) =>
   listViolated(findings).length > 0 || knowsViolationWithoutTrace(findings);
 
-type PropertyStatusFields = Pick<
+export type PropertyStatusFields = Pick<
   PropertyResult,
-  "status" | "counterexample" | "restsOn" | "cutOff" | "saysNothing" | "isEmpty" | "hasNoEnds"
+  "status" | "counterexample" | "isShortest" | "restsOn" | "cutOff" | "saysNothing" | "isEmpty" | "hasNoEnds"
 >;
 
 /**
@@ -233,20 +230,12 @@ function buildPropertyResults<State>(
   progress: ExplicitProgressCheck<State>,
 ): PropertyResult[] {
   const { evaluator, goals, liveness, terminalProperties } = search;
-  const buildResult = (property: Property<State>, evaluations = 0, outcome: PropertyStatusFields) => {
-    const { name, about, source, definedAt } = property;
-    const kind = property.kind as PropertyResult["kind"];
-    return attachDefinedAt(
-      { name, kind, about, source, evaluations, ...outcome, ...getDefinitionFields(property) },
-      definedAt,
-    );
-  };
   return [
     ...evaluator.properties.flatMap((tracked) => {
       const { property, evaluations, isEmpty } = tracked;
       if (property.kind === "sometimes") return [];
       const outcome = computeOutcome(search, tracked, search.isComplete);
-      return buildResult(property, evaluations, {
+      return buildPropertyResult(property, evaluations, {
         ...outcome,
         ...(outcome.status === "held" && isEmpty && { isEmpty }),
       });
@@ -255,21 +244,30 @@ function buildPropertyResults<State>(
       const open = progress.findOpenStates(property);
       const outcome = open?.outcome ?? { status: "unknown" as const };
       const evaluations = open?.evaluator.evaluations;
-      if ("status" in outcome) return buildResult(property, evaluations, outcome);
+      if ("status" in outcome) return buildPropertyResult(property, evaluations, outcome);
       const counterexample =
         "lasso" in outcome
           ? buildLassoCounterexample(search, property, outcome.lasso)
           : buildCounterexample(search, { property, decidedAt: outcome.lostIn });
-      return buildResult(property, evaluations, { status: "violated", counterexample });
+      return buildPropertyResult(property, evaluations, { status: "violated", counterexample });
     }),
-    ...terminalProperties.map((property) => buildResult(property, ...computeTerminalOutcome(search, property))),
+    ...terminalProperties.map((property) => buildPropertyResult(property, ...computeTerminalOutcome(search, property))),
   ];
 }
 
-/** Returns the optional fields of a result that depend only on the definition of its property. */
-export function getDefinitionFields<State>(property: Property<State>) {
-  const { role, isOutOfReach } = property;
-  return { ...(role && { role }), ...(isOutOfReach && { isOutOfReach }), ...getKindFields(property) };
+/** Combines the definition of a property with its outcome. */
+export function buildPropertyResult<State>(
+  property: Property<State>,
+  evaluations: number | undefined,
+  outcome: PropertyStatusFields,
+): PropertyResult {
+  const { name, about, source, role, isOutOfReach, definedAt } = property;
+  const kind = property.kind as PropertyResult["kind"];
+  const traits = { ...(role && { role }), ...(isOutOfReach && { isOutOfReach }), ...getKindFields(property) };
+  return attachDefinedAt(
+    { name, kind, about, source, evaluations: evaluations ?? 0, ...outcome, ...traits },
+    definedAt,
+  );
 }
 
 function getKindFields<State>(
@@ -290,7 +288,7 @@ export function reproduceOrBlameImpurity<State, Result>(space: StateSpace<State>
   try {
     return reproduce();
   } catch (thrown) {
-    if (thrown instanceof SynodError && thrown.kind === "notReproduced") space.audit.run();
+    if (isErrorOfKind(thrown, "notReproduced")) space.audit.run();
     throw thrown;
   }
 }
@@ -323,19 +321,25 @@ function computeOutcome<State>(
 }
 
 export function buildWitnessResults<State>(search: ExplicitSearch<State>): WitnessResult[] {
-  return search.evaluator.properties.flatMap(({ property, decidedAt }): WitnessResult[] => {
-    const { name, kind, about, definedAt } = property;
-    if (kind !== "sometimes") return [];
-    const reached = decidedAt >= 0;
-    return [
-      attachDefinedAt({ name, about, reached, ...(reached && { steps: countStepsTo(search, decidedAt) }) }, definedAt),
-    ];
-  });
+  return search.evaluator.properties
+    .filter(({ property }) => property.kind === "sometimes")
+    .map(({ property, decidedAt }) => {
+      const reached = decidedAt >= 0;
+      return buildWitnessResult(property, reached, reached ? countStepsTo(search, decidedAt) : undefined);
+    });
+}
+
+export function buildWitnessResult(
+  { name, about, definedAt }: PropertyMetadata,
+  reached: boolean,
+  steps: number | undefined,
+): WitnessResult {
+  return attachDefinedAt({ name, about, reached, ...(steps !== undefined && { steps }) }, definedAt);
 }
 
 /**
- * Returns warnings about likely mistakes in a definition, one sentence each. They do not affect the verdict. After a
- * partial search, only definite mistakes are reported.
+ * Returns warnings about likely mistakes in a definition, one sentence each. After a partial search, only definite
+ * mistakes are reported.
  */
 export function collectWarnings<State>(
   space: StateSpace<State>,
@@ -360,15 +364,15 @@ export function collectWarnings<State>(
 export function warnAboutUnknownBounds<State>(
   space: StateSpace<State>,
   properties: readonly Pick<Ending<State>, "name" | "upTo">[],
-  open: readonly string[],
+  results: readonly PropertyResult[],
 ): string[] {
   const { bounds, reported } = space.system;
-  const declared = bounds.filter(({ isFault, isImplicit }) => !isFault && !isImplicit).map(({ name }) => name);
-  const implicit = bounds.filter(({ isImplicit }) => isImplicit).map(({ name }) => name);
-  const known = [...new Set([...declared, ...(reported?.() ?? [])])];
+  const declared = listNames(bounds.filter(({ isFault, isImplicit }) => !isFault && !isImplicit));
+  const implicit = listNames(bounds.filter(({ isImplicit }) => isImplicit));
+  const known = dedupe([...declared, ...(reported?.() ?? [])]);
   if (known.length === 0) return [];
   const isUnknown = (bound: string) => !known.includes(bound) && !implicit.includes(bound);
-  const undecided = properties.filter(({ name }) => open.includes(name));
+  const undecided = properties.filter(({ name }) => findByName(results, name)?.status === "unknown");
   return undecided.flatMap(({ name, upTo }) =>
     upTo
       .filter(isUnknown)

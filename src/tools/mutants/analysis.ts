@@ -12,7 +12,9 @@
  */
 
 import { relative, sep } from "node:path";
+import { dedupe, listNames } from "../../base/lists.ts";
 import { sum } from "../../base/numbers.ts";
+import { hasKeys } from "../../base/records.ts";
 import { SynodError } from "../../errors.ts";
 import { sha256 } from "../../modelling/trace/encoding.ts";
 import type { ModelError } from "../../modelling/trace/exception.ts";
@@ -229,7 +231,7 @@ export class MutationAnalysis {
     leads: LargerCheckResult["leads"],
   ): ExaminedMutant {
     // Only the configurations that the author has declared count, and not those with overridden parameters.
-    const declaredLeads = [...leads].filter(([target]) => Object.keys(target.set).length === 0);
+    const declaredLeads = [...leads].filter(([target]) => !hasKeys(target.set));
     const lead = difference ?? declaredLeads[0]?.[1];
     if (lead === undefined) return createWithoutTrace(this.explainNoCoverage(mutant, index));
     const { source, edit } = this.changes[index] as NumberedEdit;
@@ -320,7 +322,7 @@ export class MutationAnalysis {
   /** Returns the status of a mutant once a command is known with which it fails. */
   private applyProof(outcome: MutantStatus | SurvivedVerdict, proof: HoleProof): MutantStatus {
     const { kind, by, configuration, set, random } = proof;
-    const leftOut = this.tooLarge.find(({ name }) => name === configuration && Object.keys(set).length === 0);
+    const leftOut = this.tooLarge.find(({ name }) => name === configuration && !hasKeys(set));
     // The mutant fails in a configuration that was left out here for its size. `synod check` does search it, so the
     // mutant counts as caught. The exception is a random run in a staged configuration, since the stages may exclude
     // that run.
@@ -413,7 +415,7 @@ function selectEdits(
       });
     const lines = Number.isFinite(unused.to) ? " on those lines" : "";
     throw new SynodError("badParameter", `${relative(folder, unused.path)} has no handler code to mutate${lines}`, {
-      hint: `Handler code is in ${[...new Set(all.map(({ source }) => toRelativePath(source, folder)))].join(", ")}.`,
+      hint: `Handler code is in ${dedupe(all.map(({ source }) => toRelativePath(source, folder))).join(", ")}.`,
     });
   }
   return all.filter((change) => places.length === 0 || places.some((place) => isAt(change, place)));
@@ -440,7 +442,7 @@ function buildPlanScope({ checked, tooLarge, declared, skipped }: Baselines, job
   const partial = checked.filter(({ result }) => isPartial(result)).map(({ result }) => result.name);
   return {
     configurations: [...checked.map(({ result }) => result.name), ...runs],
-    ...(tooLarge.length > 0 && { tooLarge: tooLarge.map(({ name }) => name) }),
+    ...(tooLarge.length > 0 && { tooLarge: listNames(tooLarge) }),
     ...(partial.length > 0 && { partial }),
     ...(skipped && { abridged: { searches: listSkipped(job.targets), runs, ...(tooSlow.length > 0 && { tooSlow }) } }),
     ...(notRun.length > 0 && { notRun }),
@@ -453,7 +455,7 @@ function buildMutationList(
   original: OriginalProgram,
   { folder, places }: MutationJob,
 ): Pick<MutationPlan, "sources" | "mutations" | "comments"> {
-  const sources = [...new Set(changes.map(({ source }) => source))];
+  const sources = dedupe(changes.map(({ source }) => source));
   const reasons = new Map<number, string>();
   const comments = loadDismissals(sources).flatMap((dismissal): DismissalComment[] => {
     // `seemsNamed` means that the note looks like a mistyped `[before → after]`. It was probably meant for one mutant,

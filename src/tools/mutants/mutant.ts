@@ -102,8 +102,18 @@ export class SourceMutant {
     return probes.wasStopped ? {} : outcome;
   }
 
+  /** Searches or simulates a configuration of the mutant. Returns its exception or violation, if it has one. */
+  async findFailure(
+    target: MutationTarget,
+    budget: CpuBudget,
+    check: (model: Checkable) => Promise<EngineResult>,
+  ): Promise<MutantFailure | undefined> {
+    const { result, failure } = await this.run(target, budget, check);
+    return result === undefined ? failure : this.recordViolation(result);
+  }
+
   /** Returns the violation that a search or simulation of this mutant found, and keeps its counterexample. */
-  recordViolation(result: CheckResult | SimulationResult): MutantFailure | undefined {
+  recordViolation(result: EngineResult): MutantFailure | undefined {
     return this.recordCounterexample(findFirstCounterexample(result), result.name);
   }
 
@@ -122,10 +132,12 @@ export class SourceMutant {
   }
 }
 
+export type EngineResult = CheckResult | SimulationResult;
+
 /** A run has a result or a failure, or neither if it was stopped. */
 export type MutantRunOutcome<Result> = { readonly result?: Result; readonly failure?: MutantFailure };
 
-export function findFirstCounterexample(result: CheckResult | SimulationResult): Counterexample | undefined {
+export function findFirstCounterexample(result: EngineResult): Counterexample | undefined {
   if ("failures" in result) return result.failures[0]?.counterexample;
   return result.properties.find(({ status }) => status === "violated")?.counterexample;
 }

@@ -8,18 +8,18 @@
  * of steps is always searched, and values that are computed while the model is built are not mutated.
  */
 
+import { findByName } from "../../base/lists.ts";
 import { formatCount } from "../../base/numbers.ts";
 import { checkWithin } from "../../check/check.ts";
 import type { CheckOptions } from "../../check/options.ts";
 import { type Checkable, requireProperty } from "../../modelling/define/model.ts";
 import { evaluateAtEnd, replay } from "../../modelling/trace/replay.ts";
-import type { SimulationResult } from "../../random/simulate/results/result.ts";
 import { simulateInTurns } from "../../random/simulate/simulate.ts";
 import { type CheckResult, isUnfinished } from "../../search/analysis/result.ts";
 import type { CpuBudget } from "./budget.ts";
 import { describeStepDifference } from "./difference.ts";
 import { LocalStateFacts } from "./facts.ts";
-import type { SourceMutant } from "./mutant.ts";
+import type { EngineResult, SourceMutant } from "./mutant.ts";
 import { type BaselineSearch, listPhaseTallies, type MutationTarget, type ProbedRun } from "./original.ts";
 import { findFirstDifference, type GroupCall, hasSameStartAndActions, listSystems } from "./recording.ts";
 import type { MutantFailure, MutantStatus } from "./result.ts";
@@ -131,11 +131,10 @@ export async function runRoutineCheck(
 async function findFailureAtRandom(mutant: SourceMutant, { target, model }: BaselineSearch, budget: CpuBudget) {
   // A staged search covers only some of the runs.
   if (model.expect !== undefined || model.stages !== undefined) return undefined;
-  const outcome = await mutant.run(target, budget, (changed) => {
+  return await mutant.findFailure(target, budget, (changed) => {
     const properties = changed.properties.filter(({ kind }) => kind === "always" || kind === "step");
     return simulateInTurns({ ...changed, properties }, { seed: 1, runs: 32, depth: 100, ...budget.limits });
   });
-  return outcome.result === undefined ? outcome.failure : mutant.recordViolation(outcome.result);
 }
 
 /** `isSettled` means that the configuration passes as before. `lead` describes the first step that differs. */
@@ -162,7 +161,7 @@ export function compareSteps(
  * violation. Returns false for a staged search, which might take another route and miss it.
  */
 function stillViolates({ result }: BaselineSearch, mutant: Checkable): boolean {
-  const found = result.properties.find(({ name }) => name === result.expected);
+  const found = findByName(result.properties, result.expected);
   if (found?.counterexample === undefined || mutant.stages !== undefined) return false;
   if (found.kind !== "always" && found.kind !== "step") return false;
   const { initial, steps } = found.counterexample;
@@ -175,19 +174,17 @@ function stillViolates({ result }: BaselineSearch, mutant: Checkable): boolean {
   }
 }
 
-type AnyResult = CheckResult | SimulationResult;
-
 /**
  * Returns the properties that were never triggered. They are among the tentative warnings (`doubts`), since they make
  * the check vacuous only if no other configuration triggers them.
  */
-const listUntriggered = ({ basis }: AnyResult): string[] =>
+const listUntriggered = ({ basis }: EngineResult): string[] =>
   (basis?.doubts ?? []).flatMap(({ name, isFatal }) => (isFatal ? name : []));
 
 /** Describes how a result that no limit has cut short is worse than that of the unchanged model, if it is. */
 export function findMutantFailure(
-  result: AnyResult,
-  unchanged: AnyResult,
+  result: EngineResult,
+  unchanged: EngineResult,
   mutant: SourceMutant,
 ): MutantFailure | undefined {
   const { name: configuration, expected, inconclusive } = result;

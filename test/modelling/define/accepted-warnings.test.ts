@@ -22,10 +22,23 @@ import { modelOf } from "../../support/model-of.ts";
 const STRICT = { strict: true };
 const fine = always("also-fine", () => undefined);
 
-/** Returns a model in which two handlers of two nodes get the same kind of warning. */
-function withAsyncHandlers(acceptWarnings: Checkable["acceptWarnings"]): Checkable {
-  const flip = { run: async (self: { isOn: boolean }) => void Object.assign(self, { isOn: !self.isOn }) } as never;
-  const node = defineNode({ name: "node", initial: () => ({ isOn: false }), on: {}, actions: { a: flip, ab: flip } });
+/** Returns a model in which two messages of two nodes get the same kind of warning. */
+function withUnhandledMessages(acceptWarnings: Checkable["acceptWarnings"]): Checkable {
+  const node = defineNode<{ isDone: boolean }, { type: "a" | "ab" }>({
+    name: "node",
+    initial: () => ({ isDone: false }),
+    on: {},
+    actions: {
+      tell: {
+        enabled: ({ isDone }) => !isDone,
+        run(self, { send }) {
+          self.isDone = true;
+          send("node 0", { type: "a" });
+          send("node 1", { type: "ab" });
+        },
+      },
+    },
+  });
   return { ...modelOf(actorSystem({ nodes: { node: [node, node] }, network: fifo() }), fine), acceptWarnings };
 }
 
@@ -45,13 +58,13 @@ describe.each([
   });
 
   test.each([
-    ["async-handler: node: a", ["node: ab"]],
-    ["async-handler: node: ab", ["node: a"]],
-    ["async-handler: node", []],
-    ["async-handler", []],
+    ["unhandled-message: node: a", ["node: ab"]],
+    ["unhandled-message: node: ab", ["node: a"]],
+    ["unhandled-message: node", []],
+    ["unhandled-message", []],
     ["dropped-field: node", ["node: a", "node: ab"]],
   ])("accepting %s leaves the warnings about other subjects", async (label, left) => {
-    const { namedWarnings = [] } = await examine(withAsyncHandlers({ [label]: "it never waits" }));
+    const { namedWarnings = [] } = await examine(withUnhandledMessages({ [label]: "it is optional" }));
     expect(namedWarnings.map(({ subject }) => subject).sort()).toEqual(left);
   });
 
@@ -66,7 +79,9 @@ describe.each([
 });
 
 test("the narrowest entry gives the reason", async () => {
-  const result = await check(withAsyncHandlers({ "async-handler": "wide", "async-handler: node: a": "narrow" }));
+  const result = await check(
+    withUnhandledMessages({ "unhandled-message": "wide", "unhandled-message: node: a": "narrow" }),
+  );
   expect(result.acceptedWarnings?.map(({ reason }) => reason)).toEqual(["narrow", "wide"]);
 });
 
@@ -94,7 +109,7 @@ test.each([
   [["early-reply"], "is an array", "Write it as in"],
 ])("refuses to accept %j", async (given, message, hint) => {
   const error = { code: "SYN006", message: expect.stringContaining(message), hint: expect.stringContaining(hint) };
-  const build = () => withAsyncHandlers(given as never);
+  const build = () => withUnhandledMessages(given as never);
   expect(defineModel({ name: "refused", about: "", build })).toThrow(message);
   await expect(check(build())).rejects.toMatchObject(error);
 });

@@ -8,8 +8,9 @@
  */
 
 import { resolve } from "node:path";
+import { dedupe, dedupeWith, listNames } from "../../../base/lists.ts";
+import { filterKeys } from "../../../base/records.ts";
 import { formatWithOptions } from "../../../base/shell.ts";
-import { createWarning } from "../../../base/warning.ts";
 import { SynodError } from "../../../errors.ts";
 import { asksForSearch, hasSettings, type JobPurpose, planJob } from "../../../job/job.ts";
 import {
@@ -84,7 +85,7 @@ async function resolveArguments(folder: string, words: readonly string[]): Promi
 
 /** Returns the distinct models of the entries, omitting those without configurations. */
 export const listDistinctModels = (entries: readonly ModelEntry[]): readonly Model[] =>
-  [...new Set(entries.map(({ model }) => model))].filter(({ configurations }) => configurations.length > 0);
+  dedupe(entries.map(({ model }) => model)).filter(({ configurations }) => configurations.length > 0);
 
 /**
  * Resolves a name to a model and a configuration. `raft/` selects the unnamed configuration, whereas `raft` selects all
@@ -94,7 +95,7 @@ function resolveEntry(models: readonly Model[], folder: string, file: string | u
   const model = getModelByName(models, folder, { file, name });
   const [, configuration, more] = name.split("/");
   if (configuration === undefined) return { model, file };
-  const known = model.configurations.map((each) => each.name);
+  const known = listNames(model.configurations);
   if (more === undefined && known.includes(configuration)) return { model, file, configuration };
   const names = known.map((each) => getEntryName({ model, configuration: each }));
   throw new SynodError(
@@ -176,29 +177,15 @@ async function selectNearItems(folder: string, options: CommandOptions, path: st
   const isModelOfTrace = ({ model }: ModelEntry) => model.modelName === stripConfiguration(trace.model);
   // There are more entries than arguments if a file exports several models. Then keep only that of the trace, if any.
   const keepsAll = named.length === words.length || !named.some(isModelOfTrace);
-  const entries = named
-    .filter((entry) => keepsAll || isModelOfTrace(entry))
-    .map((entry) => (isModelOfTrace(entry) ? warnIfFileDiffers(entry, trace, folder) : entry));
+  const entries = named.filter((entry) => keepsAll || isModelOfTrace(entry));
+  // This throws for a model of another file, unless the user has passed that file.
+  for (const entry of entries.filter(isModelOfTrace)) findFileMismatch(trace, entry, folder, "before --near");
   const items = entries.map((entry) => {
     const hasNameOfTrace = entry.configuration === undefined && isModelOfTrace(entry) && entries.length === 1;
     const name = hasNameOfTrace ? trace.model : getUniqueName(entries, entry, folder);
     return createItemForTrace(entry, name, trace, options);
   });
   return properties.length === 0 ? items : narrowJobItems(items, properties);
-}
-
-/**
- * Adds a warning if the trace was found in another model file. A trace that records no file gets none: it belongs to
- * the project, and users try a fix for it in a copy of the model.
- */
-function warnIfFileDiffers(entry: ModelEntry, trace: Trace, folder: string): ModelEntry {
-  const sentence = findFileMismatch(trace, entry, folder, "before --near");
-  if (sentence === undefined || trace.file === undefined) return entry;
-  const warnings = [
-    ...(entry.warnings ?? []),
-    createWarning("trace-of-other-model", [entry.model.modelName], sentence),
-  ];
-  return { ...entry, warnings };
 }
 
 /**
@@ -225,9 +212,10 @@ function createItemForTrace(entry: ModelEntry, name: string, trace: Trace, optio
 
 /** Returns the parameters of a trace that the model has, and that differ from its defaults. */
 function listChangedParameters(trace: Trace, { parameters }: Model): CommandOptions["set"] {
-  const isChanged = ([name, value]: [string, unknown]) =>
-    Object.hasOwn(parameters, name) && parameters[name]?.default !== value;
-  return Object.fromEntries(Object.entries(trace.parameters).filter(isChanged));
+  return filterKeys(
+    trace.parameters,
+    (name, value) => Object.hasOwn(parameters, name) && parameters[name]?.default !== value,
+  );
 }
 
 /**
@@ -272,7 +260,7 @@ export function findSameItem(items: readonly JobItem[], wanted: Pick<JobItem, "n
 export function groupByModel(items: readonly JobItem[], folder: string) {
   const isSame = (a: JobItem, b: JobItem) =>
     stripConfiguration(a.name) === stripConfiguration(b.name) && a.file === b.file;
-  const firsts = items.filter((each, at) => items.findIndex((other) => isSame(other, each)) === at);
+  const firsts = dedupeWith(items, isSame);
   return firsts.map((first) => {
     const model = stripConfiguration(first.name);
     const isAmbiguous = firsts.some((other) => other !== first && stripConfiguration(other.name) === model);

@@ -7,6 +7,7 @@
  * - "seeded bug": it is a planted bug, which is expected to fail.
  */
 
+import { dedupe, listNames } from "../../../base/lists.ts";
 import { formatWithOptions, quoteForShell } from "../../../base/shell.ts";
 import { SEED } from "../../../check/random-runs.ts";
 import { SynodError } from "../../../errors.ts";
@@ -73,8 +74,6 @@ export function describeSkips(
   };
 }
 
-const listNames = (skipped: readonly SkippedConfiguration[]): string[] => skipped.map(({ name }) => name);
-
 /** Returns whether a configuration has a value that the single check, which has replaced it, does not have. */
 function differsFromDefaults({ entry }: SkippedConfiguration, { set, draw }: CommandOptions): boolean {
   const configuration = findConfiguration(entry);
@@ -133,7 +132,7 @@ function buildRerunAdvice(
 }
 
 function describeSkipCause(skipped: readonly SkippedConfiguration[], options: CommandOptions): string {
-  const configured = [...new Set(skipped.flatMap(({ entry }) => listConfiguredParameters(options.set, entry.model)))];
+  const configured = dedupe(skipped.flatMap(({ entry }) => listConfiguredParameters(options.set, entry.model)));
   if (configured.length > 0) return `a configuration sets or draws ${configured.join(", ")}`;
   if (asksForSearch(options)) return "--set with --engine starts from the defaults";
   return `${Object.keys(options.draw).length > 0 ? "--draw" : "--set"} starts from the defaults`;

@@ -5,6 +5,7 @@
  * the warning does not, since it may lack the faulty option too.
  */
 
+import { listNames } from "../../../base/lists.ts";
 import { formatWarningLabel, type NamedWarning, parseWarning } from "../../../base/warning.ts";
 import { roleOf } from "../../../modelling/define/event.ts";
 import type { Checkable } from "../../../modelling/define/model.ts";
@@ -12,7 +13,7 @@ import { findZoneComponent, type System } from "../../../modelling/define/system
 import { listAddresses } from "../../walk/interned-event.ts";
 
 /**
- * Returns the labels, such as `unknown-action: vote`, of the warnings that an instance refutes. A label also stands for
+ * Returns the labels, such as `unknown-message: vote`, of the warnings that an instance refutes. A label also stands for
  * all longer labels that begin with it.
  */
 export function listRefutedWarnings<State>({ system, properties }: Checkable<State>): string[] {
@@ -26,7 +27,6 @@ export function listRefutedWarnings<State>({ system, properties }: Checkable<Sta
     ...(properties.some(({ kind }) => kind !== "sometimes") ? ["no-properties"] : []),
     ...(addresses.length > 0 ? ["no-nodes"] : []),
     ...addresses.map((node) => `unknown-address: ${node}`),
-    ...system.actions.map((action) => `unknown-action: ${action}`),
     ...(system.handledTypes ?? []).map((type) => `unknown-message: ${type}`),
     ...withMinority.map(({ name }) => `ineffective-option: down: ${name}`),
     ...listEffectiveOptions(system).map((option) => `ineffective-option: ${option}`),
@@ -36,7 +36,7 @@ export function listRefutedWarnings<State>({ system, properties }: Checkable<Sta
 /** Lists the nonzero budgets and other options that the system uses, except those that it warns about itself. */
 function listEffectiveOptions(system: System<unknown>): string[] {
   const budgets = system.components.filter(({ isBudget }, at) => isBudget && system.initial[0]?.[at] !== 0);
-  const options = budgets.map(({ name }) => name);
+  const options = listNames(budgets);
   if (options.includes("restart budget")) options.push("unsynced");
   if (findZoneComponent(system) >= 0) options.push("time");
   const warnedAbout = (system.oversights ?? []).map((each) => parseWarning(each).subject);

@@ -8,18 +8,23 @@
  * still settle.
  */
 
-import { groupBy } from "../../../base/group-by.ts";
+import { dedupe, dedupeBy, exclude, listNames } from "../../../base/lists.ts";
 import type { LimitKind } from "../../../base/long-work.ts";
 import { sum } from "../../../base/numbers.ts";
+import { omitUndefined } from "../../../base/records.ts";
 import { attachDefinedAt } from "../../../base/site.ts";
 import { formatWarningLabel, getWarningKey, type NamedWarning, parseWarning } from "../../../base/warning.ts";
-import { addResultWarnings, type ResultWarnings } from "../../../modelling/define/accepted-warnings.ts";
+import {
+  addResultWarnings,
+  type ResultWarnings,
+  toResultWarnings,
+} from "../../../modelling/define/accepted-warnings.ts";
 import type { DrawsResult } from "../../../modelling/define/draws.ts";
 import { NEVER_WAITED } from "../../../modelling/define/fault-free-tally.ts";
 import { pickParameterFields } from "../../../modelling/define/instances.ts";
 import { NEVER_TRIGGERED } from "../../../modelling/define/liveness.ts";
 import type { StoppedTimer } from "../../../modelling/define/system.ts";
-import { FACTS, mergeSeenFacts } from "../../../modelling/define/tentative-warnings.ts";
+import { createTriggeredFact, mergeSeenFacts } from "../../../modelling/define/tentative-warnings.ts";
 import { listUncheckedProperties } from "../../../modelling/define/unchecked.ts";
 import { NEVER_EVALUATED } from "../../../search/analysis/conclusion.ts";
 import { DISCARDED_VIOLATION } from "../../../search/analysis/discarded-violations.ts";
@@ -32,8 +37,13 @@ import { ROUND_LENGTH } from "../runner.ts";
 import { addDrawTallies } from "./draw-tally.ts";
 import { mergeFindings, type RunFindings } from "./findings.ts";
 import { type InventoryItem, mergeInventories, type SimulationInventory } from "./inventory.ts";
-import type { RunFailure, SimulationResult } from "./result.ts";
-import { getStatusAfterRuns, type SimulatedRuns, sumSimulatedRuns } from "./result.ts";
+import {
+  getStatusAfterRuns,
+  type RunFailure,
+  type SimulatedRuns,
+  type SimulationResult,
+  sumSimulatedRuns,
+} from "./result.ts";
 
 export interface RoundTotals {
   /** The 0-based index of the round, counted across all shards. */
@@ -88,7 +98,7 @@ export function buildSimulationResult(
   parts: readonly RunFindings[],
 ): SimulationResult {
   const { name, expected, seed, strategy, shard, depth, seconds, skips, leavesOut = [] } = outline;
-  const { warnings, namedWarnings, acceptedWarnings } = outline.warned;
+  const { startsFrom, withoutSimulator, draws, assumedViews, faked } = outline;
   const sums = aggregate(outline, totals, mergeFindings(parts));
   const { runs, steps, cut, failures, properties, witnesses, rounds, furthest } = sums;
   const { part, doubts = [], seen: stateFacts = [] } = outline.basis ?? {};
@@ -98,11 +108,7 @@ export function buildSimulationResult(
   // `goalTimes`, and only if no failure has cut it short.
   const triggered = properties.filter(({ goalTimes, saysNothing }) => goalTimes && saysNothing === undefined);
   const companions = examineCompanions(witnesses, outline.basis?.companions);
-  const seen = mergeSeenFacts([
-    ...stateFacts,
-    ...companions.seen,
-    ...triggered.map(({ name }) => ({ properties: [name], facts: [FACTS.triggered(name)] })),
-  ]);
+  const seen = mergeSeenFacts([...stateFacts, ...companions.seen, ...triggered.map(createTriggeredFact)]);
 
   // A *fatal* warning, such as a property that was never triggered, makes the result vacuous. It is excused if the
   // facts settle it, or if it may wait for another configuration of the model to do so.
@@ -122,10 +128,8 @@ export function buildSimulationResult(
     name,
     method: "runs",
     ...pickParameterFields(outline),
-    ...(expected !== undefined && { expected }),
-    ...(outline.startsFrom !== undefined && { startsFrom: outline.startsFrom }),
+    ...omitUndefined({ expected, startsFrom, inconclusive, withoutSimulator, draws, assumedViews, faked }),
     verdict: inconclusive === undefined ? conclusiveVerdict : "inconclusive",
-    ...(inconclusive && { inconclusive }),
     asExpected: inconclusive === undefined && (expected !== undefined || !isViolated),
     seed,
     strategy,
@@ -133,19 +137,15 @@ export function buildSimulationResult(
     runs,
     steps,
     ...(rounds.inPlace && { inPlace: sumSimulatedRuns(rounds.inPlace) }),
-    ...(outline.withoutSimulator !== undefined && { withoutSimulator: outline.withoutSimulator }),
     ...(outline.hasStoppedProbes && { hasStoppedTrials: true }),
     depth,
     cut,
     ...(furthest.length > 0 && { furthest: Object.fromEntries(furthest) }),
-    ...(outline.draws && { draws: outline.draws }),
     failures,
     properties,
     witnesses,
     ...(leavesOut.length > 0 && { leavesOut }),
     ...(unchecked.length > 0 && { unchecked }),
-    ...(outline.assumedViews && { assumedViews: outline.assumedViews }),
-    ...(outline.faked && { faked: outline.faked }),
     basis: {
       ...outline.basis,
       skips,
@@ -153,14 +153,12 @@ export function buildSimulationResult(
       seen: isViolated ? [] : seen,
       doubts: [...doubts, ...fatal.doubts],
     },
-    warnings,
-    ...(namedWarnings && { namedWarnings }),
-    ...(acceptedWarnings && { acceptedWarnings }),
+    ...outline.warned,
     rounds,
     engine: outline.engine,
     seconds,
     memory: outline.memory,
-    notIdle: notIdle.map((action) => action.name),
+    notIdle: listNames(notIdle),
     rate: steps / Math.max(seconds, 1e-6),
   };
   return attachDefinedAt(result, outline.definedAt);
@@ -193,43 +191,33 @@ function aggregate(outline: SimulationOutline, totals: readonly RoundTotals[], f
     // out.
     const isComplete = !decisiveFailure && !violated && extent.runs > 0;
     const isEmpty = isComplete && findings.empty.has(name);
-    const saysNothing = isComplete ? findVacuityReason(name, findings) : undefined;
-    const examined = isComplete ? findings.examined.get(name) : undefined;
-    const undecided = isComplete ? findUndecidedReason(property, findings) : undefined;
-    const undecidedRun = isComplete ? findings.undecidedRuns.get(name) : undefined;
-    const status = getStatusAfterRuns(
-      { name, ...(undecided && { undecided }), ...(saysNothing && { saysNothing }) },
-      extent,
-    );
+    const details = omitUndefined({
+      saysNothing: findVacuityReason(name, findings),
+      examined: findings.examined.get(name),
+      undecided: findUndecidedReason(property, findings),
+      undecidedRun: findings.undecidedRuns.get(name),
+    });
+    const known = { name, ...(isComplete && details) };
+    const status = getStatusAfterRuns(known, extent);
     const tracked = {
       evaluations,
-      ...(examined && { examined }),
       ...(isEmpty && { isEmpty }),
-      ...(isOutOfReach && { isOutOfReach }),
-      ...(role && { role }),
-      ...(isRecovery && { isRecovery }),
-      ...(down && { down }),
-      ...(undecided !== undefined && { undecided }),
-      ...(undecidedRun && { undecidedRun }),
-      ...(saysNothing !== undefined && { saysNothing }),
+      ...omitUndefined({ isOutOfReach, role, isRecovery, down }),
       ...(times && { goalTimes: { met: times.met, open: times.open } }),
     };
     return attachDefinedAt(
-      { name, kind: kind as PropertyResult["kind"], about, source, status, ...tracked },
+      { ...known, kind: kind as PropertyResult["kind"], about, source, status, ...tracked },
       definedAt,
     );
   });
   const witnesses = outline.witnesses.map(({ name, about, definedAt }) => {
     const run = findEarliest("reached", name, lastRun);
     const times = outline.draws && !decisiveFailure && { runs: findings.timesReached.get(name) ?? 0 };
-    return attachDefinedAt(
-      { name, about, reached: run !== undefined, ...(run !== undefined && { run }), ...times },
-      definedAt,
-    );
+    return attachDefinedAt({ name, about, reached: run !== undefined, ...omitUndefined({ run }), ...times }, definedAt);
   });
   const actions = outline.actions.map(({ name, isIdle }) => {
     const round = findEarliest("enabled", name, lastRound);
-    return { name, isIdle, ...(round !== undefined && { round }) };
+    return { name, isIdle, ...omitUndefined({ round }) };
   });
   const counted = totals.filter(({ round }) => round <= lastRound).sort((a, b) => a.round - b.round);
   const listPerRound = (field: "runs" | "steps" | "cut") => counted.map((round) => round[field]);
@@ -239,9 +227,8 @@ function aggregate(outline: SimulationOutline, totals: readonly RoundTotals[], f
     cut: listPerRound("cut"),
     ...(sumSimulatedRuns(inPlace).runs > 0 && { inPlace }),
     actions,
-    ...(definition !== undefined && { definition }),
+    ...omitUndefined({ definition, stoppedBy }),
     ...(refuted.length > 0 && { refuted: refuted.toSorted() }),
-    ...(stoppedBy && { stoppedBy }),
   };
   const counts = { runs: sum(listPerRound("runs")), steps: sum(rounds.steps), cut: sum(rounds.cut) };
   const furthest = decisiveFailure ? [] : [...findings.furthest].sort(([a], [b]) => (a < b ? -1 : 1));
@@ -296,14 +283,12 @@ function findInconclusiveReason(
   if (rounds.stoppedBy !== undefined) return { kind: "limit", limit: rounds.stoppedBy };
   if (runs === 0) return { kind: "empty" };
   if (expected !== undefined) return { kind: "missed", property: expected };
-  const cutOff = properties.filter(({ undecided }) => undecided !== undefined).map(({ name }) => name);
+  const cutOff = listNames(properties.filter(({ undecided }) => undecided !== undefined));
   if (cutOff.length > 0) return { kind: "cut off", properties: cutOff, witnesses: [], actions: [] };
   const vacuous = [...properties.filter(({ saysNothing }) => saysNothing !== undefined), ...warnIfAllEmpty(properties)];
   const unreached = witnesses.filter(({ reached }) => !reached);
-  const unmet = [...unreached, ...vacuous].map(({ name }) => name).filter((name) => !exempted.includes(name));
-  const neverEnabled = rounds.actions
-    .filter(({ isIdle, round }) => !isIdle && round === undefined)
-    .map(({ name }) => name);
+  const unmet = exclude(listNames([...unreached, ...vacuous]), exempted);
+  const neverEnabled = listNames(rounds.actions.filter(({ isIdle, round }) => !isIdle && round === undefined));
   if (unmet.length + neverEnabled.length === 0) return undefined;
   return {
     ...describeVacuity(unmet, neverEnabled, stoppedTimers, durableRoles),
@@ -335,14 +320,14 @@ function mergeShardWarnings(parts: readonly SimulationResult[], refuted: readonl
     getList: (warned: ResultWarnings) => readonly Named[] | undefined,
   ) => {
     const all = parts.toSorted((a, b) => a.shard.part - b.shard.part).flatMap((part) => getList(part) ?? []);
-    const remaining = groupBy(all, getWarningKey)
-      .flatMap((group) => group.slice(0, 1))
-      .filter((each) => !isRefuted(each, refuted) && !parts.some((part) => refutesLongWait(part, each)));
-    return remaining.length > 0 ? remaining : undefined;
+    return dedupeBy(all, getWarningKey).filter(
+      (each) => !isRefuted(each, refuted) && !parts.some((part) => refutesLongWait(part, each)),
+    );
   };
-  const namedWarnings = mergeLists((warned) => warned.namedWarnings);
-  const warnings = (namedWarnings ?? []).map(({ message }) => message);
-  return { warnings, namedWarnings, acceptedWarnings: mergeLists((warned) => warned.acceptedWarnings) };
+  return toResultWarnings(
+    mergeLists((warned) => warned.namedWarnings),
+    mergeLists((warned) => warned.acceptedWarnings),
+  );
 }
 
 /**
@@ -378,7 +363,7 @@ export function mergeShardResults(parts: readonly [SimulationResult, ...Simulati
     skips: basis?.skips ?? unchecked,
     leavesOut: runs > 0 ? leavesOut : undefined,
   }));
-  const refuted = [...new Set(parts.flatMap(({ rounds }) => rounds.refuted ?? []))];
+  const refuted = dedupe(parts.flatMap(({ rounds }) => rounds.refuted ?? []));
   const { basis, warnings } = mergeTentativeWarnings(parts, refuted);
   const outline = {
     ...makeSiteLazy(first),
@@ -421,25 +406,29 @@ function toRoundTotals({ shard, runs, rounds }: SimulationResult): RoundTotals[]
  */
 function toFindings({ runs, properties: all, witnesses, rounds, furthest = {} }: SimulationResult): RunFindings {
   const properties = all.filter(({ saysNothing }) => saysNothing !== NEVER_DRAWN);
+  const collectNames = (isWanted: (property: PropertyResult) => boolean | undefined) =>
+    new Set(listNames(properties.filter(isWanted)));
   return {
-    empty: new Set(properties.filter(({ isEmpty }) => isEmpty || runs === 0).map(({ name }) => name)),
-    losing: new Set(
-      properties.filter(({ saysNothing }) => saysNothing === DISCARDED_VIOLATION).map(({ name }) => name),
-    ),
-    untriggered: new Set(
-      properties.filter(({ saysNothing }) => saysNothing === NEVER_TRIGGERED || runs === 0).map(({ name }) => name),
-    ),
-    neverWaiting: new Set(
-      properties.filter(({ saysNothing }) => saysNothing === NEVER_WAITED || runs === 0).map(({ name }) => name),
-    ),
-    undecided: new Map(properties.map(({ name, undecided }) => [name, undecided])),
-    undecidedRuns: new Map(properties.map(({ name, undecidedRun }) => [name, undecidedRun])),
-    evaluations: new Map(properties.map(({ name, evaluations }) => [name, evaluations])),
-    examined: new Map(properties.map(({ name, examined }) => [name, examined])),
-    goalTimes: new Map(properties.map(({ name, goalTimes }) => [name, goalTimes])),
-    reached: new Map(witnesses.map(({ name, run }) => [name, run])),
-    timesReached: new Map(witnesses.map(({ name, runs }) => [name, runs])),
-    enabled: new Map(rounds.actions.map(({ name, round }) => [name, round])),
+    empty: collectNames(({ isEmpty }) => isEmpty || runs === 0),
+    losing: collectNames(({ saysNothing }) => saysNothing === DISCARDED_VIOLATION),
+    untriggered: collectNames(({ saysNothing }) => saysNothing === NEVER_TRIGGERED || runs === 0),
+    neverWaiting: collectNames(({ saysNothing }) => saysNothing === NEVER_WAITED || runs === 0),
+    undecided: indexField(properties, "undecided"),
+    undecidedRuns: indexField(properties, "undecidedRun"),
+    evaluations: indexField(properties, "evaluations"),
+    examined: indexField(properties, "examined"),
+    goalTimes: indexField(properties, "goalTimes"),
+    reached: indexField(witnesses, "run"),
+    timesReached: indexField(witnesses, "runs"),
+    enabled: indexField(rounds.actions, "round"),
     furthest: new Map(Object.entries(furthest)),
   };
+}
+
+/** Maps the name of each item to one of its fields. */
+function indexField<Item extends { readonly name: string }, Field extends keyof Item>(
+  items: readonly Item[],
+  field: Field,
+) {
+  return new Map(items.map((each) => [each.name, each[field]]));
 }

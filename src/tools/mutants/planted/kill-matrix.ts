@@ -5,18 +5,20 @@
  * fails late, the model lacks a property about the earlier steps.
  */
 
+import { findByName, listNames } from "../../../base/lists.ts";
+import { omitUndefined } from "../../../base/records.ts";
 import { checkWithin } from "../../../check/check.ts";
 import type { CheckOptions } from "../../../check/options.ts";
 import { SEED } from "../../../check/random-runs.ts";
 import { type Checkable, listAddedProperties, type Model } from "../../../modelling/define/model.ts";
 import { shrink } from "../../../random/shrink/index.ts";
 import { ShrinkDeadline } from "../../../random/shrink/shrink.ts";
-import type { SimulationResult } from "../../../random/simulate/results/result.ts";
 import { RandomRunner, ROUND_LENGTH } from "../../../random/simulate/runner.ts";
 import { DEFAULT_RUNS, simulateInTurns } from "../../../random/simulate/simulate.ts";
 import { PORTFOLIO } from "../../../random/simulate/strategies.ts";
 import { resolveSchedule } from "../../../random/walk/resolve-schedule.ts";
 import { type CheckResult, listSampled } from "../../../search/analysis/result.ts";
+import type { EngineResult } from "../mutant.ts";
 import { type AddedPropertyTrial, buildTrial } from "./added-properties.ts";
 
 export interface PlantedMutant {
@@ -156,7 +158,7 @@ async function computeSimulatedRow(
   const isUndecided = row.verdict === "survives" || result.verdict === "inconclusive";
   return {
     row,
-    properties: result.properties.map(({ name }) => name),
+    properties: listNames(result.properties),
     ...(isUndecided && { doubt: describeUndecided(result) }),
   };
 }
@@ -164,7 +166,7 @@ async function computeSimulatedRow(
 type MatrixHooks = Required<Pick<CheckOptions, "signal" | "onProgress">>;
 
 function toCheckLimits({ until = Number.POSITIVE_INFINITY, maxMemory }: KillMatrixLimits, hooks: MatrixHooks) {
-  return { ...hooks, time: Math.max(0, until - Date.now()) / 1000, ...(maxMemory !== undefined && { maxMemory }) };
+  return { ...hooks, time: Math.max(0, until - Date.now()) / 1000, ...omitUndefined({ maxMemory }) };
 }
 
 const listViolableNames = ({ properties }: Checkable): string[] =>
@@ -181,7 +183,7 @@ async function searchMutant(
   maxStates: number | undefined,
   limits: () => ReturnType<typeof toCheckLimits>,
 ): Promise<CheckResult> {
-  const result = await checkWithin(model, { until, ...(maxStates !== undefined && { maxStates }), ...limits() });
+  const result = await checkWithin(model, { until, ...omitUndefined({ maxStates }), ...limits() });
   const { verdict, isComplete } = toMatrixRow(mutant, result);
   const needsFullSearch = verdict === "survives" && !isComplete && !limits().signal.aborted;
   return needsFullSearch ? await checkWithin(model, limits()) : result;
@@ -194,12 +196,12 @@ function toRowResult(row: MatrixRow, result: CheckResult): MatrixRowResult {
   const isStopped = lacksViolation && (limit === "time" || limit === "memory" || listSampled(result).length > 0);
   return {
     row,
-    properties: result.properties.map(({ name }) => name),
+    properties: listNames(result.properties),
     ...(isStopped && { doubt: describeUndecided(result) }),
   };
 }
 
-function describeUndecided({ inconclusive }: CheckResult | SimulationResult): string {
+function describeUndecided({ inconclusive }: EngineResult): string {
   if (inconclusive?.kind === "missed") return "missed by its random runs";
   if (inconclusive?.kind !== "limit") return "inconclusive";
   return inconclusive.limit === "states" ? "state limit" : `${inconclusive.limit} limit`;
@@ -239,7 +241,7 @@ export function listCatches(properties: readonly string[], rows: readonly Matrix
   return properties.map((property) => {
     const caught = bugs.filter(({ kills }) => kills.some((kill) => kill.property === property));
     const alone = caught.filter(({ kills }) => kills.length === 1);
-    return { property, caught: caught.map(({ name }) => name), alone: alone.map(({ name }) => name) };
+    return { property, caught: listNames(caught), alone: listNames(alone) };
   });
 }
 
@@ -270,7 +272,7 @@ export async function measureRandomDetection(
   { time = Number.POSITIVE_INFINITY, maxMemory }: Pick<CheckOptions, "time" | "maxMemory"> = {},
 ): Promise<RandomDetection | undefined> {
   const model = build();
-  const property = model.properties.find(({ name }) => name === expected);
+  const property = findByName(model.properties, expected);
   if (property === undefined || property.kind === "possible") return undefined;
   const runner = new RandomRunner({ system: model.system, properties: [property] });
   const deadline = new ShrinkDeadline(time, signal, maxMemory);
