@@ -129,6 +129,8 @@ export { createResultGroup, type EventResult, spendBudget } from "../src/modelli
 /** @internal */
 export type { SequentialCompiler } from "../src/modelling/actors/sequential.ts";
 /** @internal */
+export { formatAcceptedWarnings, triageWarnings } from "../src/modelling/define/accepted-warnings.ts";
+/** @internal */
 export type {
   AttributableStep,
   NodeLane,

@@ -57,7 +57,10 @@ export function followLogs<State, Line>(
     advice.unshift(
       `model ${change} lines in its array, which has no effect: the log is validated in its written order`,
     );
-  const suspects = [...ofDefinition, ...listModelWarnings(model)];
+  const ofModel = listModelWarnings(model);
+  const assumptions = formatAcceptedWarnings(triageWarnings(ofModel, model.acceptWarnings));
+  advice.push(...assumptions.map((each) => `the model assumes: ${each}`));
+  const suspects = [...ofDefinition, ...ofModel.filter((each) => listDoubts([each], model.acceptWarnings).length > 0)];
   if (unexplained === undefined) suspects.push(...unusedLogs(lines, skipped), ...lines.unspecified());
   if (conclusion.verdict === "explained") {
     advice.push(...properties.warnAboutEmptyLists());
@@ -141,8 +144,7 @@ function skippedByLog<State, Line>({ lines, limits }: Subject<State, Line>, poin
   });
 }
 
-/** Returns the model's warnings that need no search, apart from those that it accepts. */
-function listModelWarnings({ system, warnings = [], acceptWarnings }: Checkable): string[] {
-  const all = [...warnings, ...(system.oversights ?? []), ...(system.deferred?.warnings ?? [])];
-  return all.filter((each) => listDoubts([each], acceptWarnings).length > 0);
+/** Returns the model's warnings that need no search. */
+function listModelWarnings({ system, warnings = [] }: Checkable): string[] {
+  return [...warnings, ...(system.oversights ?? []), ...(system.deferred?.warnings ?? [])];
 }

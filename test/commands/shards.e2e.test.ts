@@ -174,6 +174,14 @@ test("still merges shards in format version 2", async () => {
   expect(await merged("mutants")).toMatchObject({ code: 0, stdout: expect.stringContaining("2 caught, 0 harmless") });
 });
 
+test.each([
+  ["shard", "2 exhaustive searches   112 states"],
+  ["simulate-shard", "no violation in 200 random runs"],
+])("still merges the files %s-* in format version 3", async (prefix, summary) => {
+  const files = [1, 2].map((part) => join(written, `../format-3/${prefix}-${part}-of-2.json`));
+  expect(await run(temp, ["merge", ...files])).toMatchObject({ code: 0, stdout: expect.stringContaining(summary) });
+});
+
 test("a shard that was written with --external is still called restricted", async () => {
   const { code, stdout } = await run(temp, ["merge", `${written}-external/shard-1-of-1.json`, "--strict"]);
   expect(stdout).toContain("no violation with at most 2 timeouts, actions and faults");

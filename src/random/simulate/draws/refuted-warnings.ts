@@ -13,8 +13,8 @@ import { findZoneComponent, type System } from "../../../modelling/define/system
 import { listAddresses } from "../../walk/interned-event.ts";
 
 /**
- * Returns the labels, such as `unknown-message: vote`, of the warnings that an instance refutes. A label also stands for
- * all longer labels that begin with it.
+ * Returns the labels, such as `unknown-message: vote`, of the warnings that an instance refutes. A label also stands
+ * for all longer labels that begin with it.
  */
 export function listRefutedWarnings<State>({ system, properties }: Checkable<State>): string[] {
   const addresses = listAddresses(system);
