@@ -1,6 +1,14 @@
 /** Trace validation: checks that another system's log is a run of the model and satisfies its safety properties. */
 
-import { type Checkable, listDoubts, pluralise, requireKind, sum } from "../internal.ts";
+import {
+  type Checkable,
+  formatAcceptedWarnings,
+  listDoubts,
+  pluralise,
+  requireKind,
+  sum,
+  triageWarnings,
+} from "../internal.ts";
 import { type Conclusion, conclude, type Violating } from "./conclusion.ts";
 import { errorAt, type LogDefinition, modelFor, validateDefinition } from "./definition.ts";
 import { type FollowOptions, Limits } from "./limits.ts";
