@@ -26,7 +26,7 @@ import { checkWithin } from "./check.ts";
 import { NEAR_WORK } from "./near.ts";
 import { SEED } from "./random-runs.ts";
 
-type EngineResult = CheckResult | SimulationResult;
+type LookResult = CheckResult | SimulationResult;
 
 /**
  * The efforts of a look, cheapest first, since a few runs show nearly everything. Configurations that are only for
@@ -48,13 +48,13 @@ interface Surroundings {
 }
 
 /** Yields each model to examine and the effort for it, and receives the result, if there is one. */
-type Consultation<Result> = Generator<readonly [Checkable, (typeof EFFORTS)[number]], Result, EngineResult | undefined>;
+type Consultation<Result> = Generator<readonly [Checkable, (typeof EFFORTS)[number]], Result, LookResult | undefined>;
 
 /**
  * Completes a passing result with the facts that the unselected configurations show, and with a warning for each action
  * that it leaves to them in vain.
  */
-export async function consultOtherConfigurations<Result extends EngineResult>(
+export async function consultOtherConfigurations<Result extends LookResult>(
   model: Checkable,
   result: Result,
   { selected = [], signal }: Surroundings,
@@ -86,7 +86,7 @@ export function consultOtherConfigurationsSync(model: Checkable, result: Simulat
   return next.value;
 }
 
-function* consult<Result extends EngineResult>(
+function* consult<Result extends LookResult>(
   model: Checkable,
   result: Result,
   selected: readonly (string | undefined)[],
@@ -144,7 +144,7 @@ function* consult<Result extends EngineResult>(
 
 const listExercises = ({ exercises = [] }: Configuration): readonly string[] => exercises;
 
-function listEnabled(result: EngineResult): readonly string[] {
+function listEnabled(result: LookResult): readonly string[] {
   if (!("rounds" in result)) return result.enabled ?? [];
   return listNames(result.rounds.actions.filter(({ round }) => round !== undefined));
 }
@@ -153,7 +153,7 @@ interface Look {
   /** Returns whether a configuration may show something that is still missing. */
   isWanted(configuration: Configuration): boolean;
   build(configuration: Configuration): Checkable;
-  record(result: EngineResult): void;
+  record(result: LookResult): void;
 }
 
 function* lookAt(configurations: readonly Configuration[], look: Look): Consultation<void> {

@@ -24,6 +24,7 @@ const WORK = { quick: SECOND / 4, thorough: 20 * SECOND };
 interface PreliminaryOptions {
   readonly strict?: boolean;
   readonly depth?: number;
+  readonly strategy?: string;
 }
 
 interface PreliminaryOutcome {
@@ -33,14 +34,17 @@ interface PreliminaryOutcome {
 }
 
 /** Throws if random runs of the model could pass without having checked it. */
-export function makePreliminaryRuns(model: Checkable, { strict, depth }: PreliminaryOptions): PreliminaryOutcome {
+export function makePreliminaryRuns(
+  model: Checkable,
+  { strict, depth, strategy }: PreliminaryOptions,
+): PreliminaryOutcome {
   // The test passes even if no run reaches a witness, and a predicate of one's own needs no property.
   const { expect: _, ...unplanted } = filterProperties(model, ({ kind }) => kind !== "sometimes");
   const acceptWarnings = { ...model.acceptWarnings, "no-properties": NO_PROPERTIES };
   const subject = { ...unplanted, acceptWarnings };
   const simulate = (work: number) =>
     concludeResult(
-      consultOtherConfigurationsSync(subject, simulateSync(subject, { seed: 1, runs: RUNS, depth }, work)),
+      consultOtherConfigurationsSync(subject, simulateSync(subject, { seed: 1, runs: RUNS, depth, strategy }, work)),
     );
   try {
     const quick = simulate(WORK.quick);

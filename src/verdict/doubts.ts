@@ -18,6 +18,9 @@ import type { CommonResult } from "./result.ts";
 
 export const hasDoubt = ({ namedWarnings = [] }: ResultWarnings): boolean => !namedWarnings.every(isAdvice);
 
+/** Returns whether a doubt is all that keeps a result from passing. */
+export const isInDoubt = ({ inconclusive }: CommonResult): boolean => inconclusive?.kind === "warning";
+
 export const hasUnrelatedViolation = ({ namedWarnings = [] }: ResultWarnings): boolean =>
   includesName(namedWarnings, "unrelated-violation");
 
@@ -61,13 +64,13 @@ export function requireNoDoubt(
 /** Makes a pass inconclusive if it has a doubt, or throws for a warning that is an error. A failure stays as it is. */
 export function withholdPass<Result extends CommonResult>(result: Result, strict = false): Result {
   // The result of a shard has been here before, perhaps without `strict`.
-  if (!result.asExpected && result.inconclusive?.kind !== "warning") return result;
+  if (!result.asExpected && !isInDoubt(result)) return result;
   const namedWarnings = (result.namedWarnings ?? []).filter((each) => !isRefutableByOtherShards(each, result));
   const error = findError(namedWarnings, strict);
   if (error !== undefined) throw error;
   // A planted bug has been found, whatever else may be hidden. But it does not count if the protocol fails without it.
   if (result.expected !== undefined) return hasUnrelatedViolation(result) ? { ...result, asExpected: false } : result;
-  if (namedWarnings.every(isAdvice)) return result;
+  if (!result.asExpected || namedWarnings.every(isAdvice)) return result;
   const properties = result.properties.map((each) => ({ ...each, status: "unknown" }));
   return { ...result, verdict: "inconclusive", inconclusive: { kind: "warning" }, asExpected: false, properties };
 }

@@ -4,7 +4,9 @@
  * tests nothing, and gets a warning. The input is the *ledgers* of a model, which say for each
  * configuration what became of each trace (ledger.ts). The status "lost" means that a trace could not be replayed.
  */
+
 import { groupBy } from "../base/group-by.ts";
+import { includesName } from "../base/lists.ts";
 import { createWarning } from "../base/warning.ts";
 import type { FalsePass, Ledger, LedgerEntry, UnreplayedEntry } from "./ledger.ts";
 
@@ -46,13 +48,12 @@ function findProblem({ ledger, record }: SavedFailureEntry, ledgers: readonly Le
   // The trace's property still exists, but no longer applies here. That is fine only if the user has set parameters.
   if (isCheckedOnlyElsewhere(record, ledgers) && !ledger.part?.hasSettings)
     return `${record.lacks} is not checked with its parameters. Let it apply there again`;
-  return record.isCovered ? undefined : record.problem;
+  // No search covers a property that is gone. It may have been deleted while its bug has stayed.
+  const isGone = record.lacks !== undefined && !ledgers.some(({ records }) => includesName(records, record.lacks));
+  return record.isCovered && !isGone ? undefined : record.problem;
 }
 
-/**
- * Returns whether the property that a trace lacks in its configuration still exists in the model. A search covers a
- * trace whose property was renamed, but not one whose property it leaves out.
- */
+/** Returns whether the model wants to check the property that a trace lacks in its configuration. */
 function isCheckedOnlyElsewhere({ lacks }: UnreplayedEntry, ledgers: readonly Ledger[]): boolean {
   const isWanted = (record: LedgerEntry) =>
     record.status !== "skipped" || !["turned-off", "not-selected"].includes(record.reason);

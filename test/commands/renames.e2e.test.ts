@@ -109,6 +109,7 @@ test.each([
   ["invariant", { ...FIX, server: "bank" }, "the node server 0"],
   ["invariant", { shop: "store" }, "the model shop"],
   ["invariant", { once: "other", "paid > 1": "paid > 2" }, "the property once"],
+  ["invariant", { ...FIX, once: "single", ", simulateOnly: true": "" }, "the property once"],
   ["--set", { retries: "attempts" }, "the parameter retries"],
   ["--set", { "max: 2": "max: 1" }, "a model that accepts its parameters"],
 ] as const)("a trace that no longer tests anything fails a strict check: %s, %j", async (kind, edits, missing) => {
@@ -123,7 +124,7 @@ test.each([
   ["invariant", { repeat: "resend" }],
   ["invariant", { pay: "charge" }],
   ["invariant", { retries: "attempts" }],
-  ["invariant", { repeat: "resend", once: "single", ", simulateOnly: true": "" }],
+  ["invariant", { repeat: "resend", ", simulateOnly: true": "" }],
   ["liveness", { " && !nodes.client[0].isDone": "", "amount: 1": "amount: 1, id: 0" }],
   ["throwing step", {}],
 ] as const)("a fix that is still guarded passes a strict check: %s, %j", async (kind, edits) => {

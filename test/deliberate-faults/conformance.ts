@@ -59,12 +59,12 @@ export const conformanceFaults: readonly CaughtByTest[] = [
     name: "reason for a crash",
   },
   {
-    what: "a failing exit code goes unmentioned",
+    what: "a failing exit code passes",
     file: "src/testing/conformance/child-process.ts",
     right: "exit !== 0",
     wrong: "false",
     test: "test/testing/programs.e2e.test.ts",
-    name: "a pass warns",
+    name: "a program that ends with",
   },
   {
     what: "a banner counts as a departure",

@@ -1,5 +1,5 @@
 // Selecting only a part of a project must not hide what the rest would show.
-import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { actorSystem, always, bag, check, defineModel, defineNode, integer, simulate, violation } from "synod";
 import { schedules } from "synod/fast-check";
@@ -129,6 +129,28 @@ test("a named configuration fails beside a saved failure of its model that still
   expect((await run(folder, ["check", "steps/two"])).code).toBe(1);
   expect((await run(folder, ["simulate", "steps/two", "--runs", "2", "--seed", "1"])).code).toBe(1);
   expect((await run(folder, ["check", "steps/two", "--set", "most=3"])).code).toBe(0);
+});
+
+test("a saved failure whose property has been deleted leaves no verdict, even after a complete search", async () => {
+  const folder = createProject();
+  const file = join(folder, "model.js");
+  const broken = readFileSync(file, "utf8").replace("default: 2", "default: 4");
+  writeFileSync(file, broken);
+  await run(folder, ["check", "--save"]);
+  writeFileSync(join(folder, "other.js"), broken.replace('"low"', '"other"').replace("count > 3", "count > 9"));
+  expect(await run(folder, ["check", "other.js"])).toMatchObject({
+    code: 3,
+    text: expect.stringContaining("stale-trace"),
+  });
+});
+
+test("a doubt of several configurations is explained once, and the last line has the verdict", async () => {
+  const folder = createProject(`export const odd = defineModel({ ...definition, name: "odd",
+    configurations: [{ name: "a", about: "" }, { name: "b", about: "" }],
+    build: (values) => ({ ...definition.build(values), warnings: ["it is odd"] }) });`);
+  const { stdout } = await run(folder, ["check", "odd"]);
+  expect(stdout.match(/it is odd/g)).toHaveLength(1);
+  expect((await run(folder, ["check", "odd/a"])).stdout).toMatch(/\nINCONCLUSIVE .*\n$/);
 });
 
 test.for([

@@ -29,6 +29,7 @@ export type IneffectiveCheck =
   | "value for forEach"
   | "no matcher"
   | "asserted function"
+  | "identity of a literal"
   | "console.assert";
 
 /** The words that only connect the parts of a Chai assertion, and the matchers that must be called. */
@@ -45,6 +46,14 @@ const finders = new Map<Node | undefined, Map<string, IneffectiveCheckFinder>>()
 export function findIneffectiveChecks(fn: (...args: never) => unknown, file: string): readonly IneffectiveCheck[] {
   const findersByFile = getOrCompute(finders, loadSyntaxTree(file), () => new Map<string, IneffectiveCheckFinder>());
   return getOrCompute(findersByFile, file, () => new IneffectiveCheckFinder(file)).findInSource(String(fn));
+}
+
+function listComparedByIdentity(node: Node): readonly Node[] {
+  if (node.type === "BinaryExpression") return /^[=!]==?$/.test(node.operator) ? [node.left, node.right] : [];
+  if (!isCall(node)) return [];
+  return /^(toBe|includes|indexOf|(not)?[sS]trictEqual)$/.test(listChainNames(node.callee).at(-1) ?? "")
+    ? node.arguments
+    : [];
 }
 
 class IneffectiveCheckFinder {
@@ -90,6 +99,8 @@ class IneffectiveCheckFinder {
       return this.effects.classify(node.expression) === "computed"
         ? ["discarded value"]
         : this.findMissingMatchers(node.expression);
+    if (listComparedByIdentity(node).some(({ type }) => /^(Array|Object)Expression$/.test(type)))
+      return ["identity of a literal"];
     if (!isCall(node)) return [];
     const chain = listChainNames(node.callee);
     if (chain.join(".") === "console.assert") return ["console.assert"];

@@ -3,7 +3,8 @@
  * only some builds set. Running the model cannot show that, since a module need not export its variables.
  *
  * The search starts at the calls that define the model, and follows names to their declarations. It thus ignores other
- * models and the tests in the same file. Mutated objects, such as caches, are left to the purity audit.
+ * models and the tests in the same file. A change to an object in such a variable counts too, unless it only adds
+ * an entry under a computed key. That is what a cache does, so it is left to the purity audit.
  */
 import type { Node } from "@babel/types";
 import { getOrCompute } from "../memo.ts";
@@ -37,7 +38,7 @@ interface VariableUses {
 export function findAssignedVariables(definedAt: LazyCallStack): AssignedVariable[] {
   // Most models have no such variable, and need neither a parser nor a source map.
   const files = collectWithImports(listStackFiles(definedAt), isProjectFile);
-  if (!files.some((file) => /^(export )?(let|var)\s/m.test(readSourceText(file)))) return [];
+  if (!mayChangeVariables(files.map(readSourceText).join("\n"))) return [];
   const tracer = new VariableTracer();
   for (const site of listDefiningSites(definedAt).filter(({ file }) => isProjectFile(file))) {
     const call = findAstPaths(loadSyntaxTree(site.file), isCall).findLast(([node]) => contains(node, site));
@@ -49,6 +50,15 @@ export function findAssignedVariables(definedAt: LazyCallStack): AssignedVariabl
     const findWrite = (wanted: Phase) => writes.find(({ phase }) => phase === wanted);
     return findWrite("step") ?? (findWrite("every build") ? [] : (findWrite("some builds") ?? []));
   });
+}
+
+function mayChangeVariables(source: string): boolean {
+  if (/^(export )?(let|var)\s/m.test(source)) return true;
+  const constants = new Set([...source.matchAll(/^(?:export )?const (\w+)/gm)].map(([, name]) => name));
+  const changes = source.matchAll(
+    /(?<![.\w])(\w+)(?:\.\w+)+?(?:\s*[-+?|&]*=[^=>]|\+\+|--|(?<=delete|clear|shift|pop|splice|set)\()/g,
+  );
+  return [...changes].some(([, name]) => constants.has(name));
 }
 
 class VariableTracer {
@@ -74,7 +84,7 @@ class VariableTracer {
   private follow(use: Occurrence, { file, path }: Occurrence, phase: Phase): void {
     const statement = path.find((node) => isFunction(node) || /Declarat/.test(node.type));
     const declaration = path.find((node) => node.type === "VariableDeclaration");
-    if (declaration && declaration.kind !== "const" && !path.some(isFunction)) this.recordUse(use, path[0], phase);
+    if (declaration && !path.some(isFunction)) this.recordUse(use, path[0], phase);
     const isParameter = isFunction(statement) && !("id" in statement && statement.id === path[0]);
     const value = statement?.type === "VariableDeclarator" ? statement.init : statement;
     if (!value || isParameter) return;
@@ -88,11 +98,12 @@ class VariableTracer {
   private recordUse({ file, path }: Occurrence, variable: Node, phase: Phase): void {
     const uses = getOrCompute(this.variables, variable, (): VariableUses => ({ isRead: false, writes: [] }));
     const assignment = findAssignment(path);
-    uses.isRead ||= assignment === undefined || path[path.indexOf(assignment) + 1]?.type !== "ExpressionStatement";
-    if (assignment === undefined || phase === "loading") return;
+    const change = assignment ?? (phase === "step" ? findMutation(path) : undefined);
+    uses.isRead ||= change === undefined || path[path.indexOf(change) + 1]?.type !== "ExpressionStatement";
+    if (change === undefined || phase === "loading") return;
     // After `+=` or `??=`, the value still depends on earlier builds.
-    const keepsOldValue = phase === "every build" && assignment.operator !== "=";
-    const line = assignment.loc?.start.line ?? 0;
+    const keepsOldValue = phase === "every build" && assignment?.operator !== "=";
+    const line = change.loc?.start.line ?? 0;
     uses.writes.push({ file, line, name: readName(variable), path, phase: keepsOldValue ? "some builds" : phase });
   }
 
@@ -139,6 +150,20 @@ function findAssignment(path: AstPath) {
   return node?.type === "AssignmentExpression" && node.left === path[at - 1] ? node : undefined;
 }
 
+/** Returns the expression that assigns a named field of an identifier's object, or removes or replaces an entry. */
+function findMutation(path: AstPath): Node | undefined {
+  const end = path.findIndex(
+    (node, at) => at > 0 && !(isMember(node) && !node.computed && node.object === path[at - 1]),
+  );
+  const [member, node] = [path[end - 1], path[end]];
+  if (!isMember(member)) return undefined;
+  if (node?.type === "UpdateExpression" || (node?.type === "AssignmentExpression" && node.left === member)) return node;
+  if (!isCall(node)) return undefined;
+  const method = node.callee === member ? getFieldName(member) : undefined;
+  const hasFixedKey = method === "set" && node.arguments[0]?.type === "StringLiteral";
+  return hasFixedKey || /^(delete|clear|shift|pop|splice)$/.test(method ?? "") ? node : undefined;
+}
+
 /** Returns the phase inside the node at a position of an identifier's path, given the phase around that node. */
 function enterNode(path: AstPath, at: number, phase: Phase): Phase {
   const node = path[at] as Node;
@@ -180,7 +205,7 @@ function isOnEveryBranch(code: Node, name: string): boolean {
 
 /** Returns whether an assignment only fills an empty variable, with a value that depends on no argument. */
 function isLazy({ name, path }: { readonly name: string; readonly path: AstPath }): boolean {
-  const assignment = findAssignment(path);
+  const assignment = findAssignment(path) ?? findMutation(path);
   if (assignment?.type !== "AssignmentExpression") return false;
   const parameters = path.filter(isFunction).flatMap(({ params }) => params.flatMap(listNames));
   if (listNames(assignment.right).some((each) => each === name || parameters.includes(each))) return false;

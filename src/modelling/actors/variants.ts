@@ -69,7 +69,7 @@ export function describeDroppedFields(before: object, after: Value, node: Varian
 }
 
 const suggestDiscriminant = (fields: readonly string[]) =>
-  `declare discriminant: ${fields.map((field) => JSON.stringify(field)).join(" or ")}`;
+  `declare discriminant: ${fields.map((field) => JSON.stringify(field)).join(" or ")} in its node`;
 
 /**
  * Returns the state after a crash. Durable fields keep their values, and the rest are reset to the initial state. If

@@ -77,6 +77,11 @@ const WARNINGS = {
     "unchecked-property",
     (name: string) => `property ${name} asserts a function, which always counts as true; assert its result`,
   ],
+  "identity of a literal": [
+    "unchecked-property",
+    (name: string) =>
+      `property ${name} compares with a new array or object by identity, which never matches; use sameValue`,
+  ],
   "console.assert": [
     "unchecked-property",
     (name: string) => `console.assert cannot make ${name} fail; use node:assert instead`,

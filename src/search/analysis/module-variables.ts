@@ -5,13 +5,13 @@ import { type AssignedVariable, findAssignedVariables } from "../../base/rewrite
 import { formatSite, type LazyCallStack } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
 
-interface Defined {
+interface HasDefinition {
   readonly definedAt?: LazyCallStack | undefined;
 }
 
-interface DefinedModel extends Defined {
-  readonly system: Defined;
-  readonly properties: readonly Defined[];
+interface DefinedModel extends HasDefinition {
+  readonly system: HasDefinition;
+  readonly properties: readonly HasDefinition[];
 }
 
 const warningsByDefinition = new WeakMap<LazyCallStack, readonly string[]>();
@@ -28,7 +28,7 @@ function createVariableWarning({ name, file, line, phase }: AssignedVariable): s
   const variable = `the module variable ${name} at ${formatSite({ file, line, column: 1 })}`;
   const sentence =
     phase === "step"
-      ? `a function of the model assigns ${variable}, which no state includes; move it into the state`
+      ? `a function of the model changes ${variable}, which no state includes; move it into the state`
       : `a build may keep an earlier build's value of ${variable}; set it in every build, or declare it in \`build\``;
   return createWarning("module-variable", [basename(file), name], sentence);
 }

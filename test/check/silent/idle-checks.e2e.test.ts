@@ -23,8 +23,11 @@ const DISCARDED = "property p computes a value that it never returns, so that co
 const FOR_EACH = "property p returns a value to forEach, which ignores it; use a for loop";
 const NO_MATCHER = "property p has an expect(…) that calls no matcher; end it with one, such as .toBe(true)";
 const FUNCTION = "property p asserts a function, which always counts as true; assert its result";
+const IDENTITY = "property p compares with a new array or object by identity, which never matches; use sameValue";
 
 const MISTAKES: [string, string, ...Property<Loose>[]][] = [
+  ["not.toBe with an array", IDENTITY, invariant((view) => expect(all(view).map(({ n }) => n)).not.toBe([9, 9]))],
+  ["includes with an object", IDENTITY, invariant((view) => assert(!all(view).includes({ n: 9 })))],
   [
     "every",
     DISCARDED,

@@ -212,6 +212,12 @@ let isCareful = false;
 let table: number[] | undefined;
 let squares: number[] | undefined;
 
+const store: { owner?: number } = {};
+const tally = { calls: 0 };
+const locks = new Map<string, number>();
+const jobs = [1];
+const cache = new Map<number, number>();
+
 const isRare = () => ++requests % 1e9 === 0;
 
 function getSquares() {
@@ -238,7 +244,7 @@ describe("module-variable", () => {
 
   test("a step assigns one through a helper", async () => {
     const model = defineModel({ ...about, build: () => createCounter(() => !isRare()) })();
-    const message = /assigns the module variable requests at \S+hidden-inputs\.e2e\.test\.ts:\d+/;
+    const message = /changes the module variable requests at \S+hidden-inputs\.e2e\.test\.ts:\d+/;
     expect(await listVariables(model)).toEqual(["requests"]);
     expect(await listWarnings("module-variable", simulate(model, { runs: 1, seed: 1 }))).toMatchObject([
       { message: expect.stringMatching(message) },
@@ -252,6 +258,18 @@ describe("module-variable", () => {
       return firstCount >= 0;
     });
     expect(await listVariables(modelOf(system, anything))).toEqual(["firstCount"]);
+  });
+
+  test("a step changes the object in one, but may count its calls or fill a cache", async () => {
+    const { system } = createCounter((count) => {
+      store.owner ??= count;
+      if (!locks.has("door")) locks.set("door", count);
+      const job = jobs.shift() ?? 0;
+      if (!cache.has(count)) cache.set(count, count * 2);
+      tally.calls++;
+      return store.owner + job + Number(cache.get(count)) >= 0;
+    });
+    expect((await listVariables(modelOf(system, anything))).sort()).toEqual(["jobs", "locks", "store"]);
   });
 
   test("only some builds set one", async () => {

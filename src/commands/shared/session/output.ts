@@ -46,6 +46,7 @@ import {
 import { renderCoverage } from "../../../report/simulation-coverage.ts";
 import { renderResult, renderWarnings } from "../../../report/text.ts";
 import { formatNearCommand } from "../../../report/trace/build-trace.ts";
+import { isInDoubt } from "../../../verdict/doubts.ts";
 import { isFileArgument } from "../cli/model-argument.ts";
 import { type CommandOptions, DEFAULT_OUT } from "../cli/options.ts";
 import { StatusLine } from "../cli/status-line.ts";
@@ -88,6 +89,7 @@ export class SessionPrinter {
   /** The unexpected failures, in the order in which they were found. */
   private readonly failures: AnyOutcome[] = [];
   private readonly printedErrors = new Set<string>();
+  private readonly printedDoubts = new Set<string>();
   /** The form of the last text that was printed, which decides whether a blank line follows it. */
   private lastForm: "line" | "block" | undefined;
 
@@ -174,7 +176,16 @@ export class SessionPrinter {
     // In brief output, a pass gets its row later.
     if (isFixedFailure(outcome) || (outcome.result.asExpected && !isBrief))
       this.print(renderWarnings(outcome.result, layout).join("\n"), "line");
-    else if (!outcome.result.asExpected) this.print(renderResult(outcome, layout), "block");
+    else if (!outcome.result.asExpected && !this.repeatsDoubts(outcome))
+      this.print(renderResult(outcome, layout), "block");
+  }
+
+  /** Records the doubts of a result, and returns whether brief output has shown them all for other configurations. */
+  private repeatsDoubts({ result }: SearchOutcome | SimulationOutcome): boolean {
+    if (!this.isBrief || !isInDoubt(result)) return false;
+    const { size } = this.printedDoubts;
+    for (const warning of result.warnings) this.printedDoubts.add(warning);
+    return this.printedDoubts.size === size;
   }
 
   /** Prints the warnings that belong to no result. No other report contains them, so without text they go to stderr. */
@@ -209,7 +220,7 @@ export class SessionPrinter {
     const isPass = summary.exitCode === 0 && !summary.isOfShard && !options.quiet;
     const hasSeveralParts = items.length + (summary.skips?.length ?? 0) > 1;
     // In any other case, the report of the single result is its own summary.
-    if (isPass || hasSeveralParts || hasTrace || isOverruled)
+    if (isPass || hasSeveralParts || hasTrace || isOverruled || results.some(isInDoubt))
       this.print(renderFinalVerdict({ ...summary, isOverview }, this.layout), "line");
   }
 
@@ -236,7 +247,7 @@ export class SessionPrinter {
     if (isBrief && isFailure(outcome)) {
       const willContinue = this.progress.finished.size + 1 < this.items.length && this.failures.length < options.bail;
       if (willContinue) this.previews.holdBack(this.listModelFailures(name));
-    } else if (!isSummedUp && !isFixedFailure(outcome)) {
+    } else if (!isSummedUp && !isFixedFailure(outcome) && !this.repeatsDoubts(outcome)) {
       const covered = options.coverage && "coverage" in result && result.coverage;
       const replay = this.setLatestFailure([outcome]);
       const added = this.collectAddedProperties([outcome]);
