@@ -44,7 +44,10 @@ export function makePreliminaryRuns(
   const subject = { ...unplanted, acceptWarnings };
   const simulate = (work: number) =>
     concludeResult(
-      consultOtherConfigurationsSync(subject, simulateSync(subject, { seed: 1, runs: RUNS, depth, strategy }, work)),
+      consultOtherConfigurationsSync(
+        subject,
+        simulateSync(subject, { seed: 1, runs: RUNS, depth, ...(strategy && { strategy }) }, work),
+      ),
     );
   try {
     const quick = simulate(WORK.quick);
