@@ -52,7 +52,9 @@ export function makePreliminaryRuns(
   try {
     const quick = simulate(WORK.quick);
     const result = quick.verdict === "inconclusive" && quick.runs < RUNS ? simulate(WORK.thorough) : quick;
-    if (result.verdict === "violated") return { advice: [], failure: result.failures[0]?.counterexample };
+    // A simulation does not count heartbeats towards its depth, as `schedules` does.
+    const failure = result.failures.find(({ counterexample }) => counterexample.steps.length <= (depth ?? Infinity));
+    if (result.verdict === "violated") return { advice: [], failure: failure?.counterexample };
     const advice = requireNoDoubt(listLabelledWarnings(result), strict);
     if (result.asExpected && result.steps > 0) return { advice };
     if (result.asExpected) throw new SynodError("undecided", `${model.name} never takes a step`);

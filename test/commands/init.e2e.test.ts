@@ -58,7 +58,7 @@ test.each(["--paxos", "--raft", "--replication", "--services"])("the output of %
   );
   expect(named.length).toBeGreaterThan(2);
   expect(written()).toEqual(expect.arrayContaining(named));
-  expect(JSON.parse(manifest()).scripts.verify).toContain("synod check --strict");
+  expect(JSON.parse(manifest()).scripts.verify).toContain("synod check --bail");
 });
 
 test("marks the line to break in the protocol and registers the models in package.json", async () => {
@@ -114,7 +114,7 @@ test("preserves the contents, key order, indentation and line endings of package
   const before = `{\r\n\t"scripts": {\r\n\t\t"test": "jest",\r\n\t\t"check": "tsc"\r\n\t},\r\n\t"synod": {\r\n\t\t"models": "./m.ts"\r\n\t},\r\n\t"dependencies": {\r\n\t\t"synod": "*"\r\n\t}\r\n}`;
   writeFileSync(join(folder, "package.json"), before);
   const { stdout } = await init();
-  const verify = "synod check ./protocols/lock.ts --strict --bail && npm test && tsc --noEmit";
+  const verify = "synod check ./protocols/lock.ts --bail && npm test && tsc --noEmit";
   expect(manifest()).toBe(
     before
       .replace('"tsc"', `"tsc",\r\n\t\t"verify": "${verify}"`)
@@ -129,7 +129,7 @@ test("preserves the contents, key order, indentation and line endings of package
 
 test("does not rewrite a package.json that is already complete", async () => {
   const tools = { synod: "file:synod.tgz", typescript: "5", vitest: "5" };
-  const verify = "synod check ./protocols/lock.ts --strict --bail && vitest run && tsc --noEmit";
+  const verify = "synod check ./protocols/lock.ts --bail && vitest run && tsc --noEmit";
   const scripts = { check: "synod check", test: "vitest run", verify };
   const text = JSON.stringify({ scripts, synod: { models: "./protocols/lock.ts" }, peerDependencies: tools });
   writeFileSync(join(folder, "package.json"), text);
@@ -144,7 +144,7 @@ test("replaces npm's placeholder test script", async () => {
   expect(JSON.parse(manifest()).scripts).toEqual({
     test: "vitest run",
     check: "synod check",
-    verify: "synod check --strict --bail && vitest run && tsc --noEmit",
+    verify: "synod check --bail && vitest run && tsc --noEmit",
   });
 });
 

@@ -5,7 +5,7 @@
 
 import { listNames } from "../../base/lists.ts";
 import { toPrintable } from "../../base/printable.ts";
-import { type Event, findCall, NETWORK } from "../../modelling/define/event.ts";
+import { type Event, findCall } from "../../modelling/define/event.ts";
 import { isBetweenNodes } from "../../modelling/define/event-kinds.ts";
 import type { System } from "../../modelling/define/system.ts";
 import { DELAYED_MARK, describeEvent, formatStepTime, makeNamesUnique } from "../../modelling/trace/describe.ts";
@@ -16,6 +16,8 @@ import type { Replay } from "../../modelling/trace/replay.ts";
 /** A vector clock: for each host, the number of its events that are known. */
 type ShivizClock = ReadonlyMap<string, number>;
 
+/** The pseudo-host for the faults of messages and links. */
+const NETWORK = "network";
 /** The pseudo-host for a system without nodes. */
 const SYSTEM = "system";
 const MAX_NAME_LENGTH = 60;

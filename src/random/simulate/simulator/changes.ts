@@ -55,14 +55,13 @@ export class ChangeTracker<State> {
   /** Returns whether a property's result may have changed. If so, evaluate it next, on `before` and `after`. */
   beginIfAffected(property: EvaluableProperty<State>): boolean {
     const reads = this.readsByProperty.get(property);
-    const isRead = (part: ChangedPart) => reads!.has(part);
     // The earlier step has changed the state that a step property now sees as `before`.
     const isAffected =
       reads === undefined ||
-      this.changed.some(isRead) ||
-      (property.kind === "step" && this.changedEarlier.some(isRead));
+      hasAny(reads, this.changed) ||
+      (property.kind === "step" && hasAny(reads, this.changedEarlier));
     if (!isAffected) return false;
-    this.reads = getOrCompute(this.readsByProperty, property, () => new Set());
+    this.reads = reads ?? getOrCompute(this.readsByProperty, property, () => new Set());
     return true;
   }
 
@@ -73,6 +72,13 @@ export class ChangeTracker<State> {
 
   /** Returns whether a property has read a `sampled` observer that the run no longer updates. */
   readsOutdatedObserver(property: EvaluableProperty<State>): boolean {
-    return this.live.outdatedComponents.some((component) => this.readsByProperty.get(property)?.has(component));
+    const { outdatedComponents } = this.live;
+    return outdatedComponents.length > 0 && hasAny(this.readsByProperty.get(property), outdatedComponents);
   }
+}
+
+/** A plain loop, since this runs for every property in every step. */
+function hasAny(reads: ReadonlySet<ChangedPart> | undefined, parts: readonly ChangedPart[]): boolean {
+  for (const part of parts) if (reads?.has(part)) return true;
+  return false;
 }
