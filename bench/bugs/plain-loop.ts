@@ -2,7 +2,7 @@
  * What one would write without Synod's search: fast-check generates numbers, each number picks a pending event, that
  * event's reducer runs with Immer, and the safety properties are evaluated. Nothing is memoised or shrunk.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Checkable, Effect, Event, Model, System } from "synod";
 import { sameValue, type Value } from "../../src/modelling/values/value.ts";
 import { cpuSeconds } from "../lib/process.ts";

@@ -8,7 +8,7 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type ConformanceOptions, conforms, type Departure, SynodError, schedules } from "synod";
 import { inTypeScript } from "../../starter/replication/implementation/glue.ts";
 import { log } from "../../starter/replication/log.ts";

@@ -1,5 +1,5 @@
 // Stopping attempts early must not change the reported time to a bug.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Attempts, MISSED } from "../../bench/bugs/attempts.ts";
 import { median } from "../../bench/lib/statistics.ts";

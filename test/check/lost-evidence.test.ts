@@ -1,6 +1,6 @@
 // A violation that is certainly discarded makes a check vacuous. One that may have been excused causes a warning.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   always,
   check,

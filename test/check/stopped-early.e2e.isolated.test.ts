@@ -1,6 +1,6 @@
 // Wherever a search is stopped, its report on the part that it explored must be accurate.
 import { totalmem } from "node:os";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   always,
   type Checkable,

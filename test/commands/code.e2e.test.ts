@@ -160,7 +160,7 @@ test("SYNOD_NO_SOURCE keeps the source out of the reports", async () => {
 });
 
 const TESTS = `import "synod/vitest";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { schedules } from "synod";
 import { expect, test } from "vitest";
 import { vote } from "./model.js";

@@ -3,7 +3,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { actorSystem, bag, type Checkable, check, defineNode, type ModelError, schedules } from "synod";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { reevaluate, resolveTraceSubject } from "../../src/modelling/trace/exception.ts";

@@ -1,7 +1,7 @@
 // CI sees only the exit code, so nothing that was asked for may be left out of it, and every report agrees with it.
 import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { IN_REPOSITORY, temporaryFolder } from "../support/folder.ts";
 import { run } from "../support/run-cli.ts";

@@ -1,7 +1,7 @@
 // The starter of `synod init --replication` holds, and each of its marked lines breaks the guarantee that it names.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { check, scenario, simulate } from "synod";
 import { schedules } from "synod/fast-check";
 import { describe, expect, test } from "vitest";

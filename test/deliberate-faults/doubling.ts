@@ -1,7 +1,7 @@
 /** A function and its tests, for trying the runner of deliberate faults. */
 
 export const TESTS = `
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { double } from "./double.ts";
 

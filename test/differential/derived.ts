@@ -3,7 +3,7 @@
  * information, throw, or depend on order. All outcomes must be equal.
  */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   always,
   type Checkable,

@@ -4,7 +4,7 @@
  */
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Checkable, type System, type TransitionSystem, transitionSystem } from "synod";
 import { checkWithin } from "../../src/check/check.ts";
 import { isLiveness } from "../../src/modelling/define/property.ts";

@@ -1,6 +1,6 @@
 /** Compares a search with decision diagrams with the explicit search of the same definition. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { always, type Checkable, type CheckResult, check, endsOnlyWhen, type Property, type System } from "synod";
 import { WorkAllowance } from "../../src/base/allowance.ts";
 import { DiagramRun } from "../../src/check/diagrams.ts";

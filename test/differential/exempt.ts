@@ -3,7 +3,7 @@
  * must agree with a naive search that looks at the event.
  */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { actorSystem, check, step, violation } from "synod";
 import { canonicalText } from "../../src/modelling/values/value.ts";
 import { textOf } from "../oracle/texts.ts";

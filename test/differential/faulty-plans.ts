@@ -1,5 +1,5 @@
 /** Random systems with choices, disks, time and faults of links, as data that fast-check can shrink and print. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Faults } from "synod";
 
 const COMMON = ["go", "go", "go", "send", "send", "send", "broadcast", "record"] as const;

@@ -3,7 +3,7 @@
  * must offer exactly the steps of the system. Each run must be one of the oracle, at the times that its replay gives.
  */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { actorSystem, canonicalText, type System } from "synod";
 import { listEnabledSteps, listStepsForEvent, listStepsWithChoices } from "../../src/modelling/trace/interpret.ts";
 import { replay } from "../../src/modelling/trace/replay.ts";

@@ -3,7 +3,7 @@
  * shortest counterexamples with their events and times, and liveness.
  */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   actorSystem,
   always,

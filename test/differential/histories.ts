@@ -3,7 +3,7 @@
  * brute-force enumeration finds one.
  */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { appendLog, findOrder, judgeHistory, keyValueStore, register, type SequentialObject } from "synod/properties";
 import {
   isExplained,

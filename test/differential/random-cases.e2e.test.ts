@@ -1,5 +1,5 @@
 // A few random cases of each comparison in test/differential/. `npm run fuzz` tries many more.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { test, vi } from "vitest";
 import { comparisonOf, type Kind } from "./kinds.ts";
 

@@ -3,7 +3,7 @@
  * earlier rounds are inert, so the search skips building some successors and never sees their inboxes, although
  * `possible` needs them later.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { actorSystem, defineNode, possible, set } from "synod";
 import { fingerprint } from "../search/engine/fingerprint.ts";
 import { standsForAll } from "./reduced.ts";

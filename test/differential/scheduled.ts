@@ -1,6 +1,6 @@
 /** Compares a check in which all methods take turns with the explicit search alone. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { check } from "synod";
 import { METHODS, type MethodName } from "../../src/check/shares.ts";
 import { withTurns } from "../check/turns.ts";

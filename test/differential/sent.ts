@@ -3,7 +3,7 @@
  * the same results as a full search.
  */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { actorSystem, check, sentBetween, step, violation } from "synod";
 import { textOf } from "../oracle/texts.ts";
 import type { View } from "../oracle/worlds.ts";

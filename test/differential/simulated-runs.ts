@@ -1,6 +1,6 @@
 /** The simulator on random definitions. Each of its runs must replay on the real system to the same final state. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { actorSystem, canonicalText } from "synod";
 import { getCompiledActors } from "../../src/modelling/actors/shortcuts.ts";
 import { isEvaluable, isRecovery } from "../../src/modelling/define/property.ts";

@@ -3,7 +3,7 @@
  * naive explorer on the two stages.
  */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   type Checkable,
   type CheckResult,

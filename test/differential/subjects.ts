@@ -2,7 +2,7 @@
  * A random definition with random properties, in two forms: interpreted directly for the naive explorer, and as input
  * for Synod.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { actorSystem, type Property, type System, transitionSystem } from "synod";
 import { Actors } from "../oracle/actors.ts";
 import type { Claim, Machine } from "../oracle/explorer.ts";

@@ -1,5 +1,5 @@
 // The fuzzer shares its time among the kinds, and a failure can be repeated from what it prints and stores.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { readFixedCase } from "../differential/fixed-cases.ts";
 import { temporaryFolder } from "../support/folder.ts";

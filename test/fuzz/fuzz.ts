@@ -1,6 +1,6 @@
 /** Runs comparisons on new random cases until one fails or the time is up. */
 import { relative } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { writeFixedCase } from "../differential/fixed-cases.ts";
 
 /** Small enough that most batches take seconds, and large enough that fast-check also draws large cases. */

@@ -1,5 +1,5 @@
 /** Property-tests a replicated log at a size that no search can finish. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Checkable, Event } from "synod";
 import { schedules } from "synod/fast-check";
 import { expect, test } from "vitest";

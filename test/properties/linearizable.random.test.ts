@@ -1,6 +1,6 @@
 // Compares the linearizability checker with brute force on small random histories, and tests it on histories that are
 // too long for brute force.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   appendLog,
   explain,

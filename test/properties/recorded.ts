@@ -1,7 +1,7 @@
 // Generates test histories in which each operation takes effect at some point between its call and its return,
 // optionally with one corrupted result. Also provides a brute-force linearizability check that tries every order of
 // every subset of the operations.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { sameValue } from "synod";
 import type { LogCall, RegisterCall, SequentialObject, StoreCall, TimedOperation } from "synod/properties";
 

@@ -1,6 +1,6 @@
 // A trace shows what the violated property read: recorded events, observers, or the abstract state of a refinement.
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Checkable, check, refines, scenario, schedules, stepsText, transitionSystem } from "synod";
 import "synod/vitest";
 import { describe, expect, test } from "vitest";

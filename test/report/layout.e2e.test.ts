@@ -1,5 +1,5 @@
 // Text layout must fit the available width without losing content.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { formatCount } from "../../src/base/numbers.ts";
 import { flowParts, measureWidth, padToWidth, truncateToWidth, wrapText } from "../../src/report/parts/layout.ts";

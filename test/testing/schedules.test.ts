@@ -1,6 +1,6 @@
 // Runs as fast-check values. They replay from its seed, and print as a trace on failure. See also shrinking.test.ts.
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { always, canonicalText, type Run, schedules, sometimes, transitionSystem } from "synod";
 import { expect, test } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";

@@ -1,5 +1,5 @@
 // fast-check shrinks a failing run to a short run of the model, for the model's properties and for any predicate.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { always, type Checkable, canonicalText, type Run, schedules, violation } from "synod";
 import { afterEach, expect, test, vi } from "vitest";
 import { basicPaxos } from "../../models/basic-paxos/index.ts";

@@ -1,5 +1,5 @@
 // With the default settings, no route passes a model that has a slip, and every route passes the ordinary idioms.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   actorSystem,
   always,

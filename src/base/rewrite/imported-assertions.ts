@@ -30,7 +30,7 @@ class AssertionSearch {
       const specifier = statement.source.value;
       const exportAsserts = (name: string) => this.assertsInExport(file, specifier, name);
       return statement.specifiers.some((each) => {
-        const isLocalName = each.local.name === first;
+        const isLocalName = readName(each.local) === first;
         if (each.type === "ImportNamespaceSpecifier") {
           if (isLocalName) return exportAsserts(second ?? "");
           // A compiler may drop the name of the namespace, so that `logs.compare()` has only the name `compare`.
@@ -73,8 +73,8 @@ class AssertionSearch {
     return specifiers.some((each) => {
       if (each.type !== "ExportSpecifier" || readName(each.exported) !== name) return false;
       return source
-        ? this.assertsInExport(file, source.value, each.local.name)
-        : this.assertsInName(file, [each.local.name]);
+        ? this.assertsInExport(file, source.value, readName(each.local))
+        : this.assertsInName(file, [readName(each.local)]);
     });
   }
 

@@ -12,7 +12,7 @@ export const parse = (code: string, options: ParserOptions): File =>
  * of an operator never includes one.
  */
 export function parseFile(path: string, text: string): File {
-  const plugins: ParserPlugin[] = ["decorators", "decoratorAutoAccessors", "deprecatedImportAssert"];
+  const plugins: ParserPlugin[] = ["decorators", "decoratorAutoAccessors"];
   if (/\.[mc]?tsx?$/.test(path)) plugins.push("typescript");
   if (path.endsWith("x")) plugins.push("jsx");
   return parse(text, { sourceType: "unambiguous", plugins, createParenthesizedExpressions: true });

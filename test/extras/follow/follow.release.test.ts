@@ -1,5 +1,5 @@
 // Trace validation agrees with a naive search on random logs.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Checkable, canonicalText, type Event, follow, sameValue } from "synod";
 import { expect, test } from "vitest";
 import { twoPhaseCommit } from "../../../models/two-phase-commit/index.ts";

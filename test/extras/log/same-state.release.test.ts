@@ -1,6 +1,6 @@
 // Long random series of commands give a server the same state as its program.
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { fromJson, toJson } from "../../../extras/log/host/index.ts";
 import { connect, serve } from "../../../extras/log/index.ts";

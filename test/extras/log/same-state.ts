@@ -1,5 +1,5 @@
 /** Compares the state of a served program with that of the program itself. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import { toJson } from "../../../extras/log/host/index.ts";
 import { type Commands, table } from "../../../extras/log/index.ts";

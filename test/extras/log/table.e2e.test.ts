@@ -1,5 +1,5 @@
 // A table behaves like a Map, and its layout, which logs store on disk, depends only on its entries.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Table, table } from "../../../extras/log/index.ts";
 import { hashOf } from "../../../extras/log/table.ts";

@@ -1,6 +1,6 @@
 // The log refuses what it could not store and read back, in the same way on every server.
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { check } from "synod";
 import { expect, test } from "vitest";
 import { HostedNode } from "../../../extras/log/host/hosted-node.ts";

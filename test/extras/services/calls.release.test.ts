@@ -1,5 +1,5 @@
 // Merging a call and its reply into one step must preserve all observable states, steps and liveness results.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { test } from "vitest";
 import { comparedWithPlain } from "./compared-calls.ts";
 import type { Plan } from "./plain-calls.ts";

@@ -5,7 +5,7 @@
  *
  * All isolation levels are used if none is named.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Level, Statement } from "../../../extras/services/store/rows.ts";
 import { differenceIn, type Mode } from "./interleavings.ts";
 import { startPostgres } from "./postgres.ts";

@@ -1,6 +1,6 @@
 /** Compares a random service with a reference model in which requests and replies are separate, delayed messages. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { alwaysEventually, canonicalText, check, eventually, type System } from "synod";
 import { listEnabledSteps } from "../../../src/modelling/trace/interpret.ts";
 import { naive } from "../../oracle/naive.ts";

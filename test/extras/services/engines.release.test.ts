@@ -1,5 +1,5 @@
 // The checker's engines and random runs, on services.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { simulate } from "synod";
 import { expect, test } from "vitest";
 import { payments } from "../../../extras/services/examples/payments.ts";

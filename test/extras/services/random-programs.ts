@@ -2,7 +2,7 @@
  * Generates the source of random `async` functions. Every call carries the value of a counter that all of the program's
  * code increments, so its request shows the order of the microtasks before it.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const failure = fc.constantFrom('new Refused("no")', 'new Error("bad")');
 const kind = (name: string, source: fc.Arbitrary<string>) => source.map((text) => `/* ${name} */ ${text}`);

@@ -1,5 +1,5 @@
 /** Generates random services, whose flows run a few operations on local memory and on shared servers. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { actorSystem, bag, type System } from "synod";
 import { defineProcess, later, load, type Scope } from "synod/services";
 import type * as Flows from "./loaded/random-services.ts";

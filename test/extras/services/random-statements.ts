@@ -1,5 +1,5 @@
 /** Generates random statements for the store, and interleavings of them. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Changing, LEVELS, type Level, LOCKS, type Statement } from "../../../extras/services/store/rows.ts";
 import { type Interleaving, isStandalone, type Mode, ROWS } from "./interleavings.ts";
 

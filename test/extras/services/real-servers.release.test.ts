@@ -1,5 +1,5 @@
 // Longer series of the comparisons with PostgreSQL and Redis. Each part must allow the behaviour of the real server.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { cache, differenceIn as differenceFromRedis, lock, queue, stepsOf } from "./beside-redis.ts";
 import { differenceIn } from "./interleavings.ts";

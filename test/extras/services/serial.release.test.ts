@@ -1,5 +1,5 @@
 // Checks serializability without a server: the committed transactions must be equivalent to some serial order.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Key, type Statement, tableOf } from "../../../extras/services/store/rows.ts";
 import type { Store } from "../../../extras/services/store/state.ts";

@@ -1,5 +1,5 @@
 // Compares the store with PostgreSQL. The store must allow the behaviour of the real server.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Level, Statement } from "../../../extras/services/store/rows.ts";
 import { type Comparing, differenceIn, firstState, type Interleaving, textOf, waysOf } from "./interleavings.ts";

@@ -7,7 +7,7 @@ import { stat as statLater } from "node:fs/promises";
 import { devNull } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   action,
   actorSystem,

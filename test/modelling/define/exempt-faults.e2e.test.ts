@@ -1,5 +1,5 @@
 // `except` exempts crashes from a step property, with the same verdict from every engine.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   actorSystem,
   type Checkable,

@@ -2,7 +2,7 @@
 import { generateKeySync, randomUUID } from "node:crypto";
 import { uptime } from "node:os";
 import { gzip, gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   actorSystem,
   always,

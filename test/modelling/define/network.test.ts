@@ -1,5 +1,5 @@
 // Compares the three network types with a plain array of sent messages.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { actorSystem, bag, defineNode, fifo, type Network, set } from "synod";
 import { expect, test } from "vitest";
 import type { Inbox, InboxEnvelope } from "../../../src/modelling/define/network.ts";

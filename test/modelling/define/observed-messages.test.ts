@@ -1,5 +1,5 @@
 // `observeMessage` shows an observer what each step receives and sends, however the step is computed.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   actorSystem,
   always,

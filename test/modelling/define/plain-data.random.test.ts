@@ -2,7 +2,7 @@
 // equal, or Synod must report why they are not.
 
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { actorSystem, always, bag, canonicalText, check, defineNode, SynodError } from "synod";
 import { expect, test } from "vitest";
 

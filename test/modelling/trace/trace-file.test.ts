@@ -4,7 +4,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { canonicalText } from "synod";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { readTrace, type Trace, writeTrace } from "../../../src/modelling/trace/trace-file.ts";

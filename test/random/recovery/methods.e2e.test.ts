@@ -1,5 +1,5 @@
 // Every way to check a model gives a `recovers` property the same verdict.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   type CheckOptions,
   check,

@@ -1,5 +1,5 @@
 // Runs that are long because they go round in circles, or take the long way to a state.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Run, schedules, transitionSystem } from "synod";
 import { expect, test } from "vitest";
 import { WorkAllowance } from "../../../src/base/allowance.ts";

@@ -1,5 +1,5 @@
 /** Looks for a seeded bug of the replicated log with the default settings of `schedules`. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { schedules } from "synod";
 import { expect } from "vitest";
 import { replicatedLog } from "../../../models/replicated-log/index.ts";

@@ -1,5 +1,5 @@
 // What a configuration names or requires need exist only in some of its draws.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { actorSystem, bag, defineModel, defineNode, integer, recovers, schedules, simulate } from "synod";
 import { expect, test } from "vitest";
 import { mergeShardResults } from "../../../src/random/simulate/results/conclusion.ts";

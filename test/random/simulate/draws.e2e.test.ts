@@ -1,5 +1,5 @@
 // Random runs draw the parameters of a configuration, and a failure shrinks with them.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { always, check, schedules, shrink, simulate, violation } from "synod";
 import { expect, test } from "vitest";
 import { mergeShardResults } from "../../../src/random/simulate/results/conclusion.ts";

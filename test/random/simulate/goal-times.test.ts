@@ -1,5 +1,5 @@
 // Random runs report how long it took to reach a goal, counting only the waits that ended in the goal.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Eventual, eventually, leadsTo, simulate, transitionSystem } from "synod";
 import { expect, test } from "vitest";
 import { mergeGoalTimes, summariseGoalTimes } from "../../../src/random/simulate/results/result.ts";

@@ -1,5 +1,5 @@
 // Guided runs continue from unusual states. They reach what independent runs do not, in every kind of model.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { always, type Checkable, schedules, simulate, transitionSystem, violation } from "synod";
 import { describe, expect, test } from "vitest";
 import { combinationLock } from "../../fixtures/combination-lock.ts";

@@ -1,6 +1,6 @@
 // Where the bounds leave room, some runs are long, and fault-free runs do not crowd them out.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   actorSystem,
   always,

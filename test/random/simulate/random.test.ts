@@ -1,5 +1,5 @@
 // The distributions of the random numbers. exact-runs.test.ts pins their sequence.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { deriveRunSeed, Random } from "../../../src/random/walk/random.ts";
 

@@ -1,6 +1,6 @@
 // Interning: two values get the same number if and only if their canonical texts are equal, and the stored value equals
 // the original.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { canonicalText, SynodError, sameValue } from "synod";
 import { describe, expect, test } from "vitest";
 import { REVERSED, reorderValue } from "../../../src/modelling/values/purity/orders.ts";

@@ -3,7 +3,7 @@
  * observers. Because the rules are meaningless, they exercise behaviour that no sensible protocol has. Many of the
  * systems are infinite, so a search needs a limit. defined-actors.ts turns the plans into definitions.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 type Field = "at" | "kept";
 /**

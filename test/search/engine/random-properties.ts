@@ -4,7 +4,7 @@
  * properties, each read depends on the earlier results, which is the case that the search's verdict cache has to get
  * right.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   always,
   alwaysEach,

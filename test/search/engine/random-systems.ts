@@ -3,7 +3,7 @@
  * action is a random table over the few components that it reads. Actions write the components that they read, and
  * blindly write others with constants or updates. They can branch, loop and deadlock.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { freeze } from "immer";
 import {
   type Action,

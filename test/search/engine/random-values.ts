@@ -1,5 +1,5 @@
 /** Generates random plain data of every kind that a state can contain. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { canonicalText } from "synod";
 import type { Value } from "../../support/steps.ts";
 

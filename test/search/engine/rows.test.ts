@@ -1,6 +1,6 @@
 // Tests row layouts: each component has its own field within one word, wide enough for its ids. Packing round-trips,
 // including after translation to another layout.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { countBitsNeeded, LayoutTranslation, MAX_WIDTH, RowLayout } from "../../../src/search/engine/layout.ts";
 import { pack, unpack } from "./packing.ts";

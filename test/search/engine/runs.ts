@@ -1,5 +1,5 @@
 /** Runs a search to completion and returns its states, paths and verdicts. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { canonicalText, type Property, type System } from "synod";
 import { ExplicitSearch, resolveLimits } from "../../support/search.ts";
 

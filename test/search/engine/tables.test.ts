@@ -1,6 +1,6 @@
 // A group's table must find exactly the id combinations that were added, even after the block offsets have been
 // cleared.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { GroupTable } from "../../../src/search/engine/group-table.ts";
 import { TupleTable } from "../../../src/search/engine/interner.ts";

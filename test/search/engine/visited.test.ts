@@ -1,7 +1,7 @@
 // Compares the visited set with a Map. It must store each row once, in discovery order, regardless of hash collisions
 // and layout changes.
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { twoPhaseCommit } from "../../../models/two-phase-commit/index.ts";
 import { RowLayout } from "../../../src/search/engine/layout.ts";

@@ -1,5 +1,5 @@
 /** Checks the search of wide systems against the oracle and against arithmetic. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import { StateSpace } from "../../../src/search/engine/state-space.ts";
 import { naive } from "../../oracle/naive.ts";

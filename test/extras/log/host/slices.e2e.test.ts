@@ -1,5 +1,5 @@
 // A value that is serialized in slices must give the same text as `toJson`.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { toJson } from "../../../../extras/log/host/index.ts";
 import { slicesOf } from "../../../../extras/log/host/slices.ts";
