@@ -122,9 +122,7 @@ for (const type of ["module", "commonjs"])
     const hash = commit();
     rmSync(join(folder, "old"), { recursive: true });
     write({ "settings/base.json": tsconfig("new"), "new/next.ts": WRONG });
-    const { stdout, stderr } = await synod(["check", "./models/counter.ts", "--against", hash], {
-      TSX_DISABLE_CACHE: "1",
-    });
+    const { stdout, stderr } = await synod(["check", "./models/counter.ts", "--against", hash]);
     expect(stderr).toBe("");
     expect(stdout).toContain(causeIn(hash));
     expect(readdirSync(temporary)).toEqual([]);

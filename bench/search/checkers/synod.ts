@@ -23,7 +23,7 @@ export const fromSource: Checker = {
   prepare(job) {
     const model = join(ROOT, "models", job.model, "index.ts");
     const { program, args } = check({ ...job, model }, ["--engine", "explicit", "--workers", "1"]);
-    return { program: "env", args: ["TSX_DISABLE_CACHE=1", program, ...args] };
+    return { program: "env", args: ["XDG_CACHE_HOME=/dev/null", program, ...args] };
   },
   countsIn: synodCounts,
 };

@@ -1,12 +1,15 @@
-/** Loads esbuild and Babel on first use. Loading them takes as long as a small check, and most runs need neither. */
+/** Loads esbuild, Babel and get-tsconfig on first use. Loading them takes as long as a small check, and most runs need neither. */
 import { createRequire } from "node:module";
 import type * as Parser from "@babel/parser";
 import type * as Types from "@babel/types";
 import type * as Esbuild from "esbuild";
+import type * as GetTsconfig from "get-tsconfig";
 
 const require = createRequire(import.meta.url);
 
 export const loadEsbuild = (): typeof Esbuild => require("esbuild");
+export const readEsbuildVersion = (): string => require("esbuild/package.json").version;
+export const loadTsconfigReader = (): typeof GetTsconfig => require("get-tsconfig");
 
 let parserModule: typeof Parser | undefined;
 

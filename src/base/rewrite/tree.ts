@@ -1,6 +1,7 @@
 /** Parses code into a syntax tree, and walks the tree. */
 import type { ParserOptions, ParserPlugin } from "@babel/parser";
 import type { File, Node } from "@babel/types";
+import { tryOrUndefined } from "../try-or-undefined.ts";
 import { loadBabelTypes, loadParser } from "./tools.ts";
 
 /** Parses code, and throws Babel's error if it is not valid. A CommonJS module may return at its top level. */
@@ -12,10 +13,13 @@ export const parse = (code: string, options: ParserOptions): File =>
  * of an operator never includes one.
  */
 export function parseFile(path: string, text: string): File {
-  const plugins: ParserPlugin[] = ["decorators", "decoratorAutoAccessors", "deprecatedImportAssert"];
+  const plugins: ParserPlugin[] = ["decoratorAutoAccessors", "deprecatedImportAssert"];
   if (/\.[mc]?tsx?$/.test(path)) plugins.push("typescript");
   if (path.endsWith("x")) plugins.push("jsx");
-  return parse(text, { sourceType: "unambiguous", plugins, createParenthesizedExpressions: true });
+  const parseWith = (decorators: ParserPlugin) =>
+    parse(text, { sourceType: "unambiguous", plugins: [decorators, ...plugins], createParenthesizedExpressions: true });
+  // Only the legacy syntax has decorators on parameters, and only the standard one has them after `export`.
+  return tryOrUndefined(() => parseWith("decorators-legacy")) ?? parseWith("decorators");
 }
 
 /** Returns the nodes directly inside a node, except for those in the `skipped` fields. */

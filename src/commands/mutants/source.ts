@@ -8,11 +8,10 @@
  */
 
 import { existsSync, realpathSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { performance } from "node:perf_hooks";
 import { clearInterval, setInterval } from "node:timers";
 import { isDeepStrictEqual } from "node:util";
-import { findFilesAbove } from "../../base/files-above.ts";
 import { dedupe, exclude } from "../../base/lists.ts";
 import { formatCount, formatSeconds } from "../../base/numbers.ts";
 import { PACKAGE_ROOT } from "../../base/site.ts";
@@ -44,7 +43,6 @@ import { StatusLine } from "../shared/cli/status-line.ts";
 import { createLayout, type Terminal } from "../shared/cli/terminal.ts";
 import { applyAdditions, loadAdditions } from "../shared/loading/additions.ts";
 import { findExportingFile } from "../shared/loading/models.ts";
-import { findTsconfig } from "../shared/loading/tsconfig.ts";
 import { tuneForRandomRuns } from "../shared/session/runs.ts";
 import { startParallelTasks } from "../shared/threads/parallel.ts";
 import { getWorkerLimit } from "./planted-bugs.ts";
@@ -226,9 +224,9 @@ export async function joinAnalysis({ job, share, expected }: SourceMutantWorkerI
 }
 
 /** Loads the model's source for mutation. The added properties are never mutated, so they are loaded only once. */
-async function loadProgram({ folder, entries, tsconfig, with: files }: MutationJob): Promise<ModelProgram> {
+async function loadProgram({ folder, entries, with: files }: MutationJob): Promise<ModelProgram> {
   const additions = await loadAdditions(folder, files);
-  return new ModelProgram(entries, tsconfig, (model) => applyAdditions(model, additions));
+  return new ModelProgram(entries, (model) => applyAdditions(model, additions));
 }
 
 /** Returns the size above which a configuration is left out as too large. */
@@ -257,19 +255,16 @@ async function createMutationJob(
     ...added,
   });
   const configurations = classifyConfigurations(selected, createBaseTarget, options);
-  const [first] = entries;
-  if (first === undefined || configurations.targets.length + configurations.declared.length === 0)
+  if (configurations.targets.length + configurations.declared.length === 0)
     throw new SynodError("noModels", "there is no configuration against which to check source mutants", {
       hint: "Name a configuration without a planted bug; `synod list <model>` lists them all.",
     });
-  const [nearest] = findFilesAbove(dirname(first), "tsconfig.json");
-  const tsconfig = process.env.TSX_TSCONFIG_PATH ?? (nearest && (await findTsconfig(first, nearest)));
   const { mutate, mutant, budget, full: isThorough } = options;
   const places =
     mutant === undefined ? mutate.map((text) => parseLineRange(folder, text)) : [parseMutantName(folder, mutant)];
   const size = chooseSizeLimit(options, request);
   const limits = { until: request.until, maxMemory: resolveLimits(options.limits).maxMemory };
-  const files = { folder: realpathSync(folder), entries, with: options.with, tsconfig };
+  const files = { folder: realpathSync(folder), entries, with: options.with };
   return { ...files, ...configurations, places, budget, isThorough, size, limits };
 }
 

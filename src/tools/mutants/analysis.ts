@@ -74,7 +74,6 @@ export interface MutationJob extends RoutineCheckPlan {
   readonly entries: readonly string[];
   /** The files of `--with`. */
   readonly with: readonly string[];
-  readonly tsconfig: string | undefined;
   /** See `MutationPlan`. */
   readonly notRun: readonly string[];
   /** Restricts the mutants to these files or directories, and lines. An empty array means all. */

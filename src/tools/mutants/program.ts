@@ -3,13 +3,18 @@
  * unload modules, so the model's own files are bundled into one function, which can be compiled for each mutant and
  * then discarded. Packages are loaded once, as usual.
  */
+import { realpathSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
-import { resolve, sep } from "node:path";
+import { dirname, resolve, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { BuildOptions, OnResolveResult, Plugin } from "esbuild";
 import { getOrCompute } from "../../base/memo.ts";
 import { readTextFile } from "../../base/read-text.ts";
 import { bundle } from "../../base/rewrite/bundler.ts";
+import { createImportMeta, getCompilerOptions } from "../../base/rewrite/compiler.ts";
+import { isFile, listCandidateFiles, needsCompiler } from "../../base/rewrite/resolution.ts";
+import { loadEsbuild } from "../../base/rewrite/tools.ts";
+import { isInstalled } from "../../base/rewrite/tsconfig.ts";
 import { SynodError } from "../../errors.ts";
 import { isModel, type Model } from "../../modelling/define/model.ts";
 import { isObject } from "../../modelling/values/value.ts";
@@ -25,6 +30,7 @@ type CompiledBundle = (
   packages: object,
   done: (entries: object[]) => void,
   load: unknown,
+  createMeta: typeof createImportMeta,
 ) => Promise<void>;
 
 const AsyncFunction = (async () => undefined).constructor as new (...parts: string[]) => CompiledBundle;
@@ -39,17 +45,17 @@ export class ModelProgram {
   /** For each file, the paths that its imports refer to. */
   private readonly imports = new Map<string, ReadonlyMap<string | undefined, string>>();
   private readonly entries: readonly string[];
-  private readonly tsconfig: string | undefined;
   private readonly extendModel: (model: Model) => Model;
   /** The exports of each imported package. */
   private readonly packages: Record<string, object> = {};
   private readonly resolved = new Map<string, Promise<OnResolveResult | undefined>>();
+  /** The latest text of each file, and its JavaScript. Consecutive mutants differ in at most two files. */
+  private readonly transformed = new Map<string, { text: string; code: string }>();
 
   /** `extendModel` returns a model with the properties that the command adds to it. */
-  constructor(entries: readonly string[], tsconfig: string | undefined, extendModel: (model: Model) => Model) {
+  constructor(entries: readonly string[], extendModel: (model: Model) => Model) {
     this.extendModel = extendModel;
     this.entries = entries;
-    this.tsconfig = tsconfig;
   }
 
   /** Returns the file that an import refers to, unless it is in a package. It is known after the first compilation. */
@@ -71,7 +77,9 @@ export class ModelProgram {
       // Imports may be there only for their side effects, whatever package.json claims.
       ignoreAnnotations: true,
       plugins: [this.createPlugin(getText)],
-      ...(this.tsconfig !== undefined && { tsconfig: this.tsconfig }),
+      conditions: listConditions(),
+      // Each file has been compiled with its own tsconfig already.
+      tsconfigRaw: { compilerOptions: { verbatimModuleSyntax: true } },
     } satisfies BuildOptions;
     const { outputFiles, metafile } = await bundle(
       options,
@@ -84,11 +92,18 @@ export class ModelProgram {
       "$packages",
       "$done",
       "require",
+      "$createMeta",
       `"use strict";${outputFiles[0]?.text}`,
     );
     return async (probes) => {
       let modules: object[] = [];
-      await run(probes, this.packages, (all) => (modules = all), createRequire(this.entries[0] ?? sep));
+      await run(
+        probes,
+        this.packages,
+        (all) => (modules = all),
+        createRequire(this.entries[0] ?? sep),
+        createImportMeta,
+      );
       return modules.map((module) => listExportedModels(module).map(this.extendModel));
     };
   }
@@ -101,27 +116,47 @@ export class ModelProgram {
     return {
       name: "synod",
       setup: (bundler) => {
-        // Handles every import that is not relative. Returning undefined lets esbuild bundle the file as the model's
-        // own.
+        // The bundler would take `a.js` even if `a.ts` is beside it.
+        bundler.onResolve({ filter: /^\./ }, ({ path, importer }) => {
+          const file = needsCompiler(importer) && listCandidateFiles(path, importer).find(isFile);
+          return file ? { path: realpathSync(file) } : undefined;
+        });
+        // Handles every import that is not relative. A file outside node_modules is bundled as the model's own.
         bundler.onResolve({ filter: /^[^.]/ }, ({ path, kind, resolveDir, importer, pluginData }) => {
           if (pluginData === PACKAGE || this.entries.includes(path)) return undefined;
-          return getOrCompute(this.resolved, `${resolveDir}\0${kind}\0${path}`, async () => {
+          return getOrCompute(this.resolved, `${importer}\0${kind}\0${path}`, async () => {
             // The model must use the running copy of Synod, so the name is resolved from this file, not from the model.
             if (/^synod(?:\/|$)/.test(path)) return await this.loadPackage(path);
-            const found = await bundler.resolve(path, { kind, resolveDir, importer, pluginData: PACKAGE });
-            if (!isBuiltin(path) && !found.path.split(sep).includes("node_modules")) return undefined;
+            const aliased = listCandidateFiles(path, importer).find(isFile) ?? path;
+            const found = await bundler.resolve(aliased, { kind, resolveDir, importer, pluginData: PACKAGE });
+            if (!isBuiltin(path) && !isInstalled(found.path)) return found.path ? { path: found.path } : undefined;
             const target = isBuiltin(path) ? path : found.path;
             if (kind === "require-call") return { path: target, external: true };
             return await this.loadPackage(isBuiltin(path) ? path : pathToFileURL(target).href);
           });
         });
         bundler.onLoad({ filter: /./, namespace: PACKAGE }, ({ path }) => ({ contents: this.generateReexports(path) }));
-        bundler.onLoad({ filter: SCRIPT, namespace: "file" }, ({ path }) => {
+        bundler.onLoad({ filter: SCRIPT, namespace: "file" }, async ({ path }) => {
           const source = getOrCompute(this.sources, path, () => parseSource(path, readTextFile(path)));
-          return { contents: getText(source), loader: "default" };
+          // In TypeScript, the bundler allows a re-export of a name that was only a type.
+          return { contents: await this.transform(path, getText(source)), loader: needsCompiler(path) ? "ts" : "js" };
         });
       },
     };
+  }
+
+  /** Compiles a file as the loader does, and gives it the location that it would lose in a bundle. */
+  private async transform(path: string, text: string): Promise<string> {
+    const latest = this.transformed.get(path);
+    if (latest?.text === text) return latest.code;
+    const [file, folder] = [JSON.stringify(path), JSON.stringify(dirname(path))];
+    const { code } = await loadEsbuild().transform(text, {
+      ...getCompilerOptions(path),
+      define: { __filename: file, __dirname: folder, "import.meta": "$meta" },
+    });
+    const located = code.includes("$meta") ? `var $meta = $createMeta(${file});${code}` : code;
+    this.transformed.set(path, { text, code: located });
+    return located;
   }
 
   private async loadPackage(specifier: string) {
@@ -137,6 +172,12 @@ export class ModelProgram {
     const exports = names.map((name, at) => `const value${at} = all[${name}]; export { value${at} as ${name} };`);
     return [`const all = $packages[${JSON.stringify(specifier)}];`, ...exports].join("\n");
   }
+}
+
+/** Returns the export conditions that Node was started with. */
+function listConditions(): string[] {
+  const flags = [process.env.NODE_OPTIONS, ...process.execArgv].join(" ");
+  return [...flags.matchAll(/(?:--conditions|(?<!\S)-C)[= ]+"?([^\s"]+)/g)].map(([, name = ""]) => name);
 }
 
 function listExportedModels(module: { default?: unknown }): Model[] {

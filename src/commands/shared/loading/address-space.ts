@@ -3,7 +3,6 @@
  * uses, and under such a limit it fails in ways that look like a full heap or a bug in the model.
  */
 import { readFileSync } from "node:fs";
-import Module from "node:module";
 
 /** Returns the limit in bytes, if Linux reports one. */
 function readAddressSpaceLimit(): number | undefined {
@@ -28,30 +27,4 @@ export function findAddressSpaceHint(): string | undefined {
   const remedy = hasFlag ? "Pass --workers 1" : `Set NODE_OPTIONS=${NO_TRAP_HANDLER_FLAG}, pass --workers 1`;
   const cause = `ulimit -v allows ${Math.round(bytes / 1e9)} GB of address space, and Node reserves more than it uses`;
   return `${cause}. ${remedy}, or raise the limit.`;
-}
-
-/**
- * Hides WebAssembly while `load` runs, if the address space is limited. tsx then uses its JavaScript lexer, instead of
- * one that reserves 10 GB in every thread.
- */
-export async function loadWithoutWebAssembly<T>(load: () => Promise<T>): Promise<T> {
-  const original = Object.getOwnPropertyDescriptor(globalThis, "WebAssembly");
-  if (original === undefined || readAddressSpaceLimit() === undefined) return await load();
-  Reflect.deleteProperty(globalThis, "WebAssembly");
-  runInLoaderThread("globalThis.hiddenWebAssembly = WebAssembly; delete globalThis.WebAssembly;");
-  try {
-    return await load();
-  } finally {
-    // Models and other loaders may need it.
-    Object.defineProperty(globalThis, "WebAssembly", original);
-    runInLoaderThread("globalThis.WebAssembly = hiddenWebAssembly; delete globalThis.hiddenWebAssembly;");
-  }
-}
-
-let scriptCount = 0;
-
-/** Runs a script in the thread in which Node runs module hooks. With `registerHooks`, tsx needs no such thread. */
-function runInLoaderThread(script: string): void {
-  // The number makes the URL unique, because Node evaluates each module only once.
-  if (!("registerHooks" in Module)) Module.register(`data:text/javascript,${script} // ${scriptCount++}`);
 }

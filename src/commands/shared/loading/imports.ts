@@ -1,15 +1,11 @@
-/**
- * Records the import graph as Node and tsx resolve it. The `interceptImports` hook of tsx is not sufficient, because it
- * reports neither the importer nor `require` calls.
- */
+/** Records the import graph as the loader resolves it. */
 import { subscribe } from "node:diagnostics_channel";
-import Module, { createRequire, type ResolveFnOutput, type ResolveHookContext } from "node:module";
-import { fileURLToPath } from "node:url";
+import Module, { createRequire } from "node:module";
 import { isModuleNamespaceObject } from "node:util/types";
-import { MessageChannel, receiveMessageOnPort } from "node:worker_threads";
+import { receiveMessageOnPort } from "node:worker_threads";
 import { getOrCompute } from "../../../base/memo.ts";
-import { resolveThreadFile } from "../../../threads/thread.ts";
-import type { ResolvedImport } from "../threads/import-hooks.ts";
+import type { ResolvedImport } from "../threads/module-hooks.ts";
+import { HAS_HOOKS_IN_THREAD, installLoader } from "./typescript-loader.ts";
 
 export interface ImportGraph {
   /** For each loaded file, the files that it imports directly. */
@@ -18,64 +14,30 @@ export interface ImportGraph {
   readonly opaque: ReadonlySet<string>;
 }
 
-type NextResolveHook = (specifier: string, context: ResolveHookContext) => ResolveFnOutput;
-type InThreadResolveHook = (specifier: string, context: ResolveHookContext, next: NextResolveHook) => ResolveFnOutput;
-
-/** Available from Node 22.15. It replaces `register`, which Node 26 deprecates. */
-const { registerHooks } = Module as { registerHooks?: (hooks: { resolve: InThreadResolveHook }) => void };
-
 /** Records imports for the rest of the thread's lifetime. Returns a function that retrieves the imports so far. */
 export function recordImports(): () => ImportGraph {
   const graph = new Map<string, Set<string>>();
   const opaque = new Set<string>();
   const ensureNode = (file: string) => getOrCompute(graph, file, () => new Set<string>());
-  const add = (importer: string | undefined, imported: string) => {
+  const add = (importer: string, imported: string) => {
+    if (imported === "") return;
     ensureNode(imported);
-    if (importer !== undefined) ensureNode(importer).add(imported);
+    if (importer !== "") ensureNode(importer).add(imported);
   };
-  const flush = interceptImports(([importer, imported]) => {
-    const file = toFilePath(imported);
-    if (file !== undefined) add(toFilePath(importer), file);
-  });
+  const port = installLoader();
   interceptRequires((importer, imported, exports) => {
     add(importer, imported);
     // An ES module that is loaded by `require` bypasses the hooks of the loader thread.
-    if (registerHooks === undefined && isModuleNamespaceObject(exports)) opaque.add(imported);
+    if (!HAS_HOOKS_IN_THREAD && isModuleNamespaceObject(exports)) opaque.add(imported);
   });
   // Some files are read by a bundler, as in `load` of `synod/services`, which announces them here.
   subscribe("synod:loaded files", (files) => {
-    for (const file of files as readonly string[]) add(undefined, file);
+    for (const file of files as readonly string[]) add("", file);
   });
   return () => {
-    flush();
+    for (let queued = receiveMessageOnPort(port); queued; queued = receiveMessageOnPort(port))
+      add(...(queued.message as ResolvedImport));
     return { graph, opaque };
-  };
-}
-
-const toFilePath = (url: string | undefined) => (url?.startsWith("file:") ? fileURLToPath(url) : undefined);
-
-/** Reports ES module imports. Returns a function that flushes any queued reports. */
-function interceptImports(report: (resolved: ResolvedImport) => void): () => void {
-  if (registerHooks !== undefined) {
-    registerHooks({
-      resolve(specifier, context, nextResolve) {
-        const { parentURL } = context;
-        const resolved = nextResolve(specifier, context);
-        report([parentURL, resolved.url]);
-        return resolved;
-      },
-    });
-    return () => undefined;
-  }
-  // Older versions of Node run hooks in a loader thread, whose reports wait in this channel until they are flushed.
-  const { port1, port2 } = new MessageChannel();
-  Module.register(resolveThreadFile("import-hooks"), { data: port2, transferList: [port2] });
-  return () => {
-    let queued = receiveMessageOnPort(port1);
-    while (queued !== undefined) {
-      report(queued.message as ResolvedImport);
-      queued = receiveMessageOnPort(port1);
-    }
   };
 }
 

@@ -2,11 +2,14 @@
 import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { pathToFileURL } from "node:url";
+import { isEsModule } from "../../../base/rewrite/compiler.ts";
+import { needsCompiler } from "../../../base/rewrite/resolution.ts";
+import { isUserCode } from "../../../base/site.ts";
 import { loadTracked } from "../../../base/thread-status.ts";
 import { SynodError, summariseError } from "../../../errors.ts";
 import { isObject } from "../../../modelling/values/value.ts";
 import { shareThisCopy } from "./running-copy.ts";
-import { diagnoseTsxError, registerTypeScript } from "./typescript-loader.ts";
+import { installLoader } from "./typescript-loader.ts";
 
 /** Returns a module's exported values. Throws SYN005, with `name` and `origin` in the message. */
 export async function loadExportedValues(path: string, name: string, origin = ""): Promise<unknown[]> {
@@ -29,19 +32,15 @@ export const loadModule = (path: string): Promise<Record<string, unknown>> =>
   loadTracked(path, () => importModule(path));
 
 async function importModule(path: string): Promise<Record<string, unknown>> {
-  // When Synod runs from source, a loader is already registered.
-  const needsLoader = /\.[mc]?ts$/.test(path) && !import.meta.url.endsWith(".ts");
-  try {
-    if (needsLoader) {
-      await shareThisCopy();
-      await registerTypeScript(path);
-    }
-    // On Node 20, a CommonJS module compiled from TypeScript cannot require ES modules if it was loaded with `import`.
-    const module = path.endsWith(".cts") ? { default: require(path) } : await import(pathToFileURL(path).href);
-    // `import` detects only some named exports of a CommonJS module, but the default export contains them all.
-    return isObject(module.default) ? { ...module, ...module.default } : module;
-  } catch (failure) {
-    const cause = needsLoader ? diagnoseTsxError(path) : undefined;
-    throw cause === undefined ? failure : new Error(cause, { cause: failure });
+  // When Synod runs from source, a loader is already registered. A bundled model needs none.
+  const needsLoader = !import.meta.url.endsWith(".ts") && (needsCompiler(path) || isUserCode(path));
+  if (needsLoader) {
+    await shareThisCopy();
+    installLoader();
   }
+  // `import` would first scan CommonJS for the names of its exports, which is slow on Node 20.
+  const isRequired = needsLoader && needsCompiler(path) && !isEsModule(path);
+  const module = isRequired ? { default: require(path) } : await import(pathToFileURL(path).href);
+  // `import` detects only some named exports of a CommonJS module, but the default export contains them all.
+  return isObject(module.default) ? { ...module, ...module.default } : module;
 }

@@ -1,61 +1,63 @@
-/** Lets Node import TypeScript files, by registering tsx. */
+/** Lets `import` and `require` load TypeScript in this thread. docs/decisions/0032-one-loader.md has the reasons. */
 import { readFileSync } from "node:fs";
 import Module, { createRequire } from "node:module";
-import { dirname } from "node:path";
-import { pathToFileURL } from "node:url";
-import { findFilesAbove } from "../../../base/files-above.ts";
+import { MessageChannel, type MessagePort } from "node:worker_threads";
+import { computeOnce } from "../../../base/memo.ts";
+import { compileFile, createImportMeta, isEsModule } from "../../../base/rewrite/compiler.ts";
+import { needsCompiler, resolveSource } from "../../../base/rewrite/resolution.ts";
+import { isInstalled } from "../../../base/rewrite/tsconfig.ts";
 import { resolveThreadFile } from "../../../threads/thread.ts";
-import { loadWithoutWebAssembly } from "./address-space.ts";
-import { findTsconfig } from "./tsconfig.ts";
+import { initialize, load, resolve } from "../threads/module-hooks.ts";
 
-/** The tsconfig.json that tsx is currently using, and a function that unregisters tsx. */
-let registered: { readonly tsconfig: string | undefined; readonly end: () => Promise<void> } | undefined;
-
-/**
- * Registers tsx with the tsconfig.json of the given file, so that its `paths` apply to imports. By default tsx would
- * use the one in the working folder. That single tsconfig applies to all imported files.
- */
-export async function registerTypeScript(path: string): Promise<void> {
-  const [nearest] = findFilesAbove(dirname(path), "tsconfig.json");
-  const tsconfig = nearest && (await findTsconfig(path, nearest));
-  if (registered !== undefined && registered.tsconfig === tsconfig) return;
-  await registered?.end();
-  registered = { tsconfig, end: await loadWithoutWebAssembly(() => registerTsx(tsconfig)) };
-}
-
-/** Returns a function that unregisters tsx. */
-async function registerTsx(tsconfig: string | undefined): Promise<() => Promise<void>> {
-  const { TSX_TSCONFIG_PATH: override } = process.env;
-  const effective = override ?? tsconfig;
-  if (registered === undefined) speedUpEsbuild();
-  // Register both loaders, since the project's package.json determines the module format of a .ts file.
-  const commonJs = await import("tsx/cjs/api");
-  const esModules = await import("tsx/esm/api");
-  // The CommonJS loader can only be configured through the environment.
-  if (effective !== undefined) process.env.TSX_TSCONFIG_PATH = effective;
-  const unregisterCommonJs = commonJs.register();
-  if (override === undefined) delete process.env.TSX_TSCONFIG_PATH;
-  const unregisterEsModules = esModules.register(effective === undefined ? {} : { tsconfig: effective });
-  return () => {
-    unregisterCommonJs();
-    return unregisterEsModules();
-  };
-}
+/** The parts of Node's loaders that its types lack. */
+const internals = Module as unknown as {
+  registerHooks(hooks: object): void;
+  _resolveFilename(specifier: string, parent?: Partial<Module>, ...rest: unknown[]): string;
+};
+type CompilableModule = Module & { _compile(code: string, file: string, format: string): void };
 
 /**
- * Registers the hook in esbuild-hooks.ts, which makes tsx start faster. It is skipped if Node has `registerHooks`,
- * since tsx may then need no loader thread, and the hook would start one.
+ * Whether hooks can run without a loader thread. Before Node 22.22.3, 24.11.1 and 25.1, `registerHooks` is missing, or
+ * breaks CommonJS.
  */
-function speedUpEsbuild(): void {
-  if ("registerHooks" in Module) return;
-  const manifest = createRequire(import.meta.url).resolve("tsx/package.json");
-  Module.register(resolveThreadFile("esbuild-hooks"), { data: new URL(".", pathToFileURL(manifest)).href });
+export const HAS_HOOKS_IN_THREAD = !/^v(?:2[013]|22\.(?:1?\d|2[01]|22\.[0-2])|24\.(?:\d|10|11\.0)|25\.0)\b/.test(
+  process.version,
+);
+
+/** Installs the loader, once. Returns a port on which every `import` since then is queued as a `ResolvedImport`. */
+export const installLoader = computeOnce((): MessagePort => {
+  process.setSourceMapsEnabled(true);
+  extendRequire();
+  const { port1, port2 } = new MessageChannel();
+  if (HAS_HOOKS_IN_THREAD) {
+    initialize(port2);
+    internals.registerHooks({ resolve, load });
+  } else Module.register(resolveThreadFile("module-hooks"), { data: port2, transferList: [port2] });
+  return port1;
+});
+
+function extendRequire(): void {
+  const { _resolveFilename: resolveInNode } = internals;
+  internals._resolveFilename = (specifier, parent, ...rest) =>
+    resolveSource(specifier, parent?.filename ?? "", (file = specifier) =>
+      resolveInNode.call(Module, file, parent, ...rest),
+    );
+  const { extensions } = createRequire(import.meta.url);
+  const loadInNode = extensions[".js"];
+  // Node gives unknown extensions to the handler of `.js`. The others are listed so that `require` may omit them.
+  for (const extension of [".js", ".ts", ".tsx"])
+    extensions[extension] = (module, file) => {
+      if (!needsCompiler(file) && !needsConversion(file)) return loadInNode(module, file);
+      Object.assign(module, { meta: createImportMeta(file) });
+      (module as CompilableModule)._compile(compileFile(file, "cjs"), file, "commonjs");
+    };
 }
 
-/** Detects problems for which tsx reports a misleading error, and returns the real cause. */
-export function diagnoseTsxError(path: string): string | undefined {
-  if (path.includes("?")) return "TypeScript cannot be loaded from a path with a question mark";
-  const [manifest] = findFilesAbove(dirname(path), "package.json");
-  const hasMark = manifest !== undefined && readFileSync(manifest, "utf8").startsWith("\ufeff");
-  return hasMark ? `${manifest} begins with a byte-order mark: save it without one` : undefined;
+/**
+ * Returns whether `require` must convert JavaScript with `import` or `export` to CommonJS: in a CommonJS project, or
+ * anywhere before Node 22.12, which cannot require ES modules.
+ */
+function needsConversion(file: string): boolean {
+  const isLeftToNode = process.features.require_module && (isInstalled(file) || isEsModule(file));
+  return !isLeftToNode && /\.m?js$/.test(file) && /^(?:import|export)\b/m.test(readFileSync(file, "utf8"));
 }

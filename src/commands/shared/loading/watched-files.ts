@@ -5,16 +5,16 @@
 
 import { dirname, resolve } from "node:path";
 import { findFilesAbove } from "../../../base/files-above.ts";
-import { dedupe, listNames } from "../../../base/lists.ts";
+import { listNames } from "../../../base/lists.ts";
+import { findTsconfig } from "../../../base/rewrite/tsconfig.ts";
 import { isUserCode } from "../../../base/site.ts";
+import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
 import type { JobItem } from "../../../job/job-item.ts";
 import type { CommandOptions } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";
 import type { WatchedFiles } from "../threads/file-watcher.ts";
 import { type ImportGraph, recordImports } from "./imports.ts";
 import { listMissingImportFiles } from "./missing-import.ts";
-import { listModelFiles } from "./models.ts";
-import { findTsconfig } from "./tsconfig.ts";
 
 export type SelectionListener = (items: readonly JobItem[]) => Promise<void>;
 
@@ -29,13 +29,13 @@ export async function runWithWatch(
   let selection: readonly JobItem[] | undefined;
   const onSelected: SelectionListener = async (items) => {
     selection = items;
-    watch.addFiles(await mapWatchedFiles(folder, items, getImports()));
+    watch.addFiles(mapWatchedFiles(folder, items, getImports()));
   };
   let missing: readonly string[] = [];
   try {
     return await run(onSelected);
   } catch (failure) {
-    missing = await listMissingImportFiles(failure);
+    missing = listMissingImportFiles(failure);
     throw failure;
   } finally {
     const hasEarlierRound = watch.failures !== undefined;
@@ -52,7 +52,7 @@ export async function runWithWatch(
 }
 
 /** Maps the watched files to the configurations they affect. A file that no definition imports affects all of them. */
-async function mapWatchedFiles(folder: string, items: readonly JobItem[], imports: ImportGraph): Promise<WatchedFiles> {
+function mapWatchedFiles(folder: string, items: readonly JobItem[], imports: ImportGraph): WatchedFiles {
   const names = listNames(items);
   const sources = items.map((each) => collectSourceFiles(folder, each, imports));
   const listAffectedNames = (path: string) => {
@@ -60,11 +60,10 @@ async function mapWatchedFiles(folder: string, items: readonly JobItem[], import
     // A configuration whose sources are unknown counts as affected.
     return isImported ? names.filter((_, at) => sources[at]?.has(path) ?? true) : names;
   };
-  const entries = items.flatMap(({ file }) => listModelFiles(folder, { file }));
-  const settings = await Promise.all(dedupe(entries).map(listConfigFiles));
+  const files = [...imports.graph.keys()].filter(isUserCode);
   return Object.fromEntries([
-    ...[...imports.graph.keys()].filter(isUserCode).map((path) => [path, listAffectedNames(path)]),
-    ...settings.flatMap((paths) => paths.filter(isUserCode).map((path) => [path, names])),
+    ...files.map((path) => [path, listAffectedNames(path)]),
+    ...files.flatMap(listConfigFiles).map((path) => [path, names]),
   ]);
 }
 
@@ -92,10 +91,10 @@ function collectSourceFiles(
   return files;
 }
 
-/** Returns the config files that determine how a module's imports are resolved. */
-async function listConfigFiles(path: string): Promise<string[]> {
+/** Returns the config files that determine how a module is compiled, and how its imports are resolved. */
+function listConfigFiles(path: string): string[] {
   const [manifest] = findFilesAbove(dirname(path), "package.json");
   const [nearest] = findFilesAbove(dirname(path), "tsconfig.json");
-  const followed = nearest && (await findTsconfig(path, nearest));
-  return [manifest, nearest, followed].filter((each) => each !== undefined);
+  // JavaScript loads even if its tsconfig is broken.
+  return [manifest, nearest, tryOrUndefined(() => findTsconfig(path))?.path].filter((each) => each !== undefined);
 }

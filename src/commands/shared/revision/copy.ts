@@ -52,7 +52,7 @@ export async function copyRevision(repositories: readonly Repository[], folders:
       cpSync(path, toPathInCopy(copy, path), { verbatimSymlinks: true, mode: constants.COPYFILE_FICLONE });
 
   const ignored = (await Promise.all(repositories.map((each) => listUntrackedFiles(each, "ignored")))).flat();
-  // Node and tsx also read the configuration files in the directories above the repository.
+  // Node and the loader also read the configuration files in the directories above the repository.
   const outerConfigFiles = revisionFolders
     .filter((folder) => !(folder + sep).startsWith(root + sep))
     .flatMap((folder) => [join(folder, "package.json"), join(folder, "tsconfig.json")]);

@@ -51,9 +51,7 @@ export class ModelProcess {
   constructor(model: ModelRequest, signal: AbortSignal) {
     this.model = model;
     this.signal = signal;
-    // The cache of tsx would keep the compiled files of the copy, whose paths never occur again.
-    const env = { ...process.env, ...(model.isCompared && { TSX_DISABLE_CACHE: "1" }) };
-    const settings = { cwd: model.folder, env, stdio: "ignore", serialization: "advanced" } as const;
+    const settings = { cwd: model.folder, stdio: "ignore", serialization: "advanced" } as const;
     this.child = fork(resolveThreadFile("comparing-process"), [], { ...settings, execArgv: V8_FLAGS });
     this.exited = new Promise((resolve) => {
       this.child.on("exit", (_code, signalName) => {

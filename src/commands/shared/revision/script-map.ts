@@ -37,7 +37,7 @@ export function tokeniseScript(path: string, code: string): ScriptToken[] {
 }
 
 /**
- * Returns the name of the function between two offsets, if tsx has wrapped it as in `__name(() => …, "onVote")`. V8
+ * Returns the name of the function between two offsets, if esbuild has wrapped it as in `__name(() => …, "onVote")`. V8
  * itself infers no name for such a function.
  */
 export function findWrapperName(code: string, start: number, end: number): string | undefined {

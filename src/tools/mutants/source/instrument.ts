@@ -3,12 +3,10 @@
  * counts how the code evaluates. For example, `a < b` becomes `$synod.order(7, a, "<", b)`, where 7 is the number of
  * the probe. The result behaves like the original.
  */
-import { dirname } from "node:path";
-import { pathToFileURL } from "node:url";
 import { applyInsertions, type Insertion } from "../../../base/rewrite/insertions.ts";
 import { loadBabelTypes } from "../../../base/rewrite/tools.ts";
 import type { ProbeKind } from "./probes.ts";
-import { getSourceText, isFunction, type ParsedSource, type SyntaxNode } from "./syntax.ts";
+import { isFunction, type ParsedSource, type SyntaxNode } from "./syntax.ts";
 
 /** The name under which instrumented code sees its `ProbeRuntime`. */
 export const PROBES_VARIABLE = "$synod";
@@ -31,8 +29,6 @@ export function instrumentSource(source: ParsedSource, placed: PlacedProbes): st
     for (const [opening] of wrappers) insertions.push([start, opening]);
     const entryProbe = renderEntryProbe(syntax, placed);
     if (entryProbe !== undefined && node.type === "BlockStatement") insertions.push([start + 1, `${entryProbe};`]);
-    const location = renderFileLocation(source, syntax);
-    if (location !== undefined) insertions.push([start, location, end]);
     const order = placed.get(syntax)?.order;
     if (order !== undefined && node.type === "BinaryExpression") {
       // `a < b` becomes `$synod.order(7, a, "<", b)`. An insertion with a third element replaces the text up to there.
@@ -88,19 +84,4 @@ function startsLoop(syntax: SyntaxNode): boolean {
   const isLabelledLoop = (each: SyntaxNode | undefined): boolean =>
     each !== undefined && (each.node.type === "LabeledStatement" ? isLabelledLoop(each.children[1]) : isLoop(each));
   return isLabelledLoop(syntax) && syntax.parent?.node.type !== "LabeledStatement";
-}
-
-/**
- * Returns the value that replaces `import.meta`, `__filename` or `__dirname`, since a bundled file has no location of
- * its own.
- */
-function renderFileLocation(source: ParsedSource, { node, parent }: SyntaxNode): string | undefined {
-  const filename = source.path;
-  if (node.type === "MetaProperty" && node.meta.name === "import")
-    return `(${JSON.stringify({ url: pathToFileURL(filename).href, filename, dirname: dirname(filename) })})`;
-  // The names are replaced only as operands of a call, a binary expression or a template, where they are surely read.
-  if (node.type !== "Identifier" || !/^(?:Call|Binary|Template)/.test(parent?.node.type ?? "")) return undefined;
-  const name = getSourceText(source, node);
-  if (name === "__filename") return JSON.stringify(filename);
-  return name === "__dirname" ? JSON.stringify(dirname(filename)) : undefined;
 }
