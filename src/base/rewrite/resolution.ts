@@ -8,8 +8,10 @@ import { findTsconfig } from "./tsconfig.ts";
 /** Returns whether a file has syntax that Node cannot run. */
 export const needsCompiler = (file: string): boolean => /\.(?:[mc]?ts|[jt]sx)$/.test(file);
 
-export const isFile = (path: string): boolean =>
-  tryOrUndefined(() => statSync(path, { throwIfNoEntry: false })?.isFile()) === true;
+export const isFile = (path: string) => tryOrUndefined(() => statSync(path, { throwIfNoEntry: false })?.isFile());
+
+export const findSourceFile = (specifier: string, importer: string): string | undefined =>
+  listCandidateFiles(specifier, importer).find(isFile);
 
 /** Returns the files that would satisfy an import, best first. It does not look into packages. */
 export function listCandidateFiles(specifier: string, importer: string): string[] {
@@ -43,16 +45,15 @@ export function resolveSource<Result>(
   importer: string,
   resolveInNode: (file?: string) => Result,
 ): Result {
-  const findFile = (name: string) => listCandidateFiles(name, importer).find(isFile);
   const retry = (failure: unknown) => {
     // The path in the message may be the target of a package's `exports` or `imports`.
     const [, missing] = NOT_FOUND.exec(String(failure)) ?? [];
-    const file = missing && (findFile(specifier) ?? findFile(missing));
+    const file = missing && (findSourceFile(specifier, importer) ?? findSourceFile(missing, importer));
     if (!file) throw failure;
     return resolveInNode(file);
   };
   try {
-    const result = resolveInNode(needsCompiler(importer) ? findFile(specifier) : undefined);
+    const result = resolveInNode(needsCompiler(importer) ? findSourceFile(specifier, importer) : undefined);
     return result instanceof Promise ? (result.catch(retry) as Result) : result;
   } catch (failure) {
     return retry(failure);

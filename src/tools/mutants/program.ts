@@ -3,16 +3,15 @@
  * unload modules, so the model's own files are bundled into one function, which can be compiled for each mutant and
  * then discarded. Packages are loaded once, as usual.
  */
-import { realpathSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
-import { dirname, resolve, sep } from "node:path";
+import { dirname, sep } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { BuildOptions, OnResolveResult, Plugin } from "esbuild";
+import type { OnResolveResult, Plugin } from "esbuild";
 import { getOrCompute } from "../../base/memo.ts";
 import { readTextFile } from "../../base/read-text.ts";
 import { bundle } from "../../base/rewrite/bundler.ts";
 import { createImportMeta, getCompilerOptions } from "../../base/rewrite/compiler.ts";
-import { isFile, listCandidateFiles, needsCompiler } from "../../base/rewrite/resolution.ts";
+import { findSourceFile, needsCompiler } from "../../base/rewrite/resolution.ts";
 import { loadEsbuild } from "../../base/rewrite/tools.ts";
 import { isInstalled } from "../../base/rewrite/tsconfig.ts";
 import { SynodError } from "../../errors.ts";
@@ -25,15 +24,9 @@ import { type ParsedSource, parseSource } from "./source/syntax.ts";
 /** Runs the modules afresh, and returns the models that each entry file exports. */
 export type ModelInstantiator = (probes: ProbeRuntime) => Promise<readonly (readonly Model[])[]>;
 
-type CompiledBundle = (
-  probes: ProbeRuntime,
-  packages: object,
-  done: (entries: object[]) => void,
-  load: unknown,
-  createMeta: typeof createImportMeta,
-) => Promise<void>;
-
-const AsyncFunction = (async () => undefined).constructor as new (...parts: string[]) => CompiledBundle;
+const AsyncFunction = (async () => undefined).constructor as new (
+  ...parts: string[]
+) => (...values: unknown[]) => Promise<void>;
 
 /** The esbuild namespace of loaded packages. As `pluginData`, it marks the plugin's own calls of `resolve`. */
 const PACKAGE = "package";
@@ -42,8 +35,8 @@ const SCRIPT = /\.(?:[mc]?[jt]s|[jt]sx)$/;
 export class ModelProgram {
   /** The model's own files by path. They are read once, so that all mutants start from the same text. */
   readonly sources = new Map<string, ParsedSource>();
-  /** For each file, the paths that its imports refer to. */
-  private readonly imports = new Map<string, ReadonlyMap<string | undefined, string>>();
+  /** The path that each import refers to, by its file and its specifier. */
+  private readonly imports = new Map<string, string>();
   private readonly entries: readonly string[];
   private readonly extendModel: (model: Model) => Model;
   /** The exports of each imported package. */
@@ -60,7 +53,7 @@ export class ModelProgram {
 
   /** Returns the file that an import refers to, unless it is in a package. It is known after the first compilation. */
   resolveImport({ path }: ParsedSource, specifier: string): ParsedSource | undefined {
-    return this.sources.get(this.imports.get(path)?.get(specifier) ?? "");
+    return this.sources.get(this.imports.get(`${path}\0${specifier}`) ?? "");
   }
 
   /** Compiles the model, with `getText` supplying the text of each of its files. Throws SYN005 if that fails. */
@@ -68,25 +61,19 @@ export class ModelProgram {
     // The bundle becomes the body of a function, which cannot export. So it passes the entry modules to `$done`.
     const imports = this.entries.map((path, at) => `import * as entry${at} from ${JSON.stringify(path)};`);
     const contents = `${imports.join("\n")}\n$done([${this.entries.map((_, at) => `entry${at}`)}]);`;
-    const options = {
-      stdin: { contents, resolveDir: sep },
-      // The import graph is needed only from the first compilation.
-      metafile: this.imports.size === 0,
-      absWorkingDir: process.cwd(),
-      format: "esm",
-      // Imports may be there only for their side effects, whatever package.json claims.
-      ignoreAnnotations: true,
-      plugins: [this.createPlugin(getText)],
-      conditions: listConditions(),
-      // Each file has been compiled with its own tsconfig already.
-      tsconfigRaw: { compilerOptions: { verbatimModuleSyntax: true } },
-    } satisfies BuildOptions;
-    const { outputFiles, metafile } = await bundle(
-      options,
+    const { outputFiles } = await bundle(
+      {
+        stdin: { contents, resolveDir: sep },
+        format: "esm",
+        // Imports may be there only for their side effects, whatever package.json claims.
+        ignoreAnnotations: true,
+        plugins: [this.createPlugin(getText)],
+        conditions: listConditions(),
+        // Each file has been compiled with its own tsconfig already.
+        tsconfigRaw: { compilerOptions: { verbatimModuleSyntax: true } },
+      },
       ({ text }) => new SynodError("noModels", `cannot compile the model's source: ${text}`),
     );
-    for (const [file, input] of Object.entries(metafile?.inputs ?? {}))
-      this.imports.set(resolve(file), new Map(input.imports.map(({ original, path }) => [original, resolve(path)])));
     const run = new AsyncFunction(
       PROBES_VARIABLE,
       "$packages",
@@ -100,7 +87,7 @@ export class ModelProgram {
       await run(
         probes,
         this.packages,
-        (all) => (modules = all),
+        (all: object[]) => (modules = all),
         createRequire(this.entries[0] ?? sep),
         createImportMeta,
       );
@@ -116,23 +103,23 @@ export class ModelProgram {
     return {
       name: "synod",
       setup: (bundler) => {
-        // The bundler would take `a.js` even if `a.ts` is beside it.
-        bundler.onResolve({ filter: /^\./ }, ({ path, importer }) => {
-          const file = needsCompiler(importer) && listCandidateFiles(path, importer).find(isFile);
-          return file ? { path: realpathSync(file) } : undefined;
-        });
-        // Handles every import that is not relative. A file outside node_modules is bundled as the model's own.
-        bundler.onResolve({ filter: /^[^.]/ }, ({ path, kind, resolveDir, importer, pluginData }) => {
+        bundler.onResolve({ filter: /./ }, ({ path, kind, resolveDir, importer, pluginData }) => {
           if (pluginData === PACKAGE || this.entries.includes(path)) return undefined;
+          const find = async (name: string) =>
+            (await bundler.resolve(name, { kind, resolveDir, pluginData: PACKAGE })).path;
           return getOrCompute(this.resolved, `${importer}\0${kind}\0${path}`, async () => {
             // The model must use the running copy of Synod, so the name is resolved from this file, not from the model.
             if (/^synod(?:\/|$)/.test(path)) return await this.loadPackage(path);
-            const aliased = listCandidateFiles(path, importer).find(isFile) ?? path;
-            const found = await bundler.resolve(aliased, { kind, resolveDir, importer, pluginData: PACKAGE });
-            if (!isBuiltin(path) && !isInstalled(found.path)) return found.path ? { path: found.path } : undefined;
-            const target = isBuiltin(path) ? path : found.path;
-            if (kind === "require-call") return { path: target, external: true };
-            return await this.loadPackage(isBuiltin(path) ? path : pathToFileURL(target).href);
+            const usual = await find(path);
+            const preferred = (needsCompiler(importer) || !usual) && findSourceFile(path, importer);
+            const found = preferred ? await find(preferred) : usual;
+            if (isBuiltin(path) || (isInstalled(found) && !path.startsWith("."))) {
+              if (kind === "require-call") return { path: found, external: true };
+              return await this.loadPackage(isBuiltin(path) ? path : pathToFileURL(found).href);
+            }
+            this.imports.set(`${importer}\0${path}`, found);
+            // The bundler reads the `type` in package.json only for a file that it resolves itself.
+            return found === usual ? undefined : { path: found };
           });
         });
         bundler.onLoad({ filter: /./, namespace: PACKAGE }, ({ path }) => ({ contents: this.generateReexports(path) }));
@@ -150,13 +137,13 @@ export class ModelProgram {
     const latest = this.transformed.get(path);
     if (latest?.text === text) return latest.code;
     const [file, folder] = [JSON.stringify(path), JSON.stringify(dirname(path))];
-    const { code } = await loadEsbuild().transform(text, {
+    const { code } = await loadEsbuild().transform(text.replace(/^#!/, "//"), {
       ...getCompilerOptions(path),
       define: { __filename: file, __dirname: folder, "import.meta": "$meta" },
+      banner: `var $meta = $createMeta(${file});`,
     });
-    const located = code.includes("$meta") ? `var $meta = $createMeta(${file});${code}` : code;
-    this.transformed.set(path, { text, code: located });
-    return located;
+    this.transformed.set(path, { text, code });
+    return code;
   }
 
   private async loadPackage(specifier: string) {

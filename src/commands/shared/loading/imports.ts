@@ -25,11 +25,17 @@ export function recordImports(): () => ImportGraph {
     if (importer !== "") ensureNode(importer).add(imported);
   };
   const port = installLoader();
-  interceptRequires((importer, imported, exports) => {
-    add(importer, imported);
+  // `require.cache` would miss callers that use `createRequire`.
+  const original = Module.prototype.require;
+  Module.prototype.require = function (this: Module, specifier: string) {
+    const exports: unknown = original.call(this, specifier);
+    if (!this.filename || Module.isBuiltin(specifier)) return exports;
+    const imported = createRequire(this.filename).resolve(specifier);
+    add(this.filename, imported);
     // An ES module that is loaded by `require` bypasses the hooks of the loader thread.
     if (!HAS_HOOKS_IN_THREAD && isModuleNamespaceObject(exports)) opaque.add(imported);
-  });
+    return exports;
+  };
   // Some files are read by a bundler, as in `load` of `synod/services`, which announces them here.
   subscribe("synod:loaded files", (files) => {
     for (const file of files as readonly string[]) add("", file);
@@ -38,16 +44,5 @@ export function recordImports(): () => ImportGraph {
     for (let queued = receiveMessageOnPort(port); queued; queued = receiveMessageOnPort(port))
       add(...(queued.message as ResolvedImport));
     return { graph, opaque };
-  };
-}
-
-/** Reports every `require` of a file. `require.cache` would miss callers that use `createRequire`. */
-function interceptRequires(report: (importer: string, imported: string, exports: unknown) => void): void {
-  const original = Module.prototype.require;
-  Module.prototype.require = function (this: Module, specifier: string) {
-    const exports: unknown = original.call(this, specifier);
-    if (this.filename && !Module.isBuiltin(specifier))
-      report(this.filename, createRequire(this.filename).resolve(specifier), exports);
-    return exports;
   };
 }
