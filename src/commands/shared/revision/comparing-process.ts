@@ -112,7 +112,7 @@ interface RevisionModel {
 }
 
 async function loadModel({ folder, name, file, sources, added, isCompared }: ModelRequest): Promise<WorkingTreeModel> {
-  // Recording may start a loader thread, which a model in JavaScript does not otherwise need.
+  // Recording may start a loader thread, which a bundled model does not otherwise need.
   const getImports = isCompared ? recordImports() : (): ImportGraph => ({ graph: new Map(), opaque: new Set() });
   const isBundled = !sources.some(isProjectFile);
   const coverage = await CodeCoverage.start(folder, isBundled).catch(() => undefined);
