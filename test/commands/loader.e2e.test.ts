@@ -121,6 +121,22 @@ test("a syntax error names its file and line", async () => {
   expect((await synod(["check", "model.ts"])).stderr).toContain(`${join(folder, "limit.ts")}:2:`);
 });
 
+test.each(["module", "commonjs"])(
+  "an error in TypeScript of type %s has its line under a JavaScript model",
+  async (type) => {
+    const { synod } = gitProject({
+      "model.mjs": MODEL.replace('{ limit } from "./limit.js"', '{ limit, add } from "./lib/limit.ts"').replace(
+        "n + 1",
+        "add()",
+      ),
+      "lib/package.json": JSON.stringify({ type }),
+      "lib/limit.ts": `${TWO}\nexport function add(): never {\n  throw new Error("cannot add");\n}`,
+    });
+    const { stdout, stderr } = await synod(["check", "model.mjs"]);
+    expect(stdout + stderr).toContain(`${join("lib", "limit.ts")}:3`);
+  },
+);
+
 describe("the cache of compiled files", () => {
   async function createCachedProject() {
     const project = gitProject({ "model.ts": MODEL, "limit.ts": FIELD, "tsconfig.json": configure({ target: "es6" }) });

@@ -1,5 +1,5 @@
 /** Imports a user's module, such as a model file or a reporter, and reads its exports. */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { pathToFileURL } from "node:url";
 import { isEsModule } from "../../../base/rewrite/compiler.ts";
@@ -37,6 +37,9 @@ async function importModule(path: string): Promise<Record<string, unknown>> {
   if (needsLoader) {
     await shareThisCopy();
     installLoader();
+    // Only Node has the maps of what the loader compiles. site.ts maps a model that is compiled already, and does so
+    // better: Node puts no slash after a `sourceRoot`.
+    if (needsCompiler(path) || !readFileSync(path).includes("# sourceMappingURL=")) process.setSourceMapsEnabled(true);
   }
   // `import` would first scan CommonJS for the names of its exports, which is slow on Node 20.
   const isRequired = needsLoader && needsCompiler(path) && !isEsModule(path);

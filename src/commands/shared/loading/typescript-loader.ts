@@ -26,7 +26,6 @@ export const HAS_HOOKS_IN_THREAD = !/^v(?:2[013]|22\.(?:1?\d|2[01]|22\.[0-2])|24
 
 /** Installs the loader, once. Returns a port on which every `import` since then is queued as a `ResolvedImport`. */
 export const installLoader = computeOnce((): MessagePort => {
-  process.setSourceMapsEnabled(true);
   extendRequire();
   const { port1, port2 } = new MessageChannel();
   if (HAS_HOOKS_IN_THREAD) {
