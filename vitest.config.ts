@@ -4,14 +4,8 @@ import { defineConfig, type Plugin, type TestProjectInlineConfiguration } from "
 import { LongestFirst } from "./test/durations/longest-first.ts";
 import { boundImports } from "./test/support/bound-imports.ts";
 
-/**
- * In the quick suites, most code runs too briefly for optimization to pay off. Later Node
- * versions lack the second flag.
- */
-const briefRuns = [
-  "--no-turbo-inlining",
-  ...(process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : []),
-];
+/** In the quick suites, most code runs too briefly for optimization to pay off. */
+const briefRuns = ["--no-turbo-inlining"];
 
 const execArgv = [
   // Most objects die young, and there is no idle core to help collect them.
@@ -25,10 +19,10 @@ const execArgv = [
 /** Import resolution also depends on package.json. Files that tests generate get new names on every run. */
 const cacheKeys: Plugin = {
   name: "cache-keys",
-  configureVitest({ experimental_defineCacheKeyGenerator: defineKey }) {
+  configureVitest({ defineCacheKeyGenerator }) {
     const root = import.meta.dirname;
     const manifest = readFileSync(`${root}/package.json`, "utf8");
-    defineKey(({ id }) => id.startsWith(`${root}/`) && !id.startsWith(`${root}/reports/`) && manifest);
+    defineCacheKeyGenerator(({ id }) => id.startsWith(`${root}/`) && !id.startsWith(`${root}/reports/`) && manifest);
   },
 };
 
@@ -79,7 +73,7 @@ export default defineConfig({
   plugins: [cacheKeys, boundImports(import.meta.dirname)],
   test: {
     // Sources are transformed once for all projects, and again only when they change.
-    experimental: { fsModuleCache: true },
+    fsModuleCache: true,
     globalSetup: "test/support/built.ts",
     projects: projects.map((test) => ({ extends: true, test })),
     sequence: { sequencer: LongestFirst },

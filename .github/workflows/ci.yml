@@ -12,16 +12,11 @@ jobs:
   ci:
     runs-on: ubuntu-latest
     timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        # The oldest supported version, and the current long-term support version.
-        node: [20, 24, "lts/*"]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       # The runner has Chrome and PostgreSQL. .ci/run installs programs only when it runs as root.
       - run: sudo apt-get update && sudo apt-get install -y redis-server
@@ -30,7 +25,7 @@ jobs:
       - uses: actions/upload-artifact@v7
         if: always()
         with:
-          name: reports-${{ strategy.job-index }}
+          name: reports
           path: reports/
           if-no-files-found: ignore
 
@@ -49,7 +44,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
           cache: npm
       - run: npm ci
       - run: mkdir ../project && npm pack --pack-destination ../project

@@ -25,7 +25,7 @@ jobs:
           fetch-depth: 50
       - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
       - run: npm ci
       # Restore saved failures. Synod replays them before it searches. To drop them, rename synod-traces in every key.
@@ -62,7 +62,7 @@ jobs:
           fetch-depth: 2
       - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
       - run: npm ci
       - uses: actions/download-artifact@v8

@@ -9,7 +9,7 @@ workflow:
     - when: always
 
 default:
-  image: node:22
+  image: node:26
   before_script:
     - npm ci --cache .npm --prefer-offline
 

@@ -9,7 +9,6 @@
  *   part of the state space (`unjudged`). A bound is a limit in the model that keeps its state space finite.
  */
 
-import { indexBy } from "../base/group-by.ts";
 import { dedupe, exclude, findByName, listNames } from "../base/lists.ts";
 import { formatCount, pluralise } from "../base/numbers.ts";
 import type { ConfigurationResult } from "../job/result/outcome.ts";
@@ -212,7 +211,7 @@ export function describeInconclusive(result: ConfigurationResult): string {
   // The terminal shows the warnings themselves apart.
   if (inconclusive?.kind === "warning") return "no violation was found, but the cause of a warning could hide one";
   if (inconclusive !== undefined && "properties" in inconclusive) {
-    const byReason = indexBy(inconclusive.properties, (name) => explainUndecided(result, inconclusive.kind, name));
+    const byReason = Map.groupBy(inconclusive.properties, (name) => explainUndecided(result, inconclusive.kind, name));
     return [...byReason].map(([reason, names]) => `${toPrintable(names.join(", "))}: ${reason}`).join("; ");
   }
   const reasons = listInconclusiveReasons(result).map(({ message }) => toPrintable(message));

@@ -3,7 +3,6 @@
  * it has not exercised (so that they could not have failed), what the model leaves out, and what it assumes.
  */
 
-import { indexBy } from "../base/group-by.ts";
 import { exclude, listNames } from "../base/lists.ts";
 import type { ConfigurationResult } from "../job/result/outcome.ts";
 import { describeSkipReason, type UncheckedProperty } from "../modelling/define/unchecked.ts";
@@ -15,7 +14,7 @@ import { compact, toPrintable } from "./parts/layout.ts";
 
 /** Returns a sentence for each reason why properties were skipped. */
 export function describeUnchecked(unchecked: readonly UncheckedProperty[]): string[] {
-  return [...indexBy(unchecked, describeSkipReason)].map(
+  return [...Map.groupBy(unchecked, describeSkipReason)].map(
     ([reason, alike]) => `not checked: ${toPrintable(listNames(alike).join(", "), 600)} (${toPrintable(reason, 400)})`,
   );
 }

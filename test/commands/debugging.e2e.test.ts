@@ -90,7 +90,7 @@ test("--debug refuses a step beyond the run, and Ctrl-C ends its wait for a debu
   expect(child.signalCode).toBe("SIGINT");
 });
 
-/** A debugger that prints where it stops, and the count there. Node 20 has WebSocket only behind a flag. */
+/** A debugger that prints where it stops, and the count there. */
 const DEBUGGER = `
   const socket = new WebSocket(process.argv[1]);
   const send = (method, params) => socket.send(JSON.stringify({ id: 1, method, params }));
@@ -116,7 +116,7 @@ test("--debug stops once, in the handler of the chosen step", async () => {
         ?.forEach(resolve),
     );
   });
-  const { stdout } = await ended(spawn(process.execPath, ["--experimental-websocket", "-e", DEBUGGER, url]));
+  const { stdout } = await ended(spawn(process.execPath, ["-e", DEBUGGER, url]));
   expect(stdout).toBe("add\n1\n");
   expect((await replayed).code).toBe(1);
 });

@@ -87,17 +87,14 @@ const own = process.versions.node;
 
 type Project = readonly [source: string, node: string, npm: string, vitest: string, fastCheck: string];
 
-/** Versions of npm, Vitest and fast-check: one set that runs on Node 20, and one that needs 22.22 or later. */
+/** Versions of npm, Vitest and fast-check: the oldest that Synod supports, and the latest. */
 const OLDER = ["11", "4", "4"] as const;
 const NEWER = ["12", "5", "5"] as const;
 const ALL: readonly Project[] = [
-  ["tarball", "20", ...OLDER],
-  ["tarball", "22", ...NEWER],
-  ["tarball", "24", ...OLDER],
+  ["tarball", "26", ...OLDER],
   ["tarball", "26", ...NEWER],
   // When installing from a repository, npm installs the build dependencies and builds Synod again.
-  ["git URL", "20", ...OLDER],
-  ["git URL", "24", ...NEWER],
+  ["git URL", "26", ...NEWER],
 ];
 
 test.each(ALL)(

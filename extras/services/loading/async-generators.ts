@@ -120,9 +120,6 @@ class ReplayedGenerator {
   };
 }
 
-/** Since ECMAScript 2025, a synchronous iterator is closed when iterating over it asynchronously fails. */
-const CLOSES_ON_FAILURE = Number.parseInt(process.versions.node, 10) >= 24;
-
 /** Returns an async iterator for an async or sync iterable. */
 function asyncIteratorOf(iterable: AsyncIterable<unknown> | Iterable<unknown>): object {
   if (Symbol.asyncIterator in Object(iterable)) return (iterable as AsyncIterable<unknown>)[Symbol.asyncIterator]();
@@ -141,11 +138,11 @@ function asyncIteratorOf(iterable: AsyncIterable<unknown> | Iterable<unknown>): 
       const result = iterator[method]?.(given);
       if (result !== undefined) {
         const { value, done } = result;
-        const fail = CLOSES_ON_FAILURE && !done && method !== "return" ? close : reject;
+        // A synchronous iterator is closed when iterating over it asynchronously fails.
+        const fail = !done && method !== "return" ? close : reject;
         ReplayedPromise.resolve(value).then((item) => resolve({ value: item, done }), fail);
       } else if (method !== "throw") resolve({ value: given, done: true });
-      else if (CLOSES_ON_FAILURE) close(new TypeError("The iterator does not provide a 'throw' method."));
-      else reject(given);
+      else close(new TypeError("The iterator does not provide a 'throw' method."));
     } catch (thrown) {
       reject(thrown);
     }

@@ -6,7 +6,6 @@
  */
 
 import type { Node, ObjectExpression } from "@babel/types";
-import { indexBy } from "../group-by.ts";
 import { getOrCompute } from "../memo.ts";
 import {
   type AstPath,
@@ -27,7 +26,7 @@ const indices = new WeakMap<Node, ReadonlyMap<string, readonly AstPath[]>>();
 function buildNameIndex(tree: Node): ReadonlyMap<string, readonly AstPath[]> {
   const getName = (node: Node) => (node.type === "StringLiteral" ? node.value : getFieldName(node));
   const uses = findAstPaths(tree, (node) => getName(node) !== undefined);
-  return indexBy(uses, ([node]) => getName(node) ?? "");
+  return Map.groupBy(uses, ([node]) => getName(node) ?? "");
 }
 
 export class FieldUsage {

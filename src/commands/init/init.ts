@@ -31,7 +31,7 @@ import { TSCONFIG } from "./type-check.ts";
 import { getStrictExec, renderWorkflow, WORKFLOW } from "./workflow.ts";
 
 /** The newest versions that run on every Node release Synod supports. */
-const TOOL_VERSIONS = { typescript: "^7.0.0", vitest: "^4.1.0" };
+const TOOL_VERSIONS = { typescript: "^7.0.0", vitest: "^5.0.0" };
 
 /** Yarn patches this version for Plug'n'Play, under which TypeScript 7 finds no packages. */
 const TYPESCRIPT_FOR_PNP = "^5.9.0";

@@ -113,10 +113,7 @@ function buildJestPatterns(settings: RunnerConfig, args: readonly string[]): Run
 }
 
 function buildNodePatterns(args: readonly string[]): RunnerPatterns {
-  // Node 20 finds no TypeScript by default, and searches a directory that it is given.
-  const globs = (args.length === 0 ? ["."] : args).map((arg) =>
-    /\*|\.\w+$/.test(arg) ? posix.normalize(arg) : posix.join(arg, "**/*.test.?(c|m)js"),
-  );
+  const globs = args.length === 0 ? ["**/*.test.?(c|m)[jt]s"] : args.map((arg) => posix.normalize(arg));
   return { directories: globs.map(getFixedDirectory), runs: (path) => matchesGlobs(path, globs) };
 }
 

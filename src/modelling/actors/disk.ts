@@ -8,7 +8,6 @@
  * cell independently. For example, if `term` goes from 1 to 2 to 3 without a sync, the earlier contents are 1 and 2,
  * and a crash leaves 1, 2 or 3.
  */
-import { indexBy } from "../../base/group-by.ts";
 import { getOrCompute } from "../../base/memo.ts";
 import type { Update } from "../define/system.ts";
 import { canonicalText, sameValue, type Value, type ValueRecord } from "../values/value.ts";
@@ -136,7 +135,7 @@ export function listCrashRemains(
   unsynced: UnsyncedCells,
 ): CrashRemains[] {
   const { durable = [] } = disk;
-  const byLocation = indexBy(unsynced, ([location]) => canonicalText(location));
+  const byLocation = Map.groupBy(unsynced, ([location]) => canonicalText(location));
   // Begin with the latest contents. Each unsynced cell multiplies the mixtures by the contents that it may have.
   let mixtures = [toDiskCells(disk, local)];
   for (const [location, earlier] of byLocation) {

@@ -9,7 +9,7 @@ import { SynodError, summariseError } from "../../errors.ts";
 import { DeferredWork } from "../values/deferred/deferred-work.ts";
 import { fallback } from "../values/deferred/watch.ts";
 import { runWithStandIns } from "../values/purity/ambient.ts";
-import { rewordAssertion, runWithoutAssertParsing } from "../values/purity/node-assert.ts";
+import { rewordAssertion } from "../values/purity/node-assert.ts";
 import { sameValue } from "../values/value.ts";
 import { collectCreated } from "./created-properties.ts";
 import type { ParameterValues } from "./parameters.ts";
@@ -47,7 +47,7 @@ type SystemWithBuild<State> = System<State> & { readonly [BUILD]?: BuildCall | u
 export function runDefinition<Result>(model: string, run: () => Result): Result {
   try {
     // This keeps a failed `assert` from parsing its source file, which can take minutes (node-assert.ts).
-    return runWithoutAssertParsing(run);
+    return run();
   } catch (thrown) {
     if (thrown instanceof SynodError) throw thrown;
     rewordAssertion(thrown);

@@ -17,7 +17,6 @@ import { getOrCompute } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
 import type { Address, Event } from "../define/event.ts";
 import { COMPLETE_VIEW, type EngineHost, HOST, type NodeRun, type SystemScope } from "../define/host.ts";
-import { runWithoutAssertParsing } from "../values/purity/node-assert.ts";
 import { sameValue } from "../values/value.ts";
 import { stepAsSent } from "./as-sent.ts";
 import {
@@ -260,7 +259,7 @@ export class ViewTable {
   private runGuarded<Returned>(work: () => Returned): Returned {
     if (this.scope.failure !== undefined) throw this.scope.failure;
     try {
-      return runWithoutAssertParsing(work);
+      return work();
     } catch (thrown) {
       if (thrown instanceof ObjectMismatchError && !isRejection(thrown))
         for (const scope of this.scopes) scope.failure = thrown;

@@ -4,7 +4,6 @@
  * `vote: epoch 1 → 2, value a → b`.
  */
 
-import { indexBy } from "../../base/group-by.ts";
 import { toPrintable } from "../../base/printable.ts";
 import { excerptAround, findFirstDifference } from "../../base/shorten.ts";
 import { sendHeartbeat } from "../../base/thread-status.ts";
@@ -60,7 +59,7 @@ export function describeChanges(
   // watchdog that this thread does not hang.
   sendHeartbeat();
   const actor = event.kind === "action" ? "" : event.node;
-  return [...indexBy(changes, (change) => getParentPath(change, actor))].flatMap(([parent, members]) => {
+  return [...Map.groupBy(changes, (change) => getParentPath(change, actor))].flatMap(([parent, members]) => {
     if (parent === "") return members.flatMap((change) => describeTopLevelChange(change, form));
     return [describeObjectChanges(parent, form === "brief" ? omitOldVariant(members) : members)];
   });

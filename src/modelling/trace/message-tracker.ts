@@ -4,7 +4,6 @@
  * Equal messages are separate copies, of which the oldest is assumed to leave the inbox first.
  */
 
-import { indexBy } from "../../base/group-by.ts";
 import { getOrCompute } from "../../base/memo.ts";
 import { toPrintable } from "../../base/printable.ts";
 import { toDisplayedEvent } from "../define/display.ts";
@@ -202,7 +201,7 @@ function groupByDescription(
   messages: readonly AddressedMessage[],
   describe: (message: AddressedMessage) => string,
 ): string[] {
-  return [...indexBy(messages, describe)].map(([description, alike]) =>
+  return [...Map.groupBy(messages, describe)].map(([description, alike]) =>
     toPrintable(`${description} to ${[...new Set(alike.map(({ to }) => to))].join(", ")}`, 240),
   );
 }

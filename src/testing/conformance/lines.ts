@@ -47,7 +47,7 @@ function decodeAnswer(line: string): unknown {
   return decodeJson(answer);
 }
 
-/** Returns the source text of each field of a valid JSON object. In Node 20, `JSON.parse` does not provide it. */
+/** Returns the source text of each field of a valid JSON object. `JSON.parse` provides it only for primitives. */
 function extractFieldSources(json: string): Map<string, string> {
   const sources = new Map<string, string>();
   // The offsets of the current field and of its colon, and how deep the scan is within its value.

@@ -6,7 +6,6 @@
  * both grow with the time that the unchanged model takes. `--full` multiplies both by ten, and `--budget` sets both. A
  * survivor that `--mutant` names gets several times as much. A mutant that reaches `--max-memory` is undecided.
  */
-import { existsSync, readFileSync } from "node:fs";
 import { getHeapStatistics } from "node:v8";
 import { realUptime } from "../../modelling/values/purity/ambient.ts";
 import { realNow } from "../../modelling/values/purity/stand-ins.ts";
@@ -15,24 +14,11 @@ import { realNow } from "../../modelling/values/purity/stand-ins.ts";
 // ordinary clocks, even a stored `Date.now`.
 export const readMilliseconds = realUptime;
 
-const SCHEDULER_FILE = "/proc/thread-self/schedstat";
-
-/** Returns a clock for the CPU time of this thread in seconds. It falls back to wall time if the platform has none. */
-function createThreadClock(): () => number {
-  // Node has this function from version 22.19.
-  const { threadCpuUsage } = process as { threadCpuUsage?: () => NodeJS.CpuUsage };
-  if (threadCpuUsage !== undefined)
-    return () => {
-      const { user, system } = threadCpuUsage();
-      return (user + system) / 1e6;
-    };
-  const readSchedulerSeconds = () => Number.parseInt(readFileSync(SCHEDULER_FILE, "utf8"), 10) / 1e9;
-  return existsSync(SCHEDULER_FILE) && readSchedulerSeconds() > 0
-    ? readSchedulerSeconds
-    : () => readMilliseconds() / 1000;
+/** Returns the CPU time of this thread. */
+export function readCpuSeconds(): number {
+  const { user, system } = process.threadCpuUsage();
+  return (user + system) / 1e6;
 }
-
-export const readCpuSeconds = createThreadClock();
 
 /** The limits of the whole command. */
 export interface CommandLimits {

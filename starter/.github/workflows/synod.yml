@@ -21,7 +21,7 @@ jobs:
           fetch-depth: 50
       - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
       - run: npm ci
       # Make the searches and the declared random runs. Failures appear as annotations, on the changed line if

@@ -75,8 +75,7 @@ const reads: Record<string, Statement> = {
   has: ({ saved }, name) => saved.has(name),
   "isDeepStrictEqual of Sets": ({ voters }) => isDeepStrictEqual(voters, new Set(["b"])),
   "isDeepStrictEqual of objects": ({ jobs, running }) => isDeepStrictEqual(jobs[0], running),
-  // Node 20 has no such method.
-  union: ({ voters, saved }) => Reflect.get(voters, "union")?.call(voters, saved).size,
+  union: ({ voters, saved }) => voters.union(saved).size,
 };
 
 const statement = fc.record({

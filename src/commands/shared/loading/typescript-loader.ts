@@ -1,61 +1,74 @@
-/** Lets Node import TypeScript files, by registering tsx. */
+/** Lets `import` and `require` load TypeScript in this thread. docs/decisions/0032-one-loader.md has the reasons. */
 import { readFileSync } from "node:fs";
-import Module, { createRequire } from "node:module";
-import { dirname } from "node:path";
-import { pathToFileURL } from "node:url";
-import { findFilesAbove } from "../../../base/files-above.ts";
-import { resolveThreadFile } from "../../../threads/thread.ts";
-import { loadWithoutWebAssembly } from "./address-space.ts";
-import { findTsconfig } from "./tsconfig.ts";
+import Module, { type LoadHookSync, type ResolveHookSync, registerHooks } from "node:module";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { computeOnce } from "../../../base/memo.ts";
+import { compileFile, createImportMeta, isEsModule } from "../../../base/rewrite/compiler.ts";
+import { needsCompiler, resolveSource } from "../../../base/rewrite/resolution.ts";
+import { isInstalled } from "../../../base/rewrite/tsconfig.ts";
 
-/** The tsconfig.json that tsx is currently using, and a function that unregisters tsx. */
-let registered: { readonly tsconfig: string | undefined; readonly end: () => Promise<void> } | undefined;
+/** The paths of the importing file and the imported file. Each is empty if the module is not a file. */
+type ResolvedImport = readonly [importer: string, imported: string];
+
+const imports: ResolvedImport[] = [];
+
+/** Installs the loader, once. Returns an array to which every later import is added. */
+export const installLoader = computeOnce((): ResolvedImport[] => {
+  // Code that is compiled to CommonJS finds its `import.meta` here.
+  Object.defineProperty(Module.prototype, "meta", {
+    get(this: Module) {
+      return createImportMeta(this.filename);
+    },
+  });
+  registerHooks({ resolve, load });
+  return imports;
+});
+
+const toPath = (url = "") => (url.startsWith("file:") ? fileURLToPath(url) : "");
+
+const isRequired = ({ conditions }: { readonly conditions: readonly string[] }) => conditions.includes("require");
+
+const resolve: ResolveHookSync = (specifier, context, nextResolve) => {
+  const importer = toPath(context.parentURL);
+  const toSpecifier = (file: string) => (isRequired(context) ? file : pathToFileURL(file).href);
+  const resolved = resolveSource(specifier, importer, (file) => nextResolve(file ? toSpecifier(file) : specifier, context));
+  imports.push([importer, toPath(resolved.url)]);
+  return resolved;
+};
+
+/** Marks the URL under which Node sees a CommonJS file as CommonJS. */
+const AS_COMMONJS = "?commonjs";
+
+const load: LoadHookSync = (url, context, nextLoad) => {
+  const file = toPath(url);
+  const use = (format: string, source: string) => ({ format, source, shortCircuit: true });
+  // TypeScript may import JSON without an attribute.
+  if (file.endsWith(".json") && !isRequired(context) && !context.importAttributes?.type)
+    return use("module", compileFile(file, "esm"));
+  if (!needsCompiler(file) && !(isRequired(context) && needsConversion(file))) return nextLoad(url, context);
+  if (isEsModule(file)) return use("module", compileFile(file, "esm"));
+  const code = compileFile(file, "cjs");
+  if (isRequired(context)) return use("commonjs", code);
+  return url.endsWith(AS_COMMONJS) ? use("commonjs", renderRequire(code)) : use("module", renderWrapper(code, url));
+};
+
+/** Returns whether a file is JavaScript with `import` or `export` in a CommonJS project. */
+function needsConversion(file: string): boolean {
+  if (!file.endsWith(".js") || isInstalled(file) || isEsModule(file)) return false;
+  return /^(?:import|export)\b/m.test(readFileSync(file, "utf8"));
+}
 
 /**
- * Registers tsx with the tsconfig.json of the given file, so that its `paths` apply to imports. By default tsx would
- * use the one in the working folder. That single tsconfig applies to all imported files.
+ * Returns a script that leaves a CommonJS file to `require`, so that it runs once and has the whole of `require`
+ * itself. Node only scans the compiled code for the names of the exports.
  */
-export async function registerTypeScript(path: string): Promise<void> {
-  const [nearest] = findFilesAbove(dirname(path), "tsconfig.json");
-  const tsconfig = nearest && (await findTsconfig(path, nearest));
-  if (registered !== undefined && registered.tsconfig === tsconfig) return;
-  await registered?.end();
-  registered = { tsconfig, end: await loadWithoutWebAssembly(() => registerTsx(tsconfig)) };
-}
+const renderRequire = (code: string) =>
+  `return module.exports = require("node:module").createRequire(__filename)(__filename);{${code.replace(/\/\/# sourceMappingURL=.*\n$/, "")}}`;
 
-/** Returns a function that unregisters tsx. */
-async function registerTsx(tsconfig: string | undefined): Promise<() => Promise<void>> {
-  const { TSX_TSCONFIG_PATH: override } = process.env;
-  const effective = override ?? tsconfig;
-  if (registered === undefined) speedUpEsbuild();
-  // Register both loaders, since the project's package.json determines the module format of a .ts file.
-  const commonJs = await import("tsx/cjs/api");
-  const esModules = await import("tsx/esm/api");
-  // The CommonJS loader can only be configured through the environment.
-  if (effective !== undefined) process.env.TSX_TSCONFIG_PATH = effective;
-  const unregisterCommonJs = commonJs.register();
-  if (override === undefined) delete process.env.TSX_TSCONFIG_PATH;
-  const unregisterEsModules = esModules.register(effective === undefined ? {} : { tsconfig: effective });
-  return () => {
-    unregisterCommonJs();
-    return unregisterEsModules();
-  };
-}
-
-/**
- * Registers the hook in esbuild-hooks.ts, which makes tsx start faster. It is skipped if Node has `registerHooks`,
- * since tsx may then need no loader thread, and the hook would start one.
- */
-function speedUpEsbuild(): void {
-  if ("registerHooks" in Module) return;
-  const manifest = createRequire(import.meta.url).resolve("tsx/package.json");
-  Module.register(resolveThreadFile("esbuild-hooks"), { data: new URL(".", pathToFileURL(manifest)).href });
-}
-
-/** Detects problems for which tsx reports a misleading error, and returns the real cause. */
-export function diagnoseTsxError(path: string): string | undefined {
-  if (path.includes("?")) return "TypeScript cannot be loaded from a path with a question mark";
-  const [manifest] = findFilesAbove(dirname(path), "package.json");
-  const hasMark = manifest !== undefined && readFileSync(manifest, "utf8").startsWith("\ufeff");
-  return hasMark ? `${manifest} begins with a byte-order mark: save it without one` : undefined;
+/** Returns an ES module that adds what Node loses of an ES module compiled to CommonJS: `default` and `export *`. */
+function renderWrapper(code: string, url: string): string {
+  const inner = JSON.stringify(url + AS_COMMONJS);
+  const stars = [...code.matchAll(/__reExport\(\w+,require\((".+?")\),module\.exports\)/g)];
+  const reexports = [inner, ...stars.map(([, specifier]) => specifier)].map((from) => `export * from ${from};`);
+  return `import all from ${inner}; export default all?.__esModule ? all.default : all; ${reexports.join("")}`;
 }

@@ -5,16 +5,16 @@
 
 import { dirname, resolve } from "node:path";
 import { findFilesAbove } from "../../../base/files-above.ts";
-import { dedupe, listNames } from "../../../base/lists.ts";
+import { listNames } from "../../../base/lists.ts";
+import { findTsconfig } from "../../../base/rewrite/tsconfig.ts";
 import { isUserCode } from "../../../base/site.ts";
+import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
 import type { JobItem } from "../../../job/job-item.ts";
 import type { CommandOptions } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";
 import type { WatchedFiles } from "../threads/file-watcher.ts";
 import { type ImportGraph, recordImports } from "./imports.ts";
 import { listMissingImportFiles } from "./missing-import.ts";
-import { listModelFiles } from "./models.ts";
-import { findTsconfig } from "./tsconfig.ts";
 
 export type SelectionListener = (items: readonly JobItem[]) => Promise<void>;
 
@@ -29,13 +29,13 @@ export async function runWithWatch(
   let selection: readonly JobItem[] | undefined;
   const onSelected: SelectionListener = async (items) => {
     selection = items;
-    watch.addFiles(await mapWatchedFiles(folder, items, getImports()));
+    watch.addFiles(mapWatchedFiles(folder, items, getImports()));
   };
   let missing: readonly string[] = [];
   try {
     return await run(onSelected);
   } catch (failure) {
-    missing = await listMissingImportFiles(failure);
+    missing = listMissingImportFiles(failure);
     throw failure;
   } finally {
     const hasEarlierRound = watch.failures !== undefined;
@@ -45,14 +45,14 @@ export async function runWithWatch(
     } else if (hasEarlierRound) {
       // Loading has failed, perhaps in a new file, so watch every file seen, as one that may affect any configuration.
       // In the first round nothing is watched, so that the error ends the command.
-      const paths = [...getImports().graph.keys(), ...missing].filter(isUserCode);
+      const paths = [...getImports().keys(), ...missing].filter(isUserCode);
       watch.addFiles(Object.fromEntries(paths.map((path) => [path, undefined])));
     }
   }
 }
 
 /** Maps the watched files to the configurations they affect. A file that no definition imports affects all of them. */
-async function mapWatchedFiles(folder: string, items: readonly JobItem[], imports: ImportGraph): Promise<WatchedFiles> {
+function mapWatchedFiles(folder: string, items: readonly JobItem[], imports: ImportGraph): WatchedFiles {
   const names = listNames(items);
   const sources = items.map((each) => collectSourceFiles(folder, each, imports));
   const listAffectedNames = (path: string) => {
@@ -60,11 +60,10 @@ async function mapWatchedFiles(folder: string, items: readonly JobItem[], import
     // A configuration whose sources are unknown counts as affected.
     return isImported ? names.filter((_, at) => sources[at]?.has(path) ?? true) : names;
   };
-  const entries = items.flatMap(({ file }) => listModelFiles(folder, { file }));
-  const settings = await Promise.all(dedupe(entries).map(listConfigFiles));
+  const files = [...imports.keys()].filter(isUserCode);
   return Object.fromEntries([
-    ...[...imports.graph.keys()].filter(isUserCode).map((path) => [path, listAffectedNames(path)]),
-    ...settings.flatMap((paths) => paths.filter(isUserCode).map((path) => [path, names])),
+    ...files.map((path) => [path, listAffectedNames(path)]),
+    ...files.flatMap(listConfigFiles).map((path) => [path, names]),
   ]);
 }
 
@@ -72,7 +71,7 @@ async function mapWatchedFiles(folder: string, items: readonly JobItem[], import
 function collectSourceFiles(
   folder: string,
   item: JobItem,
-  { graph, opaque }: ImportGraph,
+  graph: ImportGraph,
 ): ReadonlySet<string> | undefined {
   // The outline has the metadata of the built model, including the call stacks of its definition.
   const { outline, with: added = [] } = item;
@@ -86,16 +85,16 @@ function collectSourceFiles(
   for (const file of files) {
     const imported = graph.get(file);
     // A source map can name a file that was never loaded.
-    if (imported === undefined || (opaque.has(file) && isUserCode(file))) return undefined;
+    if (imported === undefined) return undefined;
     for (const each of imported) files.add(each);
   }
   return files;
 }
 
-/** Returns the config files that determine how a module's imports are resolved. */
-async function listConfigFiles(path: string): Promise<string[]> {
+/** Returns the config files that determine how a module is compiled, and how its imports are resolved. */
+function listConfigFiles(path: string): string[] {
   const [manifest] = findFilesAbove(dirname(path), "package.json");
   const [nearest] = findFilesAbove(dirname(path), "tsconfig.json");
-  const followed = nearest && (await findTsconfig(path, nearest));
-  return [manifest, nearest, followed].filter((each) => each !== undefined);
+  // JavaScript loads even if its tsconfig is broken.
+  return [manifest, nearest, tryOrUndefined(() => findTsconfig(path))?.path].filter((each) => each !== undefined);
 }

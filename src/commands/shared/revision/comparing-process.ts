@@ -112,8 +112,8 @@ interface RevisionModel {
 }
 
 async function loadModel({ folder, name, file, sources, added, isCompared }: ModelRequest): Promise<WorkingTreeModel> {
-  // Recording may start a loader thread, which a model in JavaScript does not otherwise need.
-  const getImports = isCompared ? recordImports() : (): ImportGraph => ({ graph: new Map(), opaque: new Set() });
+  // Recording may start a loader thread, which a bundled model does not otherwise need.
+  const getImports = isCompared ? recordImports() : (): ImportGraph => new Map();
   const isBundled = !sources.some(isProjectFile);
   const coverage = await CodeCoverage.start(folder, isBundled).catch(() => undefined);
   const plain = getModelByName(await loadModels(folder, { file, name }), folder, { file, name });
@@ -153,11 +153,10 @@ async function loadRevision(
   const { repositories, isRequired, entry } = request;
   const changed = repositories.flatMap((each) => each.changed);
   const paths = await findRevisionModelFiles(request);
-  const { graph, opaque } = imports;
   // An entry that the revision lacks may be compiled, and then its imports do not include its sources.
-  const areImportsKnown = paths.includes(entry) && ![...opaque].some(isUserCode);
+  const areImportsKnown = paths.includes(entry);
   // A JSON file, such as package.json, may determine what an import refers to.
-  const mayAffectModel = (path: string) => graph.has(path) || path.endsWith(".json");
+  const mayAffectModel = (path: string) => imports.has(path) || path.endsWith(".json");
   if (!isRequired && areImportsKnown && !changed.some(mayAffectModel)) throw new Error("the model has not changed");
 
   const unfetched = new Set((await Promise.all(repositories.map(listUnfetchedFiles))).flat());
@@ -178,7 +177,7 @@ async function loadRevision(
   };
 
   // A large repository takes long to copy, and the directories that the model uses today are usually enough.
-  const nearFolders = collectAncestorFolders([...paths, ...graph.keys(), ...changed, ...newFiles]);
+  const nearFolders = collectAncestorFolders([...paths, ...imports.keys(), ...changed, ...newFiles]);
   const allFolders = collectAncestorFolders(tracked);
   const earlier = await loadFrom(nearFolders, join(request.copy, "part"))
     .catch((failure: unknown) => {
@@ -206,9 +205,9 @@ const SPARSE_CHECKOUT_HINT = "If it needs other directories, run: git sparse-che
 
 /** Returns the files in a directory that were loaded, and everything that they import, directly or not. */
 function collectImportedFiles(folder: string, { graph }: ImportGraph): ReadonlySet<string> {
-  const files = new Set([...graph.keys()].filter((path) => path.startsWith(join(folder, "/"))));
+  const files = new Set([...imports.keys()].filter((path) => path.startsWith(join(folder, "/"))));
   // The set grows during iteration.
-  for (const file of files) for (const imported of graph.get(file) ?? []) files.add(imported);
+  for (const file of files) for (const imported of imports.get(file) ?? []) files.add(imported);
   return files;
 }
 

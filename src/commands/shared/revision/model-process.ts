@@ -23,14 +23,8 @@ const MODEL_SECONDS = 60;
 /** A comparison may take this many times as long as covering the run, which shows how slow both are on this machine. */
 const SLOWDOWN_FACTOR = 4;
 
-/**
- * Parallel scavenger threads mostly wait for each other. Node 20 optimises a function after about a millisecond, which
- * takes a fifth of the CPU time of a short replay.
- */
-const V8_FLAGS = [
-  "--no-parallel-scavenge",
-  ...(process.version.startsWith("v20.") ? ["--interrupt-budget=1500000"] : []),
-];
+/** Parallel scavenger threads mostly wait for each other. */
+const V8_FLAGS = ["--no-parallel-scavenge"];
 
 export class ModelProcess {
   private readonly model: ModelRequest;
@@ -51,9 +45,7 @@ export class ModelProcess {
   constructor(model: ModelRequest, signal: AbortSignal) {
     this.model = model;
     this.signal = signal;
-    // The cache of tsx would keep the compiled files of the copy, whose paths never occur again.
-    const env = { ...process.env, ...(model.isCompared && { TSX_DISABLE_CACHE: "1" }) };
-    const settings = { cwd: model.folder, env, stdio: "ignore", serialization: "advanced" } as const;
+    const settings = { cwd: model.folder, stdio: "ignore", serialization: "advanced" } as const;
     this.child = fork(resolveThreadFile("comparing-process"), [], { ...settings, execArgv: V8_FLAGS });
     this.exited = new Promise((resolve) => {
       this.child.on("exit", (_code, signalName) => {

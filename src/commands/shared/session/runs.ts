@@ -37,7 +37,4 @@ export function createWorkerOptions(
 export function tuneForRandomRuns(): void {
   // By default V8 lets garbage grow to three times the live heap, which contains the states that guided runs keep.
   setFlagsFromString("--heap-growing-percent=50");
-  // Node 20 optimises hundreds of functions in the first thousand steps, and many of them again as new values turn up.
-  // Waiting longer saves a quarter of the CPU time of a short simulation. Later versions of V8 do not have this flag.
-  if (process.versions.v8.startsWith("11.")) setFlagsFromString("--interrupt-budget=500000");
 }

@@ -7,7 +7,7 @@ import { SynodError, summariseError } from "../../../errors.ts";
 import { restoreSnapshot, watchedBytes } from "../bytes.ts";
 import type { DeferredWork } from "../deferred/deferred-work.ts";
 import { findFreezingHint } from "../frozen-drafts.ts";
-import { rewordAssertion, runWithoutAssertParsing } from "./node-assert.ts";
+import { rewordAssertion } from "./node-assert.ts";
 import { runWithPlainClones } from "./structured-clone.ts";
 
 /** Matches V8's messages for mutating a frozen object, and the message in freeze.ts for a frozen Map or Set. */
@@ -41,7 +41,7 @@ export function callUserCode<T>(
   }: UserCodeOptions = {},
 ): T {
   try {
-    const call = () => runWithModelGlobals(run);
+    const call = () => runWithPlainClones(run);
     const returned = deferred === undefined ? runTracked(what, call) : deferred.during(what, call);
     // Bytes cannot be frozen, so a change to them is only detected, and undone, after the call.
     if (restoreWatchedBytes())
@@ -62,9 +62,6 @@ export function callUserCode<T>(
     throw new SynodError(kind, `${what} threw: ${reason}`, { ...findFreezingHint(thrown), cause: thrown });
   }
 }
-
-/** Runs a function with Synod's versions of `structuredClone` and of `assert`'s error messages, as model code needs. */
-export const runWithModelGlobals = <T>(run: () => T): T => runWithPlainClones(() => runWithoutAssertParsing(run));
 
 const COPY_BYTES_HINT = "Only a handler may change bytes in place. Change a copy, such as Uint8Array.from(bytes).";
 

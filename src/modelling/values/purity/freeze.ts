@@ -11,8 +11,8 @@ const throwingMethod = {
     throw new TypeError(`Cannot change a ${this instanceof Map ? "Map" : "Set"} that is frozen`);
   },
 };
-/** Maps have these methods in Node 26 and later. They insert without calling `set`. */
-const INSERTING = ["getOrInsert", "getOrInsertComputed"].filter((name) => name in Map.prototype);
+/** These methods of a Map insert without calling `set`. */
+const INSERTING = ["getOrInsert", "getOrInsertComputed"];
 const frozenMethods = Object.fromEntries(
   ["add", "clear", "delete", "set", ...INSERTING].map((name) => [name, throwingMethod]),
 );

@@ -87,7 +87,7 @@ let largestIteratedSize = 0;
 /** Wraps the methods of a prototype that expose entry order, so that calls to them are recorded. */
 function createRecordingMethods(prototype: object): PropertyDescriptorMap {
   const names = [Symbol.iterator, "keys", "values", "entries", "forEach"];
-  // Sets have these methods in Node 22 and later.
+  // Only Sets have these methods.
   const combining = ["union", "intersection", "difference", "symmetricDifference"].filter((name) => name in prototype);
   const createDescriptor = (name: string | symbol) => ({
     value(this: { readonly size: number }, ...args: unknown[]): unknown {

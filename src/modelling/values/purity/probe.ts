@@ -9,7 +9,7 @@ import { Writable } from "node:stream";
 import { type Context, createContext, Script } from "node:vm";
 import { runTracked } from "../../../base/thread-status.ts";
 import { watchSilently } from "../deferred/watch.ts";
-import { runWithModelGlobals } from "./call.ts";
+import { runWithPlainClones } from "./structured-clone.ts";
 
 /** About a thousand times what a batch of probes needs. With much more, a loop that allocates could fill the heap. */
 const TIMEOUT_MS = 1000;
@@ -34,7 +34,7 @@ export function runProbes(makeProbes: () => void): "finished" | "timed out" {
     // A timeout skips the `finally` blocks within the script, so these three restore what a call of user code changes.
     runTracked("a probe step", () =>
       watchSilently(() =>
-        runWithModelGlobals(() => script.runInContext(context, { timeout: TIMEOUT_MS, displayErrors: false })),
+        runWithPlainClones(() => script.runInContext(context, { timeout: TIMEOUT_MS, displayErrors: false })),
       ),
     );
     return "finished";

@@ -73,7 +73,7 @@ function computeHrtime(elapsed: number, [[seconds, nanoseconds] = [0, 0]]: [numb
   return rest < 0 ? [whole - 1, rest + 1e9] : [whole, rest];
 }
 
-/** Temporal is available in Node 26 and later. */
+/** Some builds of Node lack Temporal. */
 const getTemporal = () => Reflect.get(globalThis, "Temporal");
 
 function createTemporalClock(key: string, convert: SourceFunction): ClockSource {
