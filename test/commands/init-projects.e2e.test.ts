@@ -193,7 +193,7 @@ describe("the file patterns", () => {
         "jest.config.js": 'const config = { testMatch: ["**/__tests__/*.ts"] }; module.exports = config;',
       },
     ],
-    ["test/protocols/lock.test.js", testedBy("node --test test/")],
+    ["test/protocols/lock.test.js", testedBy('node --test "test/**/*.test.js"')],
     ["test/protocols/lock.test.ts", testedBy('node --import tsx --test --test-reporter spec "test/**/*.test.ts"')],
   ])("the test goes to %s: %j", async (path, files) => {
     expect(await initIn(files)).toMatchObject({ test: path, remarks: [] });

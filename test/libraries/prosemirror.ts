@@ -17,8 +17,7 @@ import {
 
 type Entry = { step: string; by: string };
 type Message =
-  | { type: "push"; version: number; entries: Entry[] }
-  | { type: "steps"; version: number; entries: Entry[] };
+  { type: "push"; version: number; entries: Entry[] } | { type: "steps"; version: number; entries: Entry[] };
 type Context = ObjectContext<Message>;
 
 interface Client {

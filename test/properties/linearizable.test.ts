@@ -22,8 +22,7 @@ import {
 import { describe, expect, test } from "vitest";
 
 type Happening =
-  | readonly [client: number, call: RegisterCall]
-  | readonly [client: number, returns: "returns", result: RegisterResult];
+  readonly [client: number, call: RegisterCall] | readonly [client: number, returns: "returns", result: RegisterResult];
 
 const write = (value: string): RegisterCall => ({ kind: "write", value });
 const read: RegisterCall = { kind: "read" };

@@ -1,4 +1,7 @@
-/** Loads esbuild, Babel and get-tsconfig on first use. Loading them takes as long as a small check, and most runs need neither. */
+/**
+ * Loads esbuild, Babel and get-tsconfig on first use. Loading them takes as long as a small check, and most runs need
+ * neither.
+ */
 import { createRequire } from "node:module";
 import type * as Parser from "@babel/parser";
 import type * as Types from "@babel/types";

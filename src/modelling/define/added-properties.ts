@@ -10,9 +10,7 @@ import type { Property } from "./property.ts";
 
 /** Properties to add to a model, or a function that returns them for given parameter values. */
 export type Addition<P extends Parameters, View> =
-  | Property<View>
-  | readonly Property<View>[]
-  | ((values: Values<P>) => Property<View> | readonly Property<View>[]);
+  Property<View> | readonly Property<View>[] | ((values: Values<P>) => Property<View> | readonly Property<View>[]);
 
 /**
  * Returns the properties of an addition for the given parameter values. If the addition is a function, also warns about

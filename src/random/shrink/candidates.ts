@@ -136,7 +136,7 @@ class CandidateGenerator<State> {
     const { runs } = this;
     const search = searchShortcut(runs, runs.internSteps(this.from.steps));
     let pausedAt = 0;
-    for (let taken = 0; taken < MAX_SHORTCUT_STEPS; ) {
+    for (let taken = 0; taken < MAX_SHORTCUT_STEPS;) {
       const next = search.next();
       if (next.done) return yield* this.proposeIfNew(next.value && runs.tryCandidate(next.value, "exact"));
       taken += next.value;

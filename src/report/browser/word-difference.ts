@@ -30,7 +30,7 @@ function findCommonSubsequence(words: readonly string[], others: readonly string
           : Math.max(getLength(index + 1, otherIndex), getLength(index, otherIndex + 1));
   // Walk through the table from the start. Where the words differ, skip the one that keeps the subsequence longest.
   const shared = new Set<number>();
-  for (let index = 0, otherIndex = 0; index < words.length && otherIndex < others.length; ) {
+  for (let index = 0, otherIndex = 0; index < words.length && otherIndex < others.length;) {
     if (words[index] === others[otherIndex]) {
       shared.add(index++);
       otherIndex++;

@@ -7,9 +7,7 @@ import type { RunPageData } from "./run-page-data.ts";
 
 /** The data embedded in a page. */
 export type EmbeddedPageData =
-  | { readonly run: RunPageData }
-  | { readonly check: CheckPageData }
-  | { readonly exploration: ExplorePageData };
+  { readonly run: RunPageData } | { readonly check: CheckPageData } | { readonly exploration: ExplorePageData };
 
 /**
  * Returns a configuration's model name, including the file if the name is ambiguous. For example, `lock/three/left.ts`

@@ -36,9 +36,7 @@ export interface ConditionComparison {
 }
 
 export type ConditionClause =
-  | ConditionComparison
-  | { readonly all: readonly ConditionClause[] }
-  | { readonly some: readonly ConditionClause[] };
+  ConditionComparison | { readonly all: readonly ConditionClause[] } | { readonly some: readonly ConditionClause[] };
 
 export interface StateCondition {
   /** The distinct references that the clauses compare. */

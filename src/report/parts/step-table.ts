@@ -75,7 +75,7 @@ function listTableEntries(steps: readonly ReplayedStep[], focus: StepTableFocus)
   // repetitions may be folded.
   const selected = selectKeySteps(steps, { ...focus, cited: [...focus.cited, ...printing] });
   const entries: (number | string)[] = [];
-  for (let at = 0; at < steps.length; ) {
+  for (let at = 0; at < steps.length;) {
     const fold = focus.foldsRepetitions && !selected ? findFold(steps, at, [...focus.marked, ...printing]) : undefined;
     if (fold !== undefined) {
       entries.push(fold.text);

@@ -65,8 +65,7 @@ export interface ProcessImplementation<Local = any> extends RoleImplementation<L
 
 // biome-ignore lint/suspicious/noExplicitAny: see `RoleImplementation`
 export type Implementation<Local = any, M extends Message = any> =
-  | InProcessImplementation<Local, M>
-  | ProcessImplementation<Local>;
+  InProcessImplementation<Local, M> | ProcessImplementation<Local>;
 
 export interface ConformanceOptions {
   /** The number of random runs. The default is 1,000, or with `time`, as many as fit. */

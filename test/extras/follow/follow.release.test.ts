@@ -20,7 +20,7 @@ function explainedBy({ system }: Checkable, lines: readonly Line[], isUnlogged: 
       return enabled.flatMap(({ event, after }) => (fits(event, after) ? [after] : []));
     });
   for (const [at, line] of lines.entries()) {
-    for (let size = -1; size < states.size; ) {
+    for (let size = -1; size < states.size;) {
       size = states.size;
       for (const each of next(isUnlogged)) states.set(canonicalText(each), each);
     }

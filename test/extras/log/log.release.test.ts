@@ -344,7 +344,7 @@ test("supports a rolling upgrade under load", async () => {
     const server = serve(newer, { servers: endpoints, self, folder: join(folder, `upgrade-${self}`), log });
     servers[self] = server;
     open.add(server);
-    for (const aim = sold + 10; sold < aim; ) await pause();
+    for (const aim = sold + 10; sold < aim;) await pause();
   }
   isOver = true;
   await selling;
@@ -386,7 +386,7 @@ test("a server stalls on an unknown command and reaches the correct state once u
   for (const each of older) await each.close();
   const upgraded = [1, 2].map((self) => start(newer, self, false));
   // The servers notice what they have missed when the next command arrives.
-  for (const aim = executedBy(leader); upgraded.some((each) => executedBy(each) < aim); ) await one.count();
+  for (const aim = executedBy(leader); upgraded.some((each) => executedBy(each) < aim);) await one.count();
   expect(upgraded.map(({ state }) => (state as { state: { state: object } }).state.state)).toEqual([{}, {}]);
 });
 
@@ -422,7 +422,7 @@ test("a server catches up under load, even with a new disk", async () => {
     }),
   );
   const soldMore = async (count: number) => {
-    for (const aim = sold + count; sold < aim; ) await pause();
+    for (const aim = sold + count; sold < aim;) await pause();
   };
   await soldMore(10);
   for (const disk of ["busy-1", "busy-new-disk"]) {

@@ -6,8 +6,7 @@
 import { actorSystem, always, bag, defineModel, defineNode, integer, sometimes, violation } from "synod";
 
 type Message =
-  | { readonly type: "read" | "written" }
-  | { readonly type: "write" | "value"; readonly owner: number | null };
+  { readonly type: "read" | "written" } | { readonly type: "write" | "value"; readonly owner: number | null };
 type Process = { phase: "idle" | "testing" | "writing" | "waiting" | "checking" | "critical" | "leaving" };
 type State = { readonly nodes: { readonly process: readonly Process[] } };
 

@@ -54,7 +54,7 @@ function distancesTo(model: Checkable, graph: Graph, property: Property<unknown>
   const distances = new Map<string, number>();
   const isOfSteps = property.kind === "step";
   if (!isOfSteps) for (const [key, { state }] of graph) if (isMet(model, property, state, state)) distances.set(key, 0);
-  for (let isChanged = true; isChanged; ) {
+  for (let isChanged = true; isChanged;) {
     isChanged = false;
     for (const [key, { state, next }] of graph) {
       const ways = next.map(([to, after]) =>

@@ -49,8 +49,7 @@ export interface NodePlan {
 }
 
 type Allowance =
-  | number
-  | { readonly times: number; readonly only: readonly string[]; readonly messages?: readonly string[] };
+  number | { readonly times: number; readonly only: readonly string[]; readonly messages?: readonly string[] };
 
 export interface ExtensionPlan {
   /** Whether the extended handlers change `self`, or return a state with all fields or with only their own. */

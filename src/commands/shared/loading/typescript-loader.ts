@@ -31,7 +31,9 @@ const isRequired = ({ conditions }: { readonly conditions: readonly string[] }) 
 const resolve: ResolveHookSync = (specifier, context, nextResolve) => {
   const importer = toPath(context.parentURL);
   const toSpecifier = (file: string) => (isRequired(context) ? file : pathToFileURL(file).href);
-  const resolved = resolveSource(specifier, importer, (file) => nextResolve(file ? toSpecifier(file) : specifier, context));
+  const resolved = resolveSource(specifier, importer, (file) =>
+    nextResolve(file ? toSpecifier(file) : specifier, context),
+  );
   imports.push([importer, toPath(resolved.url)]);
   return resolved;
 };
@@ -47,9 +49,8 @@ const load: LoadHookSync = (url, context, nextLoad) => {
     return use("module", compileFile(file, "esm"));
   if (!needsCompiler(file) && !(isRequired(context) && needsConversion(file))) return nextLoad(url, context);
   if (isEsModule(file)) return use("module", compileFile(file, "esm"));
-  const code = compileFile(file, "cjs");
-  if (isRequired(context)) return use("commonjs", code);
-  return url.endsWith(AS_COMMONJS) ? use("commonjs", renderRequire(code)) : use("module", renderWrapper(code, url));
+  if (isRequired(context) || url.endsWith(AS_COMMONJS)) return use("commonjs", compileFile(file, "cjs"));
+  return use("module", renderWrapper(url + AS_COMMONJS));
 };
 
 /** Returns whether a file is JavaScript with `import` or `export` in a CommonJS project. */
@@ -58,17 +59,8 @@ function needsConversion(file: string): boolean {
   return /^(?:import|export)\b/m.test(readFileSync(file, "utf8"));
 }
 
-/**
- * Returns a script that leaves a CommonJS file to `require`, so that it runs once and has the whole of `require`
- * itself. Node only scans the compiled code for the names of the exports.
- */
-const renderRequire = (code: string) =>
-  `return module.exports = require("node:module").createRequire(__filename)(__filename);{${code.replace(/\/\/# sourceMappingURL=.*\n$/, "")}}`;
-
-/** Returns an ES module that adds what Node loses of an ES module compiled to CommonJS: `default` and `export *`. */
-function renderWrapper(code: string, url: string): string {
-  const inner = JSON.stringify(url + AS_COMMONJS);
-  const stars = [...code.matchAll(/__reExport\(\w+,require\((".+?")\),module\.exports\)/g)];
-  const reexports = [inner, ...stars.map(([, specifier]) => specifier)].map((from) => `export * from ${from};`);
-  return `import all from ${inner}; export default all?.__esModule ? all.default : all; ${reexports.join("")}`;
+/** Returns an ES module that restores the default export of an ES module that was compiled to CommonJS. */
+function renderWrapper(url: string): string {
+  const inner = JSON.stringify(url);
+  return `import all from ${inner}; export default all?.__esModule ? all.default : all; export * from ${inner};`;
 }

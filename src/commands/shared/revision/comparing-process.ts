@@ -10,7 +10,7 @@
 import { existsSync, rmSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { computeOnce } from "../../../base/memo.ts";
-import { isProjectFile, isUserCode } from "../../../base/site.ts";
+import { isProjectFile } from "../../../base/site.ts";
 import { summariseError } from "../../../errors.ts";
 import type { ExecutedCode, ExecutionMoment } from "../../../job/result/code.ts";
 import type { FailureCause } from "../../../job/result/explanation.ts";
@@ -204,7 +204,7 @@ async function loadRevision(
 const SPARSE_CHECKOUT_HINT = "If it needs other directories, run: git sparse-checkout add DIRECTORY";
 
 /** Returns the files in a directory that were loaded, and everything that they import, directly or not. */
-function collectImportedFiles(folder: string, { graph }: ImportGraph): ReadonlySet<string> {
+function collectImportedFiles(folder: string, imports: ImportGraph): ReadonlySet<string> {
   const files = new Set([...imports.keys()].filter((path) => path.startsWith(join(folder, "/"))));
   // The set grows during iteration.
   for (const file of files) for (const imported of imports.get(file) ?? []) files.add(imported);

@@ -11,8 +11,7 @@ import { UpdateChange, type WalkStep } from "../../walk/step.ts";
 
 /** The distinct strings of a run, as a linked list with the latest first. Runs that branch off share the tail. */
 export type MeasuredStrings =
-  | { readonly name: string; readonly member: string; readonly earlier: MeasuredStrings }
-  | undefined;
+  { readonly name: string; readonly member: string; readonly earlier: MeasuredStrings } | undefined;
 
 export class ObserverMeter {
   /** The maximum of each measure over all runs. */

@@ -56,15 +56,7 @@ export interface RoundTotals {
 }
 
 type CopiedResultField =
-  | "parameters"
-  | "changed"
-  | "needs"
-  | "seed"
-  | "strategy"
-  | "shard"
-  | "depth"
-  | "failures"
-  | "engine";
+  "parameters" | "changed" | "needs" | "seed" | "strategy" | "shard" | "depth" | "failures" | "engine";
 
 /** The result fields that are not aggregated. `failures` contains the failures of all parts. */
 interface SimulationOutline

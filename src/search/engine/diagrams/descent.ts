@@ -127,7 +127,7 @@ export function findLowestState(store: DiagramStore, set: number): LabelPath {
       return best;
     });
   const path: number[] = [];
-  for (let node = set; node !== END; ) {
+  for (let node = set; node !== END;) {
     const { edge } = findBestEdge(node);
     path.push(words[edge]!);
     node = words[edge + 1]!;

@@ -305,10 +305,10 @@ export class StateSets<State = unknown> {
   bisect(set: number, contains: (subset: number) => boolean): number[] {
     const { store } = this;
     const path: number[] = [];
-    for (let node = set; node !== END; ) {
+    for (let node = set; node !== END;) {
       // Halve the node's edges until one is left. The wanted state starts with `path` and one of these edges.
       let from = node + EDGES;
-      for (let to = store.endOf(node); to - from > 2; ) {
+      for (let to = store.endOf(node); to - from > 2;) {
         const middle = from + 2 * ((to - from) >> 2);
         const base = store.top;
         for (let at = from; at < middle; at += 2) store.push(store.words[at]!, store.words[at + 1]!);

@@ -330,7 +330,7 @@ export class DiagramStore {
   /** Returns the child of a node for a label, or EMPTY if it has none. */
   findChild(node: number, label: number): number {
     const { words } = this;
-    for (let low = 0, high = words[node]!; low < high; ) {
+    for (let low = 0, high = words[node]!; low < high;) {
       const middle = (low + high) >> 1;
       const at = node + EDGES + 2 * middle;
       if (words[at] === label) return words[at + 1]!;
@@ -353,7 +353,7 @@ export class DiagramStore {
   pickPath(set: number, choose: (edges: number) => number = () => 0): number[] {
     const { words } = this;
     const path: number[] = [];
-    for (let node = set; node > END; ) {
+    for (let node = set; node > END;) {
       const at = node + EDGES + 2 * choose(words[node]!);
       path.push(words[at]!);
       node = words[at + 1]!;
@@ -398,7 +398,7 @@ export class DiagramStore {
   listNodesByLevel(set: number): number[][] {
     const { words } = this;
     const levels: number[][] = [];
-    for (let nodes = [set]; nodes[0]! > END; ) {
+    for (let nodes = [set]; nodes[0]! > END;) {
       levels.push(nodes);
       const children: number[] = [];
       for (const node of nodes)
@@ -454,7 +454,7 @@ export class DiagramStore {
     const { words, end } = this;
     this.nodes = 0;
     this.end = FIRST_NODE;
-    for (let node = FIRST_NODE; node < end; ) {
+    for (let node = FIRST_NODE; node < end;) {
       const next = this.endOf(node);
       if (words[node + MARK] !== 0) {
         words[node + MARK] = 0;

@@ -43,7 +43,7 @@ export class BottomUpSweep implements GcRoot {
     if (child === END) return EMPTY;
     const nodes = this.nodes[this.nodes.length - 1]!;
     let low = 0;
-    for (let high = nodes.length - 1; low < high; ) {
+    for (let high = nodes.length - 1; low < high;) {
       const middle = (low + high) >> 1;
       if (nodes[middle]! < child) low = middle + 1;
       else high = middle;

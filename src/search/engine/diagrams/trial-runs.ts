@@ -63,7 +63,7 @@ export function discoverMessages(
   try {
     for (const values of initial) for (const value of values) interner.intern(value);
     const maxInternerSize = interner.size + MAX_PARTS;
-    for (let steps = 0; steps < TOTAL_STEPS; ) {
+    for (let steps = 0; steps < TOTAL_STEPS;) {
       let state: readonly Value[] | undefined = initial[draw(initial.length)];
       for (let depth = 0; depth < MAX_DEPTH && state !== undefined; depth++, steps++) {
         const canonical = recordState(state);

@@ -127,7 +127,7 @@ class LoopBuilder {
     const { store, pairs } = this.sets;
     // Layer `n` has the states within `n` steps of a target. Grow them backwards until one has the current state.
     const layers: number[] = [];
-    for (let near = targets; !store.isSubset(this.current, near); ) {
+    for (let near = targets; !store.isSubset(this.current, near);) {
       if (near === layers.at(-1)) throw new Error("a fair component has no fair loop");
       layers.push(near);
       near = store.union(near, store.intersection(pairs.findSources(this.allSteps, near), this.component));

@@ -57,7 +57,7 @@ export class PendingStates {
     const { sets, starts, within } = this;
     const { store } = sets;
     const all = this.handles.hold(starts.node);
-    for (let frontier = starts.node; frontier !== EMPTY; ) {
+    for (let frontier = starts.node; frontier !== EMPTY;) {
       const next = yield* sets.computeSuccessors(frontier);
       frontier = store.minus(store.intersection(next, within.node), all.node);
       all.node = store.union(all.node, frontier);
