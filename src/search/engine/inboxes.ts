@@ -13,6 +13,8 @@ export interface InboxChange {
   /** The number of the removed message, or NONE. */
   readonly taken: number;
   readonly sent: readonly number[];
+  /** The types of all those messages. */
+  readonly types: readonly string[];
 }
 
 const NONE = -1;
@@ -104,7 +106,9 @@ export class InboxDomain implements InternedDomain {
     const { messages } = this;
     // On a `set` network, a message stays in the inbox after its delivery.
     const taken = takes === undefined || messages.network === "set" ? NONE : messages.intern(takes);
-    return { taken, sent: sends.map((envelope) => messages.intern(envelope)) };
+    const sent = sends.map((envelope) => messages.intern(envelope));
+    const types = (taken === NONE ? sent : [taken, ...sent]).map((message) => messages.at(message).message.type);
+    return { taken, sent, types };
   }
 
   /** Returns the id of an inbox after a change. It must agree with `after` and `with` in network.ts. */

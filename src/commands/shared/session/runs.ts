@@ -1,5 +1,6 @@
 /** Sets up the threads and the process for the random runs of `synod simulate` and `synod check`. */
 
+import { clearInterval, setInterval } from "node:timers";
 import { setFlagsFromString } from "node:v8";
 import type { JobRequest } from "../../../job/configuration.ts";
 import type { JobPurpose } from "../../../job/job.ts";
@@ -30,13 +31,21 @@ export function createWorkerOptions(
   return { members: countWorkers(options.workers), entry: resolveThreadFile("worker"), data };
 }
 
+const LARGE_PROCESS_BYTES = 512 * 2 ** 20;
+const MEMORY_POLL_MS = 200;
+
 /**
  * Sets V8 flags that suit random runs. Call it after the models have loaded, because setting a flag invalidates the
  * code cache of Node's own modules.
  */
 export function tuneForRandomRuns(): void {
   // By default V8 lets garbage grow to three times the live heap, which contains the states that guided runs keep.
-  setFlagsFromString("--heap-growing-percent=50");
+  // A small heap is left alone, because the limit makes V8 collect all of it twice a second, in searches too.
+  const watch = setInterval(() => {
+    if (process.memoryUsage.rss() < LARGE_PROCESS_BYTES) return;
+    setFlagsFromString("--heap-growing-percent=50");
+    clearInterval(watch);
+  }, MEMORY_POLL_MS).unref();
   // Node 20 optimises hundreds of functions in the first thousand steps, and many of them again as new values turn up.
   // Waiting longer saves a quarter of the CPU time of a short simulation. Later versions of V8 do not have this flag.
   if (process.versions.v8.startsWith("11.")) setFlagsFromString("--interrupt-budget=500000");

@@ -26,6 +26,8 @@ interface UserCodeOptions {
   readonly deferred?: DeferredWork | undefined;
 }
 
+const UNWATCHED = { during: runTracked };
+
 /**
  * Calls the function described by `what` and returns its result. Throws SYN011 if it mutates a frozen value, SYN017 if
  * it returns a Promise, generator or function, and SYN010 or SYN016 for any other exception.
@@ -41,8 +43,8 @@ export function callUserCode<T>(
   }: UserCodeOptions = {},
 ): T {
   try {
-    const call = () => runWithModelGlobals(run);
-    const returned = deferred === undefined ? runTracked(what, call) : deferred.during(what, call);
+    // The closure has no name, because tsx gives a name to a closure each time that it is created.
+    const returned = (deferred ?? UNWATCHED).during(what, () => runWithModelGlobals(run));
     // Bytes cannot be frozen, so a change to them is only detected, and undone, after the call.
     if (restoreWatchedBytes())
       throw new SynodError("mutation", `${what} changes stored bytes`, { hint: COPY_BYTES_HINT });

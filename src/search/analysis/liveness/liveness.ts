@@ -173,7 +173,7 @@ function* computeOutcome<State>(open: OpenStates<State>): Generator<undefined, L
   const { upTo }: Pick<Eventual<State>, "upTo"> = property;
   const { system, listSeenValues } = open.graph.search.space;
   const isBounded = mayCutOff(system, listSeenValues);
-  const cutOff = isBounded ? yield* findCutOffRun(open, upTo) : undefined;
+  const cutOff = mayCutOff(system, listSeenValues, upTo) ? yield* findCutOffRun(open, upTo) : undefined;
   if (cutOff !== undefined) return { status: "unknown", cutOff };
   const bounds = isBounded ? upTo : [];
   const restsOn = [...open.restsOn].sort();

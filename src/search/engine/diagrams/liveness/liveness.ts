@@ -104,7 +104,7 @@ export class DiagramLivenessCheck<State> {
     }
     // No fair run violates the property. That proves nothing about a run that a bound of the model cuts off.
     const isBounded = mayCutOff(system, listSeenValues);
-    const cutOff = isBounded ? yield* this.findCutOffWait() : undefined;
+    const cutOff = mayCutOff(system, listSeenValues, property.upTo) ? yield* this.findCutOffWait() : undefined;
     if (cutOff !== undefined) return { status: "unknown", cutOff };
     const bounds = isBounded ? property.upTo : [];
     // `unless` and the bounds in `upTo` let a run stop waiting without the goal. If all runs do, the pass is vacuous.
