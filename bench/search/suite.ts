@@ -7,6 +7,7 @@
  * A new row needs peers/MODEL.pml for SPIN and peers/MODEL.m for rumur. Its parameters are passed to them as upper-case
  * macros, such as -DRMS=7.
  */
+import { join } from "node:path";
 import type { CheckerName, Job, Size } from "./checkers/checker.ts";
 
 /** Small rows are quick enough for routine use. Large rows take minutes and gigabytes. */
@@ -26,6 +27,8 @@ const SMALLEST: Readonly<Record<string, Size>> = {
   "lamport-paxos": { ballots: 2 },
   "register-paxos": { clients: 1 },
   raft: { timeouts: 1 },
+  database: { writes: 1 },
+  ring: { size: 3 },
 };
 
 function row(model: string, size: Size, distinct: number, weight: Weight, against: readonly CheckerName[]): Row {
@@ -38,6 +41,12 @@ function row(model: string, size: Size, distinct: number, weight: Weight, agains
     against,
     smallest: { ...size, ...SMALLEST[model] },
   };
+}
+
+/** Returns a row for a model in ./models, which compares Synod's engines only with each other. */
+function ownRow(model: string, size: Size, distinct: number): Row {
+  const file = join(import.meta.dirname, "models", `${model}.ts`);
+  return { ...row(model, size, distinct, "large", ["plain", "diagrams"]), model: file };
 }
 
 /** Omits `values`, which is the same in every row of a model. */
@@ -57,4 +66,7 @@ export const ROWS: readonly Row[] = [
   row("lamport-paxos", { ballots: 4, values: 2 }, 8_220_065, "large", ["plain", "diagrams", "spin"]),
   // Three servers and two terms, with messages in flight that can be reordered.
   row("raft", { timeouts: 4, restarts: 0 }, 8_328_575, "large", ["plain", "spin"]),
+  // These two are bad for decision diagrams, and show what plain `check` loses by trying them.
+  ownRow("database", { writes: 8 }, 489_374),
+  ownRow("ring", { size: 9 }, 362_880),
 ];

@@ -21,7 +21,7 @@ import type { DiagramOptions } from "../search/engine/diagrams/options.ts";
 import { DiagramSearch } from "../search/engine/diagrams/search.ts";
 import { MAX_STATES } from "../search/engine/limits.ts";
 import type { ReductionInput } from "../search/engine/reduce/reduction.ts";
-import { type CheckContext, type CheckMethod, SLICE_MS, TURN_WORK } from "./context.ts";
+import { type CheckContext, type CheckMethod, type DiagramExtent, SLICE_MS, TURN_WORK } from "./context.ts";
 
 /** No stack holds this many levels, and merely preparing them takes quadratic time. */
 const FAR_TOO_MANY_LEVELS = 10_000;
@@ -65,8 +65,18 @@ export class DiagramRun<State> implements CheckMethod {
   }
 
   /** Whether the model has too many levels, and the search has nothing to report. */
-  get isUseless(): boolean {
+  private get isUseless(): boolean {
     return this.search.hasOverflowed && !this.search.knowsViolation;
+  }
+
+  get extent(): DiagramExtent {
+    const { work, sets } = this.search;
+    return { work, states: Number(sets.maxCounted), steps: sets.expansionStatistics.effects };
+  }
+
+  /** Returns whether the search has more to report than an unfinished one that has checked so many states. */
+  knowsMoreThan(states: number): boolean {
+    return !this.isUseless && (this.hasAnswer || this.search.knowsViolation || this.search.checked > states);
   }
 
   /** Returns the runs to the violations that stop the search, as soon as each has one. */

@@ -9,19 +9,13 @@ import { restoreBuild } from "../modelling/define/builds.ts";
 import { attachTraceToError } from "../search/analysis/counterexample.ts";
 import { collectExplicitFindings, type SearchFindings } from "../search/analysis/findings.ts";
 import { ExplicitProgressCheck } from "../search/analysis/liveness/liveness.ts";
-import { forecastSize } from "../search/engine/forecast.ts";
 import type { ReductionInput } from "../search/engine/reduce/reduction.ts";
 import { ExplicitSearch, type SearchOptions } from "../search/engine/search.ts";
-import { type CheckContext, type CheckMethod, type SearchEstimate, SLICE_MS, TURN_WORK } from "./context.ts";
-import { SearchPace } from "./shares.ts";
-
-/** The speed of a search is steady once a recent state costs at least this share of the average. */
-const STEADY_RATIO = 3 / 4;
+import { type CheckContext, type CheckMethod, type ExplicitExtent, SLICE_MS, TURN_WORK } from "./context.ts";
 
 export class ExplicitRun<State> implements CheckMethod {
   readonly search: ExplicitSearch<State>;
   private readonly context: CheckContext;
-  private readonly pace = new SearchPace();
   private analysis: ExplicitProgressCheck<State> | undefined;
 
   constructor(
@@ -83,20 +77,16 @@ export class ExplicitRun<State> implements CheckMethod {
     return isOver || this.isDone;
   }
 
-  /** Estimates what the rest of the search will cost. Call it after every turn, since it measures the pace. */
-  estimate(): SearchEstimate {
-    const { work, workAtFullPrice, visited, levelSizes, branching, evaluator } = this.search;
-    const states = visited.size;
-    // Leave out the calls of the user's functions at their full price, which become rare as their results are cached.
-    const recurring = work - workAtFullPrice;
-    const workPerState = this.pace.measureWorkPerState({ work: recurring, states });
+  get extent(): ExplicitExtent {
+    const { work, workAtFullPrice, visited, levelSizes, branching, goals, liveness, evaluator } = this.search;
     return {
       work,
-      states,
-      statesLeft: forecastSize(levelSizes, Number.POSITIVE_INFINITY, branching),
-      workPerState,
-      isSpeedingUp: workPerState * states < STEADY_RATIO * recurring,
-      isMostlyRecovery: 2 * evaluator.faultFreeRunWork > work,
+      workAtFullPrice,
+      recoveryWork: evaluator.faultFreeRunWork,
+      states: visited.size,
+      widths: levelSizes,
+      branching,
+      hasAnalysis: goals.length + liveness.length > 0,
     };
   }
 
@@ -118,7 +108,7 @@ export class ExplicitRun<State> implements CheckMethod {
       const work = this.work - spent;
       spent = this.work;
       allowance.spend(work);
-      await context.afterTurn?.({ work, hasFailure: this.search.knowsViolation, explicit: this.estimate() });
+      await context.afterTurn?.({ work, hasFailure: this.search.knowsViolation, explicit: this.extent });
       if (allowance.isSpent) this.stop("time");
     }
     allowance.spend(this.work - spent);

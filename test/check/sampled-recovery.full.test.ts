@@ -10,8 +10,7 @@ import {
   recovers,
   violation,
 } from "synod";
-import { expect, onTestFinished, test, vi } from "vitest";
-import { SideSearch } from "../../src/check/side-search.ts";
+import { expect, test, vi } from "vitest";
 import { textOf } from "./result-text.ts";
 
 type Counter = { count: number };
@@ -55,13 +54,10 @@ function counters(size: number, { forbidden = -1, mayStall = false } = {}) {
 
 const statusesIn = ({ properties }: CheckResult) => properties.map(({ status }) => status);
 
-/** Returns options that interrupt a check as soon as the other properties are decided. */
+/** Returns options that interrupt a check long after the side search is due, and long before it could be given up. */
 function afterOthers(): CheckOptions {
   const stop = new AbortController();
-  const grants = vi.spyOn(SideSearch.prototype, "grant");
-  onTestFinished(() => grants.mockRestore());
-  const isDecided = () => (grants.mock.contexts.at(-1) as SideSearch | undefined)?.findings !== undefined;
-  return { signal: stop.signal, onProgress: () => isDecided() && stop.abort() };
+  return { signal: stop.signal, onProgress: ({ distinct }) => distinct > 15_000 && stop.abort() };
 }
 
 /** Returns options that interrupt a check which has not ended by itself after a few seconds of work. */

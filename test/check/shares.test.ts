@@ -11,6 +11,7 @@ function searchOf(states: number, growth: number, seconds: number): SchedulerOut
   return {
     work: seconds * SECOND,
     workAtFullPrice: 0,
+    recoveryWork: 0,
     states: sum(widths),
     widths,
     branching: growth,
@@ -33,8 +34,8 @@ test("a small search runs alone", () => {
   expect(new SharePolicy(false).computeShares(outlook)).toEqual({ explicit: 1, diagrams: 0, random: 0 });
 });
 
-test("diagrams lead in a large space, after the first random runs", () => {
-  expect(leaderOf({ explicit: large, random: { work: 0, depth: 0 } })).toBe("random");
+test("diagrams lead in a large space", () => {
+  expect(leaderOf({ explicit: large, random: { work: 0, depth: 0 } })).toBe("diagrams");
   expect(leaderOf({ explicit: large })).toBe("diagrams");
 });
 
@@ -75,11 +76,11 @@ test("no method starves in a long check, whatever the forecast", () => {
     }
 });
 
-test("the share of the random runs grows with age, unless diagrams cannot be used", () => {
+test("the random runs wait until a search is long, unless diagrams cannot be used", () => {
   const random = { work: SECOND, depth: 300 };
   const shareAt = (seconds: number, diagrams: SchedulerOutlook["diagrams"]) =>
     new SharePolicy(false).computeShares({ explicit: searchOf(100_000, 1.2, seconds), diagrams, random }).random;
-  expect(shareAt(4, NOT_STARTED)).toBeLessThan(shareAt(40, NOT_STARTED));
+  expect([4, 40].map((seconds) => shareAt(seconds, NOT_STARTED))).toEqual([0, 1 / 3]);
   expect(shareAt(4, undefined)).toBe(shareAt(40, NOT_STARTED));
 });
 

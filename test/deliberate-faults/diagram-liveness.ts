@@ -144,7 +144,7 @@ export const diagramLivenessFaults: readonly CaughtByTest[] = [
   {
     what: "in diagrams, a goal held although a bound cut off the wait",
     file: `${DIRECTORY}/liveness.ts`,
-    right: "isBounded ? yield* this.findCutOffWait() : undefined",
+    right: "mayCutOff(system, listSeenValues, property.upTo) ? yield* this.findCutOffWait() : undefined",
     wrong: "undefined",
     test,
     name: "a bound leaves the goal",

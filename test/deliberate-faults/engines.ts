@@ -69,9 +69,9 @@ export const engineFaults: readonly CaughtByTest[] = [
   },
   {
     what: "a violation that diagrams knew was dropped when the explicit search stopped at a limit",
-    file: "src/check/scheduler.ts",
-    right: "diagrams.hasAnswer || diagrams.search.knowsViolation",
-    wrong: "diagrams.hasAnswer",
+    file: "src/check/diagrams.ts",
+    right: "this.hasAnswer || this.search.knowsViolation",
+    wrong: "this.hasAnswer",
     test: "test/check/scheduler.e2e.isolated.test.ts",
     name: "is reported before it is announced",
   },

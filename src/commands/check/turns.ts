@@ -11,6 +11,7 @@
  * Configurations are identified by their index in `items`.
  */
 
+import { limitAttempt } from "../../check/context.ts";
 import type { CheckHooks } from "../../job/configuration.ts";
 import type { JobItem } from "../../job/job-item.ts";
 import type { EngineOutcome } from "../../job/result/outcome.ts";
@@ -121,13 +122,9 @@ export class TurnScheduler {
    */
   private async attemptSearch(at: number): Promise<PromiseSettledResult<EngineOutcome> | undefined> {
     const tooLong = new AbortController();
-    let remainingWork = SEARCH_ATTEMPT_WORK;
     const task = this.getOrCreateTask(at, {
       signal: AbortSignal.any([this.context.signal, tooLong.signal]),
-      async afterTurn({ work, hasFailure }) {
-        remainingWork = hasFailure ? Number.POSITIVE_INFINITY : remainingWork - work;
-        if (remainingWork <= 0) tooLong.abort();
-      },
+      afterTurn: limitAttempt(SEARCH_ATTEMPT_WORK, () => tooLong.abort()),
     });
     this.untriedSearches.delete(at);
     const settled = await task.advance("ahead");
