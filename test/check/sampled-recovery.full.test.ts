@@ -10,7 +10,9 @@ import {
   recovers,
   violation,
 } from "synod";
-import { expect, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { DiagramRun } from "../../src/check/diagrams.ts";
+import { ExplicitRun } from "../../src/check/explicit.ts";
 import { textOf } from "./result-text.ts";
 
 type Counter = { count: number };
@@ -54,10 +56,14 @@ function counters(size: number, { forbidden = -1, mayStall = false } = {}) {
 
 const statusesIn = ({ properties }: CheckResult) => properties.map(({ status }) => status);
 
-/** Returns options that interrupt a check long after the side search is due, and long before it could be given up. */
+/** Returns options that interrupt a check as soon as the other properties are decided. */
 function afterOthers(): CheckOptions {
   const stop = new AbortController();
-  return { signal: stop.signal, onProgress: ({ distinct }) => distinct > 15_000 && stop.abort() };
+  const spies = [vi.spyOn(ExplicitRun.prototype, "collectFindings"), vi.spyOn(DiagramRun.prototype, "collectFindings")];
+  onTestFinished(() => void vi.restoreAllMocks());
+  const isDecided = () =>
+    spies.some(({ mock }) => mock.results.some(({ type, value }) => type === "return" && !value.stoppedBy));
+  return { signal: stop.signal, onProgress: () => isDecided() && stop.abort() };
 }
 
 /** Returns options that interrupt a check which has not ended by itself after a few seconds of work. */

@@ -39,6 +39,17 @@ test("diagrams lead in a large space", () => {
   expect(leaderOf({ explicit: large })).toBe("diagrams");
 });
 
+test("diagrams that lead run alone until the check is long", () => {
+  const sharesAfter = (seconds: number) =>
+    new SharePolicy(false).computeShares({
+      explicit: large,
+      diagrams: { work: seconds * SECOND, states: 1e7, steps: 1000 },
+      random: { work: 0, depth: 0 },
+    });
+  expect(sharesAfter(5)).toEqual({ explicit: 0, diagrams: 1, random: 0 });
+  expect(Math.min(...Object.values(sharesAfter(10)))).toBeGreaterThan(0);
+});
+
 test("after their trial, diagrams lead only while they find states faster", () => {
   expect(leaderOf({ explicit: large, diagrams: { work: 6 * SECOND, states: 5e6, steps: 1000 } })).toBe("diagrams");
   expect(leaderOf({ explicit: large, diagrams: { work: 6 * SECOND, states: 1e5, steps: 1000 } })).toBe("explicit");
