@@ -11,7 +11,8 @@ import {
   violation,
 } from "synod";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { SideSearch } from "../../src/check/side-search.ts";
+import { DiagramRun } from "../../src/check/diagrams.ts";
+import { ExplicitRun } from "../../src/check/explicit.ts";
 import { textOf } from "./result-text.ts";
 
 type Counter = { count: number };
@@ -58,9 +59,10 @@ const statusesIn = ({ properties }: CheckResult) => properties.map(({ status }) 
 /** Returns options that interrupt a check as soon as the other properties are decided. */
 function afterOthers(): CheckOptions {
   const stop = new AbortController();
-  const grants = vi.spyOn(SideSearch.prototype, "grant");
-  onTestFinished(() => grants.mockRestore());
-  const isDecided = () => (grants.mock.contexts.at(-1) as SideSearch | undefined)?.findings !== undefined;
+  const spies = [vi.spyOn(ExplicitRun.prototype, "collectFindings"), vi.spyOn(DiagramRun.prototype, "collectFindings")];
+  onTestFinished(() => void vi.restoreAllMocks());
+  const isDecided = () =>
+    spies.some(({ mock }) => mock.results.some(({ type, value }) => type === "return" && !value.stoppedBy));
   return { signal: stop.signal, onProgress: () => isDecided() && stop.abort() };
 }
 
