@@ -1,7 +1,7 @@
 /**
  * Renders the failures of a model for the terminal. If several configurations fail, only the most interesting failure,
  * the main one, is shown with its trace, and the others are named below it. Exceptions and warnings are grouped in a
- * similar way.
+ * similar way. `printed` names a configuration whose failures have been printed already, and so are not repeated.
  */
 
 import { groupBy } from "../base/group-by.ts";
@@ -39,8 +39,7 @@ function collectFailures(outcomes: readonly CompletedOutcome[]): ConfigurationFa
 }
 
 /** Returns the failure whose trace is shown. The earlier outcome wins a tie. */
-export const findMainFailure = (outcomes: readonly CompletedOutcome[]) =>
-  collectFailures(outcomes).sort(compareByInterest)[0];
+const findMainFailure = (outcomes: readonly CompletedOutcome[]) => collectFailures(outcomes).sort(compareByInterest)[0];
 
 /** Returns whether one of the outcomes has a trace for the same property that is at least as short. */
 export function hasTraceAsShort(outcomes: readonly CompletedOutcome[], { property, steps }: Counterexample): boolean {
@@ -54,9 +53,12 @@ export function renderMainFailure(
   outcomes: readonly CompletedOutcome[],
   layout: TextLayout,
   next: FailureFollowUp = {},
+  printed?: string,
 ): string {
-  const [main, ...others] = collectFailures(outcomes).sort(compareByInterest);
+  const [main, ...all] = collectFailures(outcomes).sort(compareByInterest);
   if (main === undefined) return "";
+  const isPrinted = main.outcome.name === printed;
+  const others = all.filter(({ outcome }) => !isPrinted || outcome !== main.outcome);
   const groups = groupBy(others, ({ counterexample }) => counterexample.property);
   const notes = groups.map((group) => {
     const names = group.map(({ outcome }) => outcome.name);
@@ -69,10 +71,9 @@ export function renderMainFailure(
   const [shown, ...rest] = [main, ...others].map(
     ({ outcome, failure }) => getShownFailure(outcome, failure).explanation,
   );
-  return renderFailure(main.outcome, main.failure, layout, {
-    ...next,
-    notes: [...notes, describeSharedChange(shown, rest)],
-  });
+  notes.push(describeSharedChange(shown, rest));
+  if (isPrinted) return wrapUnindented(notes, layout.width).join("\n");
+  return renderFailure(main.outcome, main.failure, layout, { ...next, notes });
 }
 
 /** Returns the errors that have a trace, grouped by the place that threw them, each group with the shortest first. */
@@ -83,21 +84,33 @@ function groupExceptions(outcomes: readonly ErrorOutcome[]) {
   return groupBy(traced, ({ error }) => `${error.code} ${error.thrownInPackage} ${error.thrownAt ?? error.message}`);
 }
 
-export function renderExceptions(outcomes: readonly ErrorOutcome[], layout: TextLayout, download?: string): string[] {
+export function renderExceptions(
+  outcomes: readonly ErrorOutcome[],
+  layout: TextLayout,
+  download?: string,
+  printed?: string,
+): string[] {
   return groupExceptions(outcomes).flatMap(([first, ...others]) => {
     const names = listNames(others);
     const notes = names.length === 0 ? [] : [appendConfigurations("also thrown", names, layout)];
+    if (first?.name === printed) return notes;
     return first ? renderException(first.exception, first.error.message, layout, { download, notes }) : [];
   });
 }
 
 /** Renders each distinct warning once, with its first configuration and the number of the others. */
-export function renderGroupedWarnings(outcomes: readonly CompletedOutcome[], { style, width }: TextLayout): string {
+export function renderGroupedWarnings(
+  outcomes: readonly CompletedOutcome[],
+  { style, width }: TextLayout,
+  printed?: string,
+): string {
   const all = outcomes.flatMap(({ name, result }) => [
     ...listLabelledWarnings(result).map((text) => ({ name, label: "warning", text })),
     ...formatAcceptedWarnings(result).map((text) => ({ name, label: "accepted warning", text })),
   ]);
-  const texts = groupBy(all, ({ label, text }) => label + text).map(([first, ...others]) => {
+  const groups = groupBy(all, ({ label, text }) => label + text).filter(([first]) => first?.name !== printed);
+  if (groups.length === 0) return "";
+  const texts = groups.map(([first, ...others]) => {
     const more = others.length === 0 ? "" : ` and ${formatCount(others.length)} more`;
     return toPrintable(`${first?.name}${more}  ${first?.label}: ${first?.text}`, 1000);
   });

@@ -8,7 +8,8 @@
  * new one reports the failure unshrunk. `synod check` has no result yet while it shrinks, and reports SYN019.
  *
  * With `--watch`, each execution of the command is a round. A change to a watched file makes the running thread stale:
- * it can no longer print or write files, and a new round begins.
+ * it can no longer print or write files, and a new round begins. Every round has a new thread, so that no state of a
+ * model survives.
  */
 import { writeSync } from "node:fs";
 import { relative } from "node:path";
@@ -24,6 +25,7 @@ import {
 } from "../../base/thread-status.ts";
 import type { Trace } from "../../modelling/trace/trace-file.ts";
 import type { AnyOutcome } from "../../report/run.ts";
+import { packBuffers } from "../../threads/buffers.ts";
 import { resolveThreadFile, Thread } from "../../threads/thread.ts";
 import { getSignalExitCode, type StopSignal } from "../shared/cli/exit.ts";
 import { FileWatcher, type WatchedFiles } from "../shared/threads/file-watcher.ts";
@@ -104,6 +106,18 @@ export function startCommand(onReady: () => void) {
   const sendProcessState = () => thread?.postMessage(getProcessState());
   for (const stream of [process.stdout, process.stderr]) stream.on("resize", sendProcessState);
 
+  /** Starts a thread. Without `input`, it loads Synod and waits for that. The caller completes its `listeners`. */
+  const startThread = (input?: CommandThreadInput) => {
+    // Attach stdin only to commands that read it. The others must leave it for the shell.
+    const argv = process.argv.slice(2);
+    const settings = { argv, stdin: argv.includes("--text") || argv.includes("-") };
+    const listeners = { onReady };
+    const started = new Thread(resolveThreadFile("command-thread"), input, listeners, settings, acquireSlot(memory));
+    return { listeners, started };
+  };
+  // With `--watch`, the thread of the next round, which loads while the user edits.
+  let spare: ReturnType<typeof startThread> | undefined;
+
   /** Runs one thread and returns its exit code, or the reason it died. Rejects if the thread fails to load. */
   const runThread = (): Promise<number | ThreadLoss | "stale"> => {
     const findStuck = createWatchdog(memory);
@@ -152,11 +166,11 @@ export function startCommand(onReady: () => void) {
     };
     return new Promise((resolve, reject) => {
       const input: CommandThreadInput = { ...getProcessState(), found, lost, failures };
-      // Attach stdin only to commands that read it. The others must leave it for the shell.
-      const argv = process.argv.slice(2);
-      const settings = { argv, stdin: argv.includes("--text") || argv.includes("-") };
-      const listeners = {
-        onReady,
+      if (spare?.started.state === "over") spare = undefined;
+      spare?.started.postMessage(packBuffers(input));
+      const { started: newThread, listeners } = spare ?? startThread(input);
+      spare = undefined;
+      Object.assign(listeners, {
         onMessage: handleMessage,
         onEnd: (error: NodeJS.ErrnoException | undefined, hasLoaded: boolean) => {
           clearInterval(pollTimer);
@@ -168,14 +182,7 @@ export function startCommand(onReady: () => void) {
           else recordLoss({ kind: "exited", message: error?.message ?? "the command thread exited" });
           resolve(end as number | ThreadLoss);
         },
-      };
-      const newThread = new Thread(
-        resolveThreadFile("command-thread"),
-        input,
-        listeners,
-        settings,
-        acquireSlot(memory),
-      );
+      });
       thread = newThread;
       if (newThread.stdin !== null) {
         process.stdin.pipe(newThread.stdin);
@@ -231,6 +238,7 @@ export function startCommand(onReady: () => void) {
         if (!isWatching || ending !== undefined) return end;
         const { fileCount } = watcher;
         process.stderr.write(`\nwatching ${fileCount} ${fileCount === 1 ? "file" : "files"} (press Ctrl-C to stop)\n`);
+        spare = startThread();
         await watcher.wait(() => ending !== undefined);
       }
       if (ending !== undefined) {
@@ -248,7 +256,7 @@ export function startCommand(onReady: () => void) {
     requestStop(memory);
   };
   return {
-    exitCode: runAllRounds(),
+    exitCode: runAllRounds().finally(() => spare?.started.terminate()),
     stop,
     /** The first signal stops the command, which reports its partial results. A later signal exits the process. */
     signal(by: StopSignal): void {

@@ -38,6 +38,7 @@ const TYPESCRIPT_FOR_PNP = "^5.9.0";
 
 const GITIGNORE = ".gitignore";
 const NEW_MODELS_HINT = 'To check a new model, add its file to "synod.models" in package.json.';
+const NOT_THE_WHOLE_CHECK = "This was not the whole check. Run synod check before you commit.";
 const WIDTH = 80;
 
 interface NewFile {
@@ -68,7 +69,11 @@ export async function initCommand(terminal: Terminal, options: CommandOptions): 
     ...(hasMatchers(runner) && starter.testTools),
   };
   const verify = buildVerifyScript(project, models);
-  const manifest = completeManifest(project, { test: DEFAULT_TEST_SCRIPTS[runner.name], verify, models, tools });
+  // A project that already lists other models does not know this one by its name.
+  const file = project.manifest.synod === undefined ? "" : `${quoteForShell(models)}/`;
+  const quick = starter.quick && `synod check ${file}${starter.quick} --bail && echo ${NOT_THE_WHOLE_CHECK}`;
+  const scripts = { check: "synod check", ...(quick && { quick }), test: DEFAULT_TEST_SCRIPTS[runner.name], verify };
+  const manifest = completeManifest(project, { scripts, models, tools });
   // Without the slash, the rule would also hide existing code in a directory such as src/reports.
   const gitignore = planGitignoreChange(join(folder, GITIGNORE), project.hasCode ? "/reports/" : "reports/");
   writeAll(folder, files, gitignore, () => {
@@ -95,6 +100,9 @@ export async function initCommand(terminal: Terminal, options: CommandOptions): 
   const commands = [
     ...(manifest.needsInstall ? [install] : []),
     [`${manager.exec} synod check${manifest.hasOtherModels ? ` ${models}` : ""}`, starter.checkDescription],
+    ...(quick && !findScript(project.manifest, "quick")
+      ? [[`${manager.name} run quick`, "only some random runs, in about 10 s"]]
+      : []),
     canUseVerifyScript
       ? [`${manager.name} run verify`, "what CI runs: the check, the tests and tsc"]
       : [findTestCommand(project, manager.exec) ?? `${manager.exec} vitest run ${placement.test}`, "run the test"],

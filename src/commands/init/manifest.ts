@@ -59,9 +59,7 @@ export interface ProjectManifest {
 }
 
 interface ManifestAdditions {
-  readonly test: string;
-  /** Runs every step of the workflow. */
-  readonly verify: string;
+  readonly scripts: Readonly<Record<string, string>>;
   readonly models: string;
   readonly tools: Readonly<Record<string, string>>;
 }
@@ -80,7 +78,7 @@ interface ManifestUpdate {
 /** Adds the missing scripts, models and tools to a package.json. */
 export function completeManifest(
   { text, manifest, isModule }: ProjectManifest,
-  { test, verify, models, tools }: ManifestAdditions,
+  { scripts, models, tools }: ManifestAdditions,
 ): ManifestUpdate {
   const next: Record<string, unknown> = { ...manifest };
   const added: string[] = [];
@@ -97,9 +95,7 @@ export function completeManifest(
     next.type = "module";
     added.push('"type": "module"');
   }
-  add("scripts", "check", "synod check");
-  add("scripts", "test", test);
-  add("scripts", "verify", verify);
+  for (const [name, script] of Object.entries(scripts)) add("scripts", name, script);
   add("synod", "models", models);
   const missing = Object.entries(tools).filter(
     ([name]) => manifest.name !== name && findDependencyRange(manifest, name) === undefined,

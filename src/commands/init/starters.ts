@@ -27,6 +27,8 @@ export interface Starter {
   };
   /** What `synod check` does for this starter, as shown in the list of next commands. */
   readonly checkDescription: string;
+  /** The configuration and the runs of the script `quick`, for a starter whose whole check is slow. */
+  readonly quick?: string;
   /** What to do next, given the path of the model. */
   readonly describeNextStep: (model: string) => string;
 }
@@ -128,12 +130,14 @@ const PAXOS: Starter = {
     options: "--seed 1 --runs 50",
   },
   checkDescription: "check small sizes exhaustively, large ones at random",
+  quick: "paxos/drawn --runs 12",
   describeNextStep: () => "Then run the check with --set quorum=1 to see a counterexample.",
 };
 
 const RAFT: Starter = {
   ...PAXOS,
   directory: "raft",
+  quick: "raft-log/drawn --runs 14",
   source: "starter/raft",
   files: ["messages.ts", "state.ts", "server.ts", "model.ts"],
   highlights: {

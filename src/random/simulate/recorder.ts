@@ -173,7 +173,9 @@ export class SimulationRecorder<State> implements ChunkRecorder<State> {
     const { part, census } = this;
     for (const status of checked.evaluator.properties) census.recordEvaluations(status);
     if (checked.audit?.hasSampled) census.recordMessages(checked.audit.listSeenValues);
-    const warnings = nth === 0 ? [...checked.collectWarnings(), ...checked.listUnexercised()] : [];
+    // Warnings guard against a false pass, and would delay a failure. Only a model with a planted bug has `until`.
+    const hasFailed = this.runner.failures.length > 0 && this.runner.options.until === undefined;
+    const warnings = nth === 0 && !hasFailed ? [...checked.collectWarnings(), ...checked.listUnexercised()] : [];
     return { coverage: this.coverage.take(), warnings, seen: census.seen, thread: threadId, part };
   }
 

@@ -46,8 +46,6 @@ export interface ModelRequest {
   readonly sources: readonly string[];
   /** The files of `--with`. Their properties are added only to the model in the working tree. */
   readonly added: readonly string[];
-  /** Whether a revision will be loaded too. */
-  readonly isCompared: boolean;
 }
 
 export interface RevisionRequest {
@@ -86,6 +84,8 @@ export type ComparisonRequest =
 export interface ComparisonReply {
   readonly covered?: CoveredRun | undefined;
   readonly difference?: RevisionDifference;
+  /** A file of the project that the revision has loaded from the working tree, because git ignores it. */
+  readonly ignoredFile?: string | undefined;
   /** Why the request has failed, in words that follow "cannot compare with REV:". */
   readonly problem?: string | undefined;
   readonly hint?: string | undefined;
@@ -103,7 +103,7 @@ interface WorkingTreeModel {
   readonly loading: ExecutedCode | undefined;
 }
 
-interface RevisionModel {
+interface RevisionModel extends Pick<ComparisonReply, "ignoredFile"> {
   readonly earlier: Model;
   /** The working directory within the copy. */
   readonly earlierFolder: string;
@@ -111,9 +111,8 @@ interface RevisionModel {
   readonly lookUpKnownFailure: () => Pick<FailureCause, "failsInRevision">;
 }
 
-async function loadModel({ folder, name, file, sources, added, isCompared }: ModelRequest): Promise<WorkingTreeModel> {
-  // Recording may start a loader thread, which a model in JavaScript does not otherwise need.
-  const getImports = isCompared ? recordImports() : (): ImportGraph => ({ graph: new Map(), opaque: new Set() });
+async function loadModel({ folder, name, file, sources, added }: ModelRequest): Promise<WorkingTreeModel> {
+  const getImports = recordImports();
   const isBundled = !sources.some(isProjectFile);
   const coverage = await CodeCoverage.start(folder, isBundled).catch(() => undefined);
   const plain = getModelByName(await loadModels(folder, { file, name }), folder, { file, name });
@@ -195,7 +194,12 @@ async function loadRevision(
   const earlierFolder = process.cwd();
   const build = (parameters: FailedRun["parameters"]) =>
     disableAudits(suspendTracking(() => runInFolder(earlierFolder, () => earlier(parameters))));
+  const root = join(request.revision.root, "/");
+  const ignored = [...collectImportedFiles(request.copy, getImports())].find(
+    (path) => path.startsWith(root) && !path.startsWith(request.copy) && isProjectFile(path),
+  );
   return {
+    ignoredFile: ignored && relative(root, ignored),
     earlier,
     earlierFolder,
     lookUpKnownFailure: computeOnce(() => ({ failsInRevision: findKnownFailure(earlier, build, request) })),
@@ -325,7 +329,7 @@ async function handleRequest(request: ComparisonRequest): Promise<ComparisonRepl
     case "load revision":
       copyToRemove = request.copy;
       earlierVersion = await loadRevision(workingTree, request).finally(() => process.chdir(request.folder));
-      return {};
+      return { ignoredFile: earlierVersion.ignoredFile };
     case "compare":
       return { difference: await compareWithRevision(workingTree, earlierVersion, request.trace) };
   }

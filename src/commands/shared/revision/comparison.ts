@@ -9,10 +9,11 @@
  * and so does not validate `--against`. Synod never fetches: if a clone lacks something, the report says how to get it.
  */
 
-import { realpath } from "node:fs/promises";
+import { realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { toPrintable } from "../../../base/printable.ts";
 import { isProjectFile, isUserCode, listDefiningSites } from "../../../base/site.ts";
+import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
 import { summariseError } from "../../../errors.ts";
 import { addOmission, formatCodeNotShown } from "../../../job/result/code.ts";
 import type { FailureExplanation } from "../../../job/result/explanation.ts";
@@ -41,16 +42,19 @@ interface RevisionBaseline extends RevisionRequest, RevisionLabels {
   readonly lockFile: string | undefined;
 }
 
-/**
- * A model whose failures are explained. It has a baseline, or an obstacle (the error that prevented finding one), or
- * neither if nothing has changed.
- */
-interface ComparedModel {
-  /** The model's name and file. */
-  readonly key: string;
-  readonly model: ModelRequest;
+/** A model's baseline, or an obstacle (the error that prevents a comparison), or neither if nothing has changed. */
+interface BaselineAttempt {
   readonly baseline?: RevisionBaseline | undefined;
   readonly obstacle?: unknown;
+}
+
+/** A model whose failures are explained. Its process and its baseline are each set up when they are first needed. */
+interface ComparedModel {
+  readonly model: ModelRequest;
+  process?: ModelProcess | undefined;
+  attempt?: BaselineAttempt;
+  /** The loading of the baseline that `prepare` has begun. It never rejects. */
+  preparation?: Promise<void>;
 }
 
 interface CoverageAttempt {
@@ -80,7 +84,6 @@ export class RevisionComparison {
   private readonly warned = new Set<string>();
   /** The model that was explained last, and its process, which are kept for its other failures. */
   private latest: ComparedModel | undefined;
-  private process: ModelProcess | undefined;
 
   constructor(
     terminal: ComparisonEnvironment,
@@ -93,6 +96,29 @@ export class RevisionComparison {
     this.added = options.with;
     this.traces = join(options.out ?? DEFAULT_OUT, "traces");
     this.warn = warn;
+  }
+
+  /** Has the child process load a model whose failure is likely, while the command goes on. This does not run git. */
+  async preload(name: string, origin: ModelLocation): Promise<void> {
+    const subject = await this.selectModel(name, origin);
+    if (showsCode(subject.model, undefined)) this.getOrStartProcess(subject);
+  }
+
+  /** Has the child process load a model that has failed, and its baseline, while the command shrinks the run. */
+  async prepare(name: string, origin: ModelLocation): Promise<void> {
+    await this.preload(name, origin);
+    const subject = await this.selectModel(name, origin);
+    const { baseline } = await this.attemptBaseline(subject);
+    if (baseline === undefined) return;
+    subject.preparation ??= this.getOrStartProcess(subject)
+      .loadRevision(baseline)
+      .catch(async (obstacle: unknown) => {
+        // The revision may have hung or exited, so a new process covers the run.
+        if (!(obstacle instanceof UnfinishedComparisonError)) return;
+        subject.attempt = { baseline, obstacle };
+        await subject.process?.end();
+        subject.process = undefined;
+      });
   }
 
   /**
@@ -115,20 +141,23 @@ export class RevisionComparison {
     // written the model.
     const isPlantedBug = original.cause !== undefined && this.against === undefined;
     if (isPlantedBug && !listDefiningSites(origin.definedAt).some(({ file }) => isProjectFile(file))) return shown;
-    const subject = await this.prepareModel(stripConfiguration(trace.model), origin);
-    const { model, baseline } = subject;
+    const subject = await this.selectModel(trace.model, origin);
+    await subject.preparation;
+    const attempt = await this.attemptBaseline(subject);
+    const { baseline } = attempt;
     const usesBaseline = baseline !== undefined && !isPlantedBug;
     // Covering comes first, because the code of the revision may hang or exit.
-    const covering = namesCode || usesBaseline ? await this.cover(subject, trace, original) : {};
+    const isCovered = (namesCode || usesBaseline) && showsCode(subject.model, baseline);
+    const covering = isCovered ? await this.cover(subject, trace, original) : {};
     // Without a baseline, `compare` only says why there is none.
-    const comparing: ComparisonAttempt = isPlantedBug ? {} : await this.compare(subject, trace);
+    const comparing: ComparisonAttempt = isPlantedBug ? {} : await this.compare(subject, attempt, trace);
     const { difference, isOlder } = comparing;
     const compared = usesBaseline ? addDifference(original, difference, baseline) : original;
     // If the process is lost while it covers the run, one remark is enough.
     const explanation = addOmission(compared, covering.omission ?? comparing.omission);
     if (covering.covered === undefined) return { ...shown, explanation };
     // Changed lines are shown only if they may be to blame, which they are not if the revision fails too.
-    const project = { ...model, repositories: usesBaseline && !isOlder ? baseline.repositories : [] };
+    const project = { ...subject.model, repositories: usesBaseline && !isOlder ? baseline.repositories : [] };
     try {
       const covered = addCauseCoverage(covering.covered, difference);
       return { ...shown, ...(await addExecutedCode(explanation, covered, difference?.differing ?? [], project)) };
@@ -139,13 +168,14 @@ export class RevisionComparison {
   }
 
   async end(): Promise<void> {
-    await this.process?.end();
-    this.process = undefined;
+    await this.latest?.process?.end();
+    await this.latest?.preparation;
+    this.latest = undefined;
   }
 
-  private getOrStartProcess({ model }: ComparedModel): ModelProcess {
-    this.process ??= new ModelProcess(model, this.terminal.signal);
-    return this.process;
+  private getOrStartProcess(subject: ComparedModel): ModelProcess {
+    subject.process ??= new ModelProcess(subject.model, this.terminal.signal);
+    return subject.process;
   }
 
   /** Finds the code that the steps of a trace run, or returns the reason why it cannot be shown. */
@@ -154,10 +184,6 @@ export class RevisionComparison {
     trace: FailedRun,
     { breaks, cause }: FailureExplanation,
   ): Promise<CoverageAttempt> {
-    const { sources, isCompared } = subject.model;
-    // A bundled model is the user's code only in a clone of Synod that has been edited.
-    const hasUserSource = sources.some(isCompared ? isUserCode : isProjectFile);
-    if (!hasUserSource || process.env.SYNOD_NO_SOURCE) return {};
     // The steps that violate a property, and the cause, are covered however early in the run they are.
     const wanted = [...breaks, cause].flatMap((each) => each?.step ?? []);
     try {
@@ -170,16 +196,24 @@ export class RevisionComparison {
   }
 
   /** Compares a trace with the baseline. A failure becomes a warning with `--against`, and else perhaps a remark. */
-  private async compare(subject: ComparedModel, trace: FailedRun): Promise<ComparisonAttempt> {
-    const { baseline, obstacle } = subject;
+  private async compare(
+    subject: ComparedModel,
+    { baseline, obstacle }: BaselineAttempt,
+    trace: FailedRun,
+  ): Promise<ComparisonAttempt> {
     try {
       if (obstacle !== undefined) throw obstacle;
       return { difference: baseline && (await this.getOrStartProcess(subject).compare(trace, baseline)) };
     } catch (failure) {
       const isOlder = summariseError(failure) === OLDER_FAILURE;
+      const ignored = subject.process?.ignoredFile;
+      if (isOlder && ignored !== undefined)
+        return {
+          omission: `not compared with ${baseline?.label}: it fails too, but with today's ${ignored}, which git ignores`,
+        };
       if (isOlder && baseline?.lockFile !== undefined) return { isOlder, omission: describeDependencyChange(baseline) };
       this.warnAboutFailure(failure);
-      return { isOlder, omission: this.against === undefined ? this.describeOmission(failure, subject) : undefined };
+      return { isOlder, omission: this.against === undefined ? this.describeOmission(failure, baseline) : undefined };
     }
   }
 
@@ -187,7 +221,7 @@ export class RevisionComparison {
    * Returns the remark on why there is no comparison, if it is worth showing. Outside CI, most reasons are normal, such
    * as a new model or a project without git.
    */
-  private describeOmission(failure: unknown, { baseline }: ComparedModel): string | undefined {
+  private describeOmission(failure: unknown, baseline: RevisionBaseline | undefined): string | undefined {
     if (failure instanceof MissingBaseError) return failure.message;
     const reason = summariseError(failure);
     if (baseline === undefined) return this.job && `not compared with the base commit: ${reason}`;
@@ -204,26 +238,28 @@ export class RevisionComparison {
     this.warned.add(line);
   }
 
-  /** Finds the sources and the baseline of a model, unless it is the latest one, whose process is otherwise ended. */
-  private async prepareModel(name: string, { file, definedAt }: ModelLocation): Promise<ComparedModel> {
-    const key = `${name} ${file}`;
-    if (this.latest?.key === key) return this.latest;
+  /** Finds the sources of a configuration's model, unless it is the latest one, whose process is otherwise ended. */
+  private async selectModel(configuration: string, { file, definedAt }: ModelLocation): Promise<ComparedModel> {
+    const name = stripConfiguration(configuration);
+    if (this.latest?.model.name === name && this.latest.model.file === file) return this.latest;
     await this.end();
-    const folder = await realpath(this.terminal.folder).catch(() => this.terminal.folder);
+    const folder = tryOrUndefined(() => realpathSync(this.terminal.folder)) ?? this.terminal.folder;
     const sources = [...new Set(listDefiningSites(definedAt).map((site) => site.file))].filter(isUserCode);
-    const model = { folder, name, file, sources, added: this.added, isCompared: false };
-    try {
-      const baseline = await this.findBaseline(model);
-      this.latest = { key, model: { ...model, isCompared: baseline !== undefined }, baseline };
-    } catch (obstacle) {
-      this.latest = { key, model, obstacle };
-    }
+    this.latest = { model: { folder, name, file, sources, added: this.added } };
     return this.latest;
   }
 
+  private async attemptBaseline(subject: ComparedModel): Promise<BaselineAttempt> {
+    subject.attempt ??= await this.findBaseline(subject.model).then(
+      (baseline) => ({ baseline }),
+      (obstacle: unknown) => ({ obstacle }),
+    );
+    return subject.attempt;
+  }
+
   /** Finds the revision and the files that have changed since. Returns undefined if there is nothing to compare. */
-  private async findBaseline({ folder, name, file }: ModelRequest): Promise<ComparedModel["baseline"]> {
-    const entry = await realpath(await findExportingFile(folder, { file, name }));
+  private async findBaseline({ folder, name, file }: ModelRequest): Promise<RevisionBaseline | undefined> {
+    const entry = realpathSync(await findExportingFile(folder, { file, name }));
     const given = await resolveRevision(dirname(entry), this.against ?? "HEAD");
     const revision = (this.job && (await findBase(this.job, given))) ?? given;
     const repositories = await readRepositories(revision);
@@ -247,6 +283,10 @@ export class RevisionComparison {
     };
   }
 }
+
+/** A bundled model is the user's code only in a clone of Synod that has been edited, and so has a baseline. */
+const showsCode = ({ sources }: ModelRequest, baseline: RevisionBaseline | undefined): boolean =>
+  sources.some(baseline ? isUserCode : isProjectFile) && !process.env.SYNOD_NO_SOURCE;
 
 const describeDependencyChange = ({ lockFile, label }: RevisionBaseline): string =>
   `${lockFile} has changed since ${label}, so a dependency may be the cause: ` +

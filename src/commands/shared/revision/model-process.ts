@@ -6,7 +6,9 @@
  */
 
 import { type ChildProcess, fork } from "node:child_process";
-import { mkdtemp, realpath, rm } from "node:fs/promises";
+import { once } from "node:events";
+import { mkdtempSync, realpathSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
@@ -32,8 +34,34 @@ const V8_FLAGS = [
   ...(process.version.startsWith("v20.") ? ["--interrupt-budget=1500000"] : []),
 ];
 
+/** Node's options that decide how a model loads, with their values. Others, such as `--inspect`, must not be repeated. */
+const LOADING_FLAGS = process.execArgv.filter(
+  (arg, at, all) =>
+    /^(?:--conditions|--import|--require)=/.test(arg) ||
+    [arg, all[at - 1]].some((each) => /^(?:--conditions|-C|--import|--require|-r)$/.test(each ?? "")),
+);
+
+function forkChild(cwd: string): ChildProcess {
+  // The cache of tsx would keep the compiled files of the copy, whose paths never occur again.
+  const env = { ...process.env, TSX_DISABLE_CACHE: "1" };
+  const settings = { cwd, env, stdio: "ignore", serialization: "advanced" } as const;
+  return fork(resolveThreadFile("comparing-process"), [], { ...settings, execArgv: [...LOADING_FLAGS, ...V8_FLAGS] });
+}
+
+let spare: ChildProcess | undefined;
+
+/** Starts a process for the next `ModelProcess`, before any model is known. Returns a function that ends it if unused. */
+export function startSpareProcess(): () => Promise<unknown> {
+  // If it cannot be started, `ModelProcess` tries again and reports the error.
+  spare = forkChild(process.cwd()).on("error", () => undefined);
+  // Only this thread can wait for the process, which would otherwise stay a zombie for as long as `--watch` runs.
+  return async () => spare?.kill("SIGKILL") && (await once(spare, "exit"));
+}
+
 export class ModelProcess {
-  private readonly model: ModelRequest;
+  /** An ignored file that the revision has loaded. It comes from the working tree, so it may have today's bug. */
+  ignoredFile: string | undefined;
+  readonly model: ModelRequest;
   private readonly child: ChildProcess;
   private readonly signal: AbortSignal;
   /** Resolves when the process is gone. */
@@ -44,17 +72,16 @@ export class ModelProcess {
   private copy: string | undefined;
   /** How long the latest `cover` took. `compare` derives its time limit from that. */
   private secondsToCover = 0;
-  /** The model and the revision are each loaded once, by the first call that needs them. */
-  private modelLoaded: Promise<ComparisonReply> | undefined;
-  private revisionLoaded: Promise<ComparisonReply> | undefined;
+  private readonly modelLoaded: Promise<unknown>;
+  /** The revision is loaded once, by the first call that needs it. */
+  private revisionLoaded: Promise<void> | undefined;
 
+  /** Starts the process, and has it load the model. */
   constructor(model: ModelRequest, signal: AbortSignal) {
     this.model = model;
     this.signal = signal;
-    // The cache of tsx would keep the compiled files of the copy, whose paths never occur again.
-    const env = { ...process.env, ...(model.isCompared && { TSX_DISABLE_CACHE: "1" }) };
-    const settings = { cwd: model.folder, env, stdio: "ignore", serialization: "advanced" } as const;
-    this.child = fork(resolveThreadFile("comparing-process"), [], { ...settings, execArgv: V8_FLAGS });
+    this.child = spare?.connected ? spare : forkChild(model.folder);
+    spare = undefined;
     this.exited = new Promise((resolve) => {
       this.child.on("exit", (_code, signalName) => {
         this.problem ??=
@@ -68,11 +95,14 @@ export class ModelProcess {
         resolve();
       });
     });
+    this.modelLoaded = this.sendRequest({ task: "load model", ...model }, "load", MODEL_SECONDS);
+    // The later requests report the error, if there are any.
+    this.modelLoaded.catch(() => undefined);
   }
 
   /** Returns the code that the last steps of a trace run, and those in `wanted`. */
   async cover(trace: FailedRun, wanted: readonly number[]) {
-    await this.loadModel();
+    await this.modelLoaded;
     const startedAt = performance.now();
     const { covered } = await this.sendRequest(
       { task: "cover", trace: stripDescriptions(trace), wanted },
@@ -87,9 +117,7 @@ export class ModelProcess {
    * Returns the steps of a trace that behave differently in a revision. The revision must be the same in every call.
    */
   async compare(trace: FailedRun, revision: RevisionRequest) {
-    await this.loadModel();
-    this.revisionLoaded ??= this.loadRevision(revision);
-    await this.revisionLoaded;
+    await this.loadRevision(revision);
     const seconds = Math.max(REVISION_SECONDS, Math.ceil(SLOWDOWN_FACTOR * this.secondsToCover));
     return (await this.sendRequest({ task: "compare", trace: stripDescriptions(trace) }, "run the trace", seconds))
       .difference;
@@ -101,19 +129,14 @@ export class ModelProcess {
     if (this.copy !== undefined) await rm(this.copy, { recursive: true, force: true, maxRetries: 3 });
   }
 
-  private loadModel(): Promise<ComparisonReply> {
-    this.modelLoaded ??= this.sendRequest({ task: "load model", ...this.model }, "load", MODEL_SECONDS);
-    return this.modelLoaded;
-  }
-
   /** Has the child copy and load the revision. The copy is kept until `end`, since building a model may read files. */
-  private async loadRevision(request: RevisionRequest): Promise<ComparisonReply> {
-    this.copy = await mkdtemp(join(await realpath(tmpdir()), "synod-revision-"));
-    return await this.sendRequest(
-      { task: "load revision", ...this.model, ...request, copy: this.copy },
-      "load",
-      REVISION_SECONDS,
-    );
+  loadRevision(request: RevisionRequest): Promise<void> {
+    this.revisionLoaded ??= this.modelLoaded.then(async () => {
+      this.copy = mkdtempSync(join(realpathSync(tmpdir()), "synod-revision-"));
+      const loading = { task: "load revision", ...this.model, ...request, copy: this.copy } as const;
+      this.ignoredFile = (await this.sendRequest(loading, "load", REVISION_SECONDS)).ignoredFile;
+    });
+    return this.revisionLoaded;
   }
 
   /**

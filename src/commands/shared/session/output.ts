@@ -2,8 +2,8 @@
  * The text output of `synod check` and `synod simulate`. session.ts passes it the outcome of each configuration. It has
  * three levels of detail:
  * - A single configuration, or any with `--verbose` or `--coverage`, gets a full report as soon as it ends.
- * - Otherwise the output is brief. The passes of a model are summarised once all its configurations have ended, and
- *   failures wait until the very end, which is the part that stays on the screen.
+ * - Otherwise the output is brief. The passes of a model are summarised once all its configurations have ended. Its
+ *   first failure is printed at once. The others wait until the end, where one gets a trace only if that is better.
  * - A check of several models is an overview, with one line for each model.
  */
 
@@ -50,7 +50,7 @@ import { isInDoubt } from "../../../verdict/doubts.ts";
 import { isFileArgument } from "../cli/model-argument.ts";
 import { type CommandOptions, DEFAULT_OUT } from "../cli/options.ts";
 import { StatusLine } from "../cli/status-line.ts";
-import { createLayout, printError, type Terminal } from "../cli/terminal.ts";
+import { createLayout, isContinued, printError, type Terminal } from "../cli/terminal.ts";
 import { groupByModel } from "../loading/selection.ts";
 import { Previews } from "./previews.ts";
 import { SessionProgress } from "./progress.ts";
@@ -88,6 +88,8 @@ export class SessionPrinter {
   private readonly isOverview: boolean;
   /** The unexpected failures, in the order in which they were found. */
   private readonly failures: AnyOutcome[] = [];
+  /** The first failure of each model, if it was printed while the command went on. */
+  private readonly printedFailures = new Set<string>();
   private readonly printedErrors = new Set<string>();
   private readonly printedDoubts = new Set<string>();
   /** The form of the last text that was printed, which decides whether a blank line follows it. */
@@ -106,6 +108,9 @@ export class SessionPrinter {
     this.status = new StatusLine(terminal, quiet);
     this.previews = new Previews(options, this.status, this.layout);
     this.progress = new SessionProgress(this.status, this.previews, items, this.isBrief);
+    // A thread that has died has printed these. An earlier round of `--watch` has too, but they are off the screen.
+    const earlier = isContinued(terminal) ? [...(terminal.previous?.found.values() ?? [])] : [];
+    for (const [first] of this.groupFailures(earlier.filter(isFailure))) if (first) this.markAsPrinted(first);
   }
 
   /** Returns the failures so far of the model to which a configuration belongs. */
@@ -128,6 +133,22 @@ export class SessionPrinter {
     }
     if (isCompleted(outcome)) this.printCompleted(outcome);
     else this.printErrorOutcome(outcome);
+    // If the command ends here, its closing report has the trace.
+    const willContinue =
+      this.progress.finished.size + 1 < this.items.length && this.failures.length < this.options.bail;
+    const isFirst = this.groupFailures(this.failures).some(([first]) => first === outcome);
+    if (!this.isBrief || !this.options.isText || !willContinue || !isFirst) return;
+    this.previews.withdraw();
+    // A later trace may take the place of the latest failure, so this one is replayed by its path.
+    this.setLatestFailure([outcome]);
+    this.printBlocks(this.formatFailures([outcome]));
+    this.markAsPrinted(outcome);
+    this.status.printLine("\nthe check goes on; --bail stops at the first failure");
+  }
+
+  private markAsPrinted({ name }: AnyOutcome): void {
+    this.printedFailures.add(name);
+    this.previews.silence(name);
   }
 
   /** Prints the run that has led to an error. `printFailure` has printed the error itself. */
@@ -201,7 +222,11 @@ export class SessionPrinter {
     const { isBrief, isOverview } = this;
     const settings = isBrief ? formatCombination(this.options.set) : "";
     const remarks = renderFinalRemarks({ ...summary, isOverview, settings }, this.layout);
-    const traces = isBrief ? this.formatFailures() : [];
+    const traces = (isBrief ? this.groupFailures(this.failures) : [])
+      .flatMap((each, at, all) =>
+        this.formatFailures(each, at === all.length - 1 ? this.setLatestFailure(each) : undefined),
+      )
+      .filter((text) => text !== "");
     this.previews.withdraw();
     // The remarks on what a pass has skipped follow its summary without a blank line.
     if (isBrief && !isOverview && summary.exitCode === 0 && remarks !== "") this.lastForm = undefined;
@@ -224,30 +249,28 @@ export class SessionPrinter {
       this.print(renderFinalVerdict({ ...summary, isOverview }, this.layout), "line");
   }
 
-  /** Returns the traces of each model. Warnings precede them, since they often point at the cause. */
-  private formatFailures(): string[] {
-    const { layout } = this;
-    const byModel = groupBy(this.failures, ({ name }) => this.findGroup(name)?.members[0]?.name ?? name);
-    const last = byModel.at(-1);
-    return byModel.flatMap((failures) => [
-      renderGroupedWarnings(failures.filter(isCompleted), layout),
-      ...renderExceptions(failures.filter(isErrorOutcome), layout, this.downloadHint),
-      renderMainFailure(failures.filter(isCompleted), layout, {
-        download: this.downloadHint,
-        replay: last === failures ? this.setLatestFailure(failures) : undefined,
-      }),
-    ]);
+  private groupFailures(failures: readonly AnyOutcome[]) {
+    return groupBy(failures, ({ name }) => this.findGroup(name)?.members[0]?.name ?? name);
   }
 
-  /** Prints what cannot wait for the summary of the model: a full report or a preview, and notes on saved failures. */
+  /** Returns the traces of a model. Warnings precede them, since they often point at the cause. */
+  private formatFailures(failures: readonly AnyOutcome[], replay?: string): string[] {
+    const { layout, downloadHint: download } = this;
+    const printed = failures.find(({ name }) => this.printedFailures.has(name))?.name;
+    const completed = failures.filter(isCompleted);
+    return [
+      renderGroupedWarnings(completed, layout, printed),
+      ...renderExceptions(failures.filter(isErrorOutcome), layout, download, printed),
+      renderMainFailure(completed, layout, { download, replay }, printed),
+    ];
+  }
+
+  /** Prints what cannot wait for the summary of the model: a full report, and notes on saved failures. */
   private printCompleted(outcome: SearchOutcome | SimulationOutcome): void {
     const { layout, options, isBrief, terminal } = this;
     const { name, result, kept } = outcome;
-    const isSummedUp = isBrief ? result.asExpected : options.quiet && isCleanPass(outcome);
-    if (isBrief && isFailure(outcome)) {
-      const willContinue = this.progress.finished.size + 1 < this.items.length && this.failures.length < options.bail;
-      if (willContinue) this.previews.holdBack(this.listModelFailures(name));
-    } else if (!isSummedUp && !isFixedFailure(outcome) && !this.repeatsDoubts(outcome)) {
+    const isSummedUp = isBrief ? result.asExpected || isFailure(outcome) : options.quiet && isCleanPass(outcome);
+    if (!isSummedUp && !isFixedFailure(outcome) && !this.repeatsDoubts(outcome)) {
       const covered = options.coverage && "coverage" in result && result.coverage;
       const replay = this.setLatestFailure([outcome]);
       const added = this.collectAddedProperties([outcome]);

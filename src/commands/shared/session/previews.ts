@@ -1,6 +1,6 @@
 /**
- * Shows a preview of a violation as soon as it is found, if its report has to wait for a shorter trace or for other
- * configurations. A terminal gets a trace, which the report later replaces. A log gets one notice for each model.
+ * Shows a preview of a violation as soon as it is found, if its report has to wait for a shorter trace.
+ * A terminal gets a trace, which the report later replaces. A log gets one notice for each model.
  * Previews go to stderr, like all progress.
  *
  * A draft is the best trace so far while shrinking goes on. `isAhead` means that a worker has found the violation while
@@ -9,9 +9,7 @@
 
 import type { JobRequest } from "../../../job/configuration.ts";
 import { hasRuns, type JobItem } from "../../../job/job-item.ts";
-import type { CompletedOutcome } from "../../../job/result/outcome.ts";
 import { stripConfiguration } from "../../../modelling/define/configuration.ts";
-import { findMainFailure, renderMainFailure } from "../../../report/main-failure.ts";
 import { renderDraftFailure } from "../../../report/parts/failure.ts";
 import { type TextLayout, toPrintable, wrapIndented, wrapText } from "../../../report/parts/layout.ts";
 import type { Counterexample } from "../../../verdict/result.ts";
@@ -29,7 +27,6 @@ export function choosePreviewScope(
 
 const SHRINKING_NOTE = "looking for a shorter trace; Ctrl-C ends that and shows the best one";
 const AHEAD_NOTE = "finishing the earlier runs, which may give another trace; Ctrl-C ends that";
-const HELD_BACK_NOTE = "the check goes on, to show the shortest failure; --bail stops at the first";
 
 const INDENT = "    ";
 
@@ -39,8 +36,8 @@ export class Previews {
   private readonly options: CommandOptions;
   private readonly status: StatusLine;
   private readonly layout: TextLayout;
-  /** The violations that are announced only if their report is long in coming, by the name of the configuration. */
-  private readonly queued = new Map<string, Counterexample>();
+  /** The models whose first failure has been printed. */
+  private readonly silenced = new Set<string>();
   /** The models that have had their one notice since the last report. */
   private readonly announced = new Set<string>();
   /** Whether the terminal shows a trace, which only a finished one replaces. */
@@ -73,16 +70,12 @@ export class Previews {
   /** Returns the function that shows a trace while shrinking goes on, or undefined if nobody would read it. */
   createDraftListener({ name, build }: JobItem, note = SHRINKING_NOTE): ((draft: Counterexample) => void) | undefined {
     // `expect` marks a planted bug.
-    if (!this.showsTraces || this.hasTrace || build().expect !== undefined) return undefined;
-    return (draft) => this.showTrace(renderDraftFailure(name, draft, this.layout), note);
-  }
-
-  /** Shows the failures of a model so far, while their report waits for other configurations. */
-  holdBack(failed: readonly CompletedOutcome[]): void {
-    const main = findMainFailure(failed);
-    if (main === undefined) return;
-    if (this.showsTraces) this.showTrace(renderMainFailure(failed, this.layout), HELD_BACK_NOTE);
-    else this.announce(main.outcome.name, describeViolation(main.counterexample), HELD_BACK_NOTE);
+    if (!this.status.isLive || this.options.quiet || this.isMuted(name) || build().expect !== undefined)
+      return undefined;
+    return (draft) => {
+      this.hasTrace = true;
+      this.status.pin(this.appendNote(renderDraftFailure(name, draft, this.layout), note));
+    };
   }
 
   /** Names an exception in a random run, while the search looks for an earlier failure. */
@@ -90,38 +83,25 @@ export class Previews {
     this.announce(name, message, SHRINKING_NOTE);
   }
 
-  /** Keeps the violation of a configuration that has finished before earlier ones, for `showQueued`. */
-  queue(item: JobItem, counterexample: Counterexample): void {
-    this.onViolation?.(item, counterexample);
-    this.queued.set(item.name, counterexample);
-  }
-
-  showQueued(): void {
-    for (const [name, counterexample] of this.queued)
-      this.announce(name, describeViolation(counterexample), HELD_BACK_NOTE);
-    this.queued.clear();
+  /** Ends the previews of the model to which a configuration belongs. */
+  silence(name: string): void {
+    this.silenced.add(stripConfiguration(name));
   }
 
   /** Removes the previews, because a report follows. */
   withdraw(): void {
     this.status.pin(undefined);
-    this.queued.clear();
     this.announced.clear();
     this.hasTrace = false;
   }
 
-  private get showsTraces(): boolean {
-    return this.status.isLive && this.options.isText && !this.options.quiet;
-  }
-
-  private showTrace(text: string, note: string): void {
-    this.hasTrace = true;
-    this.status.pin(this.appendNote(text, note));
+  private isMuted(name: string): boolean {
+    return !this.options.isText || this.hasTrace || this.silenced.has(stripConfiguration(name));
   }
 
   /** Names a failure in one notice, unless a trace is on the screen or its model has had a notice already. */
   private announce(name: string, failure: string, note: string): void {
-    if (!this.options.isText || this.hasTrace || this.announced.has(stripConfiguration(name))) return;
+    if (this.isMuted(name) || this.announced.has(stripConfiguration(name))) return;
     this.announced.add(stripConfiguration(name));
     const lines = wrapText(`${toPrintable(name)}: ${toPrintable(failure)}`, this.layout.width - INDENT.length);
     const text = this.appendNote(lines.join(`\n${INDENT}`), note);

@@ -75,7 +75,6 @@ export class SessionProgress {
     // `guided` describes the random runs that accompany a search.
     if ("guided" in progress && progress.guided?.thrown !== undefined) previews.showError(name, progress.guided.thrown);
     if (elapsed >= LONG_SECONDS) {
-      previews.showQueued();
       this.printOnce(name, "warnings", () => {
         // Oversights are likely mistakes that can be detected without running the model.
         const { system, acceptWarnings } = build();
