@@ -24,12 +24,14 @@ interface Job {
   /** The folder of the protocol in the project. */
   readonly protocol: string;
   readonly commands: readonly string[];
+  /** The command of `npm run quick`, if the project has that script for its protocol. */
+  readonly quick?: string | undefined;
 }
 
 async function starterJob(protocol: "paxos" | "raft", folder: string): Promise<Job> {
   const project = await newProject(protocol, folder);
-  const { verify } = JSON.parse(readFileSync(join(project, "package.json"), "utf8")).scripts;
-  return { project, protocol, commands: String(verify).split(" && ") };
+  const { verify, quick } = JSON.parse(readFileSync(join(project, "package.json"), "utf8")).scripts;
+  return { project, protocol, commands: String(verify).split(" && "), quick: String(quick).split(" && ")[0] };
 }
 
 async function membersJob(folder: string): Promise<Job> {
@@ -98,6 +100,33 @@ const measuring =
     console.log(table(["bug", "seeds", "with seed 1", "time", "origin"], rows));
   };
 
+/** Measures `npm run quick` on the correct starters, and the share of the bugs that it catches with the users' seed. */
+const measuringQuick =
+  (bugs: readonly Row[]) =>
+  async ({ row, folder }: Settings) => {
+    const runQuick = (job: Job) => outcomeOf({ ...job, commands: [job.quick ?? ""] }, 1);
+    const rows: string[][] = [];
+    const record = (name: string, { text, seconds }: Outcome) => {
+      rows.push([name, text, `${digits(seconds)} s`]);
+      console.error(rows.at(-1)?.join("  "));
+    };
+    for (const starter of ["paxos", "raft"] as const) {
+      const outcome = await runQuick(await starterJob(starter, folder));
+      record(`none, in ${starter}`, { ...outcome, text: outcome.text.replace("missed", "passed") });
+    }
+    const selected = matching(row, bugs, (each) => each.name);
+    let catches = 0;
+    for (const { name, changes, jobIn } of selected) {
+      const job = await jobIn(folder);
+      applyEdits(job.project, changes, job.protocol);
+      const outcome = await runQuick(job);
+      if (outcome.isCaught) catches++;
+      record(`\`${name}\``, outcome);
+    }
+    console.log(table(["bug", "result", "time"], rows));
+    console.log(`\nCaught: ${catches} of ${selected.length} (${Math.round((100 * catches) / selected.length)} %).`);
+  };
+
 async function measureCost({ folder }: Settings): Promise<void> {
   const rows: string[][] = [];
   for (const starter of ["paxos", "raft"] as const)
@@ -112,17 +141,21 @@ const OF_PAXOS = [
   ...from("aimed", paxosJob, aimedWithinLimits),
 ];
 
+const BLIND = [...ported(raftJob, blindRaftMistakes), ...ported(paxosJob, blindPaxosMistakes)];
+const OF_RAFT = [...ported(raftJob, raftMistakes), ...from("planted", raftJob, [...raftBugs, ...raftStalls])];
+
 const OF_BUGS: ("row" | "runs")[] = ["row", "runs"];
 
 await main(
   {
     cost: measureCost,
     speed: measureSpeed,
-    blind: measuring([...ported(raftJob, blindRaftMistakes), ...ported(paxosJob, blindPaxosMistakes)]),
+    blind: measuring(BLIND),
     paxos: measuring(OF_PAXOS),
-    raft: measuring([...ported(raftJob, raftMistakes), ...from("planted", raftJob, [...raftBugs, ...raftStalls])]),
+    raft: measuring(OF_RAFT),
+    quick: measuringQuick([...BLIND, ...OF_PAXOS, ...OF_RAFT]),
     members: measuring(ported(membersJob, membersMistakes)),
     mutants: checkMutants,
   },
-  { speed: ["runs"], blind: OF_BUGS, paxos: OF_BUGS, raft: OF_BUGS, members: OF_BUGS, mutants: [] },
+  { speed: ["runs"], blind: OF_BUGS, paxos: OF_BUGS, raft: OF_BUGS, quick: ["row"], members: OF_BUGS, mutants: [] },
 );

@@ -72,7 +72,8 @@ export function renderMainFailure(
     ({ outcome, failure }) => getShownFailure(outcome, failure).explanation,
   );
   notes.push(describeSharedChange(shown, rest));
-  if (isPrinted) return wrapUnindented(notes, layout.width).join("\n");
+  const reminder = next.replay ? `the trace of ${toPrintable(main.outcome.name)} is above; replay: ${next.replay}` : "";
+  if (isPrinted) return wrapUnindented([...notes, reminder], layout.width).join("\n");
   return renderFailure(main.outcome, main.failure, layout, { ...next, notes });
 }
 

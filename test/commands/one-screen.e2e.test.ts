@@ -21,9 +21,9 @@ test("the guarantee gets the only trace, which its message, the other failures a
   expect(code).toBe(1);
   expect(stdout.match(/^✗ \S+/gm)).toEqual(["✗ ends-in-time"]);
   expect(stdout).toMatch(
-    / 8 {2}peer.*round 8 is too late.*ends-early in rally\/lemmas.*replay.*\nFAIL {2}4 failed[^\n]*\n$/s,
+    / 8 {2}peer.*round 8 is too late.*replay.*ends-early in rally\/lemmas\n\nFAIL {2}4 failed[^\n]*\n$/s,
   );
-  expect(stderr.match(/is violated/g)).toHaveLength(1);
+  expect(stderr.match(/the check goes on/g)).toHaveLength(1);
 });
 
 test("a step has one line, with the short fields of its message and the field that the property reads", async () => {
@@ -65,9 +65,12 @@ test("a terminal replaces its early traces, and names a command that replays the
   expect((await run(folder, ["replay"])).stdout.split("\n")[0]).toBe(stdout.split("\n")[0]);
 });
 
-test("an exception in several configurations gets its shortest trace", async () => {
+test("an exception in several configurations gets its first trace and its shortest", async () => {
   const { code, stdout } = await check(["--set", "throws=true"]);
-  expect([code, stdout.match(/^✗ .*/gm)]).toEqual([2, ["✗ ends-early  rally/lemmas  threw after 2 steps"]]);
+  expect([code, stdout.match(/^✗ .*/gm)]).toEqual([
+    2,
+    [expect.stringContaining("rally/drawn  threw"), "✗ ends-early  rally/lemmas  threw after 2 steps"],
+  ]);
   expect(stdout).toMatch(/also thrown in .*\nERROR /s);
 });
 

@@ -72,10 +72,12 @@ test.each([
   expect(stdout.replace(/\s+/g, " ")).toContain(`after a fix, run: ${commands} `);
 });
 
-test("only the shortest trace is shown, also in a merge", async () => {
+test("the shortest trace follows the first, and is the only one in a merge", async () => {
   const checked = await check(BROKEN, ["--shard", "1/1"]);
-  for (const { stdout } of [checked, await run(folder, ["merge", "reports/shard-1-of-1.json"])]) {
-    expect(tracesIn(stdout)).toEqual(["strides/long"]);
+  const merged = await run(folder, ["merge", "reports/shard-1-of-1.json"]);
+  expect(tracesIn(checked.stdout)).toEqual(["strides/drawn", "strides/long"]);
+  expect(tracesIn(merged.stdout)).toEqual(["strides/long"]);
+  for (const { stdout } of [checked, merged]) {
     expect(stdout).toMatch(/also violated: small in strides\/drawn, strides\n/);
     expect(stdout).not.toContain("✓ small");
   }
@@ -84,19 +86,19 @@ test("only the shortest trace is shown, also in a merge", async () => {
 test("the trace is still shown after --bail and Ctrl-C", async () => {
   expect(tracesIn((await check(BROKEN, ["--bail"])).stdout)).toEqual(["strides/drawn"]);
   const stop = new AbortController();
-  const onText = (text: string) => text.includes("small is violated") && stop.abort();
+  const onText = (text: string) => text.includes("the check goes on") && stop.abort();
   const { code, stdout } = await check(BROKEN, [], { signal: stop.signal, onText });
   expect([code, tracesIn(stdout)]).toEqual([130, ["strides/drawn"]]);
 });
 
 test("a terminal gets the first trace of drawn runs early", async () => {
-  const { stderr } = await check(BROKEN, [], { isTTY: true });
-  expect(tracesIn(stderr)[0]).toBe("strides/drawn");
+  const { text } = await check(BROKEN, [], { isTTY: true });
+  expect(tracesIn(text)[0]).toBe("strides/drawn");
 });
 
-test("a log learns of the first failure at once, and gets its trace only in the end", async () => {
+test("a log gets the first trace at once", async () => {
   const { text, stderr } = await check(BROKEN);
-  expect(text).toMatch(/^strides\/drawn: small is violated: too large\n.*--bail/);
+  expect(text).toMatch(/^✗ small {2}strides\/drawn.*too large.*the check goes on; --bail/s);
   expect(tracesIn(stderr)).toEqual([]);
 });
 

@@ -133,7 +133,10 @@ export class SessionPrinter {
     }
     if (isCompleted(outcome)) this.printCompleted(outcome);
     else this.printErrorOutcome(outcome);
-    // If the command ends here, its closing report has the trace.
+  }
+
+  /** Prints an outcome's trace if it is the first of its model. If the command ends here, its closing report does so. */
+  printIfFirstFailure(outcome: AnyOutcome): void {
     const willContinue =
       this.progress.finished.size + 1 < this.items.length && this.failures.length < this.options.bail;
     const isFirst = this.groupFailures(this.failures).some(([first]) => first === outcome);
@@ -143,7 +146,7 @@ export class SessionPrinter {
     this.setLatestFailure([outcome]);
     this.printBlocks(this.formatFailures([outcome]));
     this.markAsPrinted(outcome);
-    this.status.printLine("\nthe check goes on; --bail stops at the first failure");
+    this.status.addNote("the check goes on; --bail stops at the first failure");
   }
 
   private markAsPrinted({ name }: AnyOutcome): void {
