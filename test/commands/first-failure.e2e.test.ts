@@ -9,6 +9,8 @@ import { ended, root } from "../support/started.ts";
 import { broken, CHECK, IMPORT, MODEL, modelWith, RIGHT, WRONG } from "./broken-counter.ts";
 import { gitProject } from "./git-project.ts";
 
+const folder = temporaryFolder("first-failure");
+
 /** Returns a model whose configurations fail if `limit` is at most 30. */
 const writeModel = (configurations: readonly object[], afterStep = "") => `
 import { always, defineModel, integer, transitionSystem, violation } from "synod";
@@ -24,6 +26,8 @@ export const counter = defineModel({ name: "counter", about: "counts", parameter
 
 const check = (model: string, ...args: string[]) =>
   gitProject({ "counter.js": model }).synod([...CHECK, "--workers", "1", ...args]);
+const writeInFolder = (file: string, model: string) =>
+  writeFileSync(join(folder, file), model.replace('"synod"', JSON.stringify(join(root, "src/index.ts"))));
 const listTraces = (text: string) => [...text.matchAll(/^✗ small {2}counter\/(\S+)/gm)].map(([, name]) => name);
 const fail = (name: string, limit: number) => ({ name, set: { limit } });
 
@@ -31,7 +35,7 @@ test("a later failure that is no shorter is only named", async () => {
   const { code, stdout, stderr } = await check(writeModel([fail("a", 3), fail("b", 3), fail("c", 5)]));
   expect([code, listTraces(stdout), listTraces(stderr)]).toEqual([1, ["a"], []]);
   expect(stdout).toMatch(/replay: .*\nalso violated: small in counter\/b, counter\/c\n\nFAIL {2}3 /s);
-  expect(stderr).toMatch(/\[1\/3\].*the check goes on.*\[2\/3\]/s);
+  expect(stderr).toBe("the check goes on; --bail stops at the first failure\n");
 });
 
 test("a shorter failure gets its own trace at the end", async () => {
@@ -41,10 +45,13 @@ test("a shorter failure gets its own trace at the end", async () => {
 
 test("a failure does not wait for the runs of an earlier configuration, and JSON keeps its order", async () => {
   const runs = (name: string, limit: number[]) => ({ name, runs: 64, draw: { limit } });
-  const { folder, synod } = gitProject({ "counter.js": writeModel([runs("sound", [98, 99]), runs("bad", [3, 4])]) });
-  const { code, stdout, stderr } = await synod([...CHECK, "--workers", "1", "--reporter", "text,json"]);
-  expect([code, listTraces(stdout)]).toEqual([1, ["bad"]]);
-  expect(stderr).toMatch(/the check goes on.*\[2\/2\] counter\/sound {2}no violation/s);
+  writeInFolder("two.js", writeModel([runs("sound", [98, 99]), runs("bad", [3, 4])]));
+  const args = ["check", "two.js", "--workers", "1", "--reporter", "text,json"];
+  const stop = new AbortController();
+  const onText = (text: string) => text.includes("✗ small") && stop.abort();
+  const { stdout } = await run(folder, args, { signal: stop.signal, onText });
+  expect(stdout).toMatch(/^✗ small {2}counter\/bad.*\? counter\/sound .*interrupted/s);
+  expect(listTraces((await run(folder, args)).stdout)).toEqual(["bad"]);
   const { simulations } = JSON.parse(readFileSync(join(folder, "reports/check.json"), "utf8"));
   expect(simulations).toMatchObject([{ name: "counter/sound" }, { name: "counter/bad" }]);
 });
@@ -54,11 +61,9 @@ test("a trace is not repeated by the thread that replaces a lost one", async () 
   expect(listTraces(stdout)).toEqual(["a"]);
 });
 
-const folder = temporaryFolder("first-failure");
-
 test("the costly shrinking of a short trace is left to --shrink-time", async () => {
   const model = writeModel([{ name: "drawn", runs: 4, draw: { limit: [3, 4] } }], "globalThis.countedSteps++");
-  writeFileSync(join(folder, "counter.js"), model.replace('"synod"', JSON.stringify(join(root, "src/index.ts"))));
+  writeInFolder("counter.js", model);
   async function countSteps(...args: string[]): Promise<number> {
     Reflect.set(globalThis, "countedSteps", 0);
     expect((await run(folder, [...CHECK, "--workers", "1", ...args])).stdout).toContain("violated after 3 steps");

@@ -92,8 +92,8 @@ test("the trace is still shown after --bail and Ctrl-C", async () => {
 });
 
 test("a terminal gets the first trace of drawn runs early", async () => {
-  const { text } = await check(BROKEN, [], { isTTY: true });
-  expect(tracesIn(text)[0]).toBe("strides/drawn");
+  const { stdout } = await check(BROKEN, [], { isTTY: true });
+  expect(tracesIn(stdout)[0]).toBe("strides/drawn");
 });
 
 test("a log gets the first trace at once", async () => {
