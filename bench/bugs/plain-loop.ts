@@ -5,6 +5,7 @@
 import * as fc from "fast-check";
 import type { Checkable, Effect, Event, Model, System } from "synod";
 import { sameValue, type Value } from "../../src/modelling/values/value.ts";
+import { detailsOf } from "../../test/support/run-details.ts";
 import { cpuSeconds } from "../lib/process.ts";
 import { tracedModels } from "../near/traces.ts";
 import { MISSED } from "./attempts.ts";
@@ -66,12 +67,12 @@ function holdsOn(choices: readonly number[], { system: given, properties }: Chec
 }
 
 /** Returns the CPU seconds until the loop finds a violation, or `MISSED`. */
-function secondsForPlainLoop(model: Checkable, seed: number, limit: number): number {
+async function secondsForPlainLoop(model: Checkable, seed: number, limit: number): Promise<number> {
   const start = cpuSeconds();
   const choices = fc.noBias(fc.array(fc.nat(), { minLength: MOST_STEPS, maxLength: MOST_STEPS }));
   const isLate = () => cpuSeconds() - start > limit;
   const property = fc.property(choices, (each) => holdsOn(each, model) && !isLate());
-  const { errorInstance } = fc.check(property, { seed, numRuns: Number.MAX_SAFE_INTEGER, endOnFailure: true });
+  const { errorInstance } = await detailsOf(property, { seed, numRuns: Number.MAX_SAFE_INTEGER, endOnFailure: true });
   if (!String(errorInstance).includes("returning false")) throw errorInstance;
   return isLate() ? MISSED : cpuSeconds() - start;
 }

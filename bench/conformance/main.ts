@@ -84,12 +84,12 @@ async function measurePlanted({ row, folder }: Settings): Promise<void> {
 }
 
 /** Without properties, `schedules` makes the same kind of runs as `conforms`, and checks nothing. */
-function stepsOfSchedules(seed: number): number {
+async function stepsOfSchedules(seed: number): Promise<number> {
   let steps = 0;
   const property = fc.property(schedules(log.configured("large").system), ({ events }) => {
     steps += events.length;
   });
-  fc.assert(property, { seed, numRuns: SPEED_RUNS });
+  await fc.assert(property, { seed, numRuns: SPEED_RUNS });
   return steps;
 }
 

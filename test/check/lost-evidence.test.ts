@@ -72,8 +72,10 @@ describe.each<[string, Property<Counter>]>([
     expect(textOf(result)).toContain("small is vacuous: it calls violation(…), but never returns");
   });
 
-  test("fails even a short test of schedules", () => {
-    expect(() => fc.sample(schedules(modelOf(counter, property)), { seed: 1, numRuns: 5 })).toThrow("small is vacuous");
+  test("fails even a short test of schedules", async () => {
+    await expect(fc.sample(schedules(modelOf(counter, property)), { seed: 1, numRuns: 5 })).rejects.toThrow(
+      "small is vacuous",
+    );
   });
 
   test("makes a simulation vacuous", async () => {

@@ -142,7 +142,7 @@ test("maxDepth 0 checks only the initial states", async () => {
  * be stored.
  */
 function runningOut(system: System<Components>, properties: readonly Property<Components>[], most: number) {
-  const cut = fc.asyncProperty(fc.integer({ min: 400, max: most }), async (maxMemory) => {
+  const cut = fc.property(fc.integer({ min: 400, max: most }), async (maxMemory) => {
     const result = await exhaustively({ system, properties }, { maxMemory });
     for (const { name, status, counterexample } of result.properties) {
       expect(["violated", "unknown"]).toContain(status);

@@ -147,7 +147,7 @@ test("matchers print and save the run", async () => {
   );
 });
 
-test("fast-check prints the run", () => {
+test("fast-check prints the run", async () => {
   const property = fc.property(schedules(deep()), ({ holds }) => holds);
-  expect(() => fc.assert(property, { seed: 1 })).toThrow(/copy entry 3 +throws: the log is full/);
+  await expect(async () => fc.assert(property, { seed: 1 })).rejects.toThrow(/copy entry 3 +throws: the log is full/);
 });

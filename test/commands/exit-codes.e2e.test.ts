@@ -82,7 +82,7 @@ describe("the reports", () => {
 
   test("show a failure exactly if the exit code is not 0", async () => {
     const codes = new Set<number>();
-    const agrees = fc.asyncProperty(runs, async ({ command, outcomes, circumstance }) => {
+    const agrees = fc.property(runs, async ({ command, outcomes, circumstance }) => {
       const { args, reporter, files } = CIRCUMSTANCES[circumstance] ?? {};
       const configurations = outcomes.flat().map((name) => ({ name, ...OUTCOMES[name] }));
       const synod = projectWith(configurations, files);

@@ -8,6 +8,7 @@ import { describe, expect, test } from "vitest";
 import { log } from "../../starter/replication/log.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../support/folder.ts";
 import { run } from "../support/run-cli.ts";
+import { detailsOf } from "../support/run-details.ts";
 import { copyWith, marks, STARTER, violatedIn } from "./marked-lines.ts";
 
 const parent = temporaryFolder("replication", IN_REPOSITORY);
@@ -35,7 +36,7 @@ describe.each(marks)("the line for $guarantee", ({ guarantee, file, text }) => {
     const { failures } = await simulate(model, { seed: 1, runs: 2_000 });
     expect(failures.length).toBeGreaterThan(0);
     const holds = fc.property(schedules(model), (each) => each.holds);
-    expect((await fc.check(holds, { seed: 1, numRuns: 2_000, endOnFailure: true })).failed).toBe(true);
+    expect((await detailsOf(holds, { seed: 1, numRuns: 2_000, endOnFailure: true })).failed).toBe(true);
   });
 });
 

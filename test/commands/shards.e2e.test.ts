@@ -115,8 +115,8 @@ test("rejects results with any field modified", async () => {
 
 const costs = fc.array(fc.integer({ min: 0, max: 1000 }), { maxLength: 40 });
 
-test("assigns every configuration to exactly one shard, regardless of cost", () => {
-  fc.assert(
+test("assigns every configuration to exactly one shard, regardless of cost", async () => {
+  await fc.assert(
     fc.property(costs, fc.integer({ min: 1, max: 12 }), (prices, of) => {
       const names = prices.map((_, at) => `model-${at}`);
       const known = new Map(names.flatMap((name, at) => (at % 5 === 4 ? [] : [[name, prices[at] ?? 0]])));
@@ -127,8 +127,8 @@ test("assigns every configuration to exactly one shard, regardless of cost", () 
   );
 });
 
-test("no shard exceeds its fair share by more than the most expensive configuration", () => {
-  fc.assert(
+test("no shard exceeds its fair share by more than the most expensive configuration", async () => {
+  await fc.assert(
     fc.property(costs, fc.integer({ min: 1, max: 12 }), (prices, of) => {
       const names = prices.map((_, at) => `model-${at}`);
       const known = new Map(names.map((name, at) => [name, prices[at] ?? 0]));

@@ -8,6 +8,6 @@ import { double } from "./double.ts";
 const doubles = async (n: number) => void expect(await double(n)).toBe(n + n);
 
 test("one (small) number", () => doubles(3));
-test("random numbers", () => fc.assert(fc.asyncProperty(fc.nat(), doubles), { seed: 1 }));
+test("random numbers", () => fc.assert(fc.property(fc.nat(), doubles), { seed: 1 }));
 test("in a hurry", { timeout: 1 }, () => doubles(3));
 `;

@@ -31,27 +31,25 @@ test.each([
 
 describe("in a project", () => {
   const temp = temporaryFolder("fast-check-examples");
-  /** The `node` package would fetch this one in an install script, which npm may not run. */
-  const NODE = `node-${process.platform}-${process.arch}`;
 
-  /** Installs fast-check and this build of Synod. Returns the path of a Node that can run them. */
-  function install(folder: string, version: string): string {
+  /** Installs fast-check and this build of Synod. */
+  function install(folder: string, version: string): void {
     const modules = join(folder, "node_modules");
-    // Version 5 requires Node 22.12.
-    const packages = [`fast-check@${version}`, ...(version === "5" ? [`${NODE}@24`] : [])];
     const quietly = ["--prefer-offline", "--no-audit", "--no-fund"];
-    const npm = spawnSync("npm", ["install", ...packages, "--prefix", folder, ...quietly], { encoding: "utf8" });
+    const npm = spawnSync("npm", ["install", `fast-check@${version}`, "--prefix", folder, ...quietly], {
+      encoding: "utf8",
+    });
     expect(npm.status, npm.stderr).toBe(0);
     // A link would make Synod load the fast-check of this repository.
     for (const path of ["dist", "package.json"])
       cpSync(join(root, path), join(modules, "synod", path), { recursive: true });
     for (const name of ["immer", "vitest"]) symlinkSync(join(root, "node_modules", name), join(modules, name));
-    return version === "5" ? join(modules, NODE, "bin/node") : process.execPath;
   }
 
+  // Every other test uses version 5, but existing projects may keep 4.
   test.each(["4", "5"])("with fast-check %s, each example passes, and fails with a seeded bug", (version) => {
     const cwd = join(temp, version);
-    const node = install(cwd, version);
+    install(cwd, version);
     const write = (path: string, text: string) => {
       mkdirSync(dirname(join(cwd, path)), { recursive: true });
       writeFileSync(join(cwd, path), text);
@@ -65,7 +63,7 @@ describe("in a project", () => {
       write(join(page, "seeded.test.ts"), code.replace(right, wrong));
     }
     const vitest = [join(root, "node_modules/vitest/vitest.mjs"), "run", "--testTimeout=600000", "--maxWorkers=1"];
-    spawnSync(node, [...vitest, "--reporter=json", "--outputFile=results.json"], { cwd });
+    spawnSync(process.execPath, [...vitest, "--reporter=json", "--outputFile=results.json"], { cwd });
     const { testResults } = JSON.parse(readFileSync(join(cwd, "results.json"), "utf8")) as {
       testResults: { name: string; status: string; assertionResults: { failureMessages: string[] }[] }[];
     };

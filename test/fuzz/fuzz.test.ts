@@ -17,7 +17,7 @@ async function fuzzed(kinds: Readonly<Record<string, Kind>>, seed: number, secon
     fc.property(fc.noBias(fc.nat(1000)), (number) => {
       now += cost;
       return passes(number);
-    }) as fc.IRawProperty<unknown>;
+    }) as fc.Property<unknown>;
   const comparisons = new Map(Object.entries(kinds).map(([name, kind]) => [name, propertyOf(kind)]));
   const code = await fuzz({ comparisons, seed, seconds, directory, print: (line) => lines.push(line), now: () => now });
   return { code, lines };

@@ -2,13 +2,14 @@
 import { relative } from "node:path";
 import * as fc from "fast-check";
 import { writeFixedCase } from "../differential/fixed-cases.ts";
+import { detailsOf } from "../support/run-details.ts";
 
 /** Small enough that most batches take seconds, and large enough that fast-check also draws large cases. */
 const CASES_PER_BATCH = 100;
 const SHRINKING_SECONDS = 60;
 
 export interface Fuzzing {
-  readonly comparisons: ReadonlyMap<string, fc.IRawProperty<unknown>>;
+  readonly comparisons: ReadonlyMap<string, fc.Property<unknown>>;
   /** The seed of each kind's first batch. Its later batches count up from there. */
   readonly seed: number;
   /** No batch starts after this time. Without it, each kind runs one batch. */
@@ -22,7 +23,7 @@ export interface Fuzzing {
 
 interface Progress {
   readonly kind: string;
-  readonly property: fc.IRawProperty<unknown>;
+  readonly property: fc.Property<unknown>;
   batches: number;
   seconds: number;
 }
@@ -56,15 +57,15 @@ async function passesBatch({ kind, property, batches }: Progress, fuzzing: Fuzzi
   // Printed first, so that the log also names a batch that hangs or crashes the process.
   print(command);
   const batch = { seed, numRuns: CASES_PER_BATCH };
-  const first = await fc.check(property, { ...batch, endOnFailure: true });
+  const first = await detailsOf(property, { ...batch, endOnFailure: true });
   if (!first.failed) return true;
 
   if (first.counterexamplePath === null) {
     print(`Too few cases of "${kind}" met its precondition.`);
   } else {
     print(`Case ${first.numRuns} failed. Shrinking it for at most ${SHRINKING_SECONDS} s.`);
-    const interruptAfterTimeLimit = 1000 * SHRINKING_SECONDS;
-    const again = await fc.check(property, { ...batch, path: first.counterexamplePath, interruptAfterTimeLimit });
+    const plugins = [fc.interruptAfterTimeLimit(1000 * SHRINKING_SECONDS)];
+    const again = await detailsOf(property, { ...batch, path: first.counterexamplePath, plugins });
     // A case may fail only after other cases, or take longer than the limit.
     const { counterexample, errorInstance } = again.counterexample === null ? first : again;
     print(errorInstance instanceof Error ? String(errorInstance.stack) : String(errorInstance));

@@ -4,6 +4,7 @@ import type { Checkable, Event } from "synod";
 import { schedules } from "synod/fast-check";
 import { expect, test } from "vitest";
 import { replicatedLog } from "../../models/replicated-log/index.ts";
+import { detailsOf } from "../support/run-details.ts";
 
 export const seed = 1;
 
@@ -39,31 +40,31 @@ function labelOf(event: Event): string {
 }
 
 export function testRandomSchedules({ build, faults, guarantees }: Subject, numRuns: number): void {
-  test("keeps its guarantees on random schedules", () => {
+  test("keeps its guarantees on random schedules", async () => {
     const model = build("none");
     expect(model.parameters).toMatchObject({ servers: 5, clients: 3 });
     const required = guarantees.flatMap(([, , properties]) => properties);
     expect(model.properties.map(({ name }) => name)).toEqual(expect.arrayContaining(required));
-    fc.assert(
+    await fc.assert(
       fc.property(schedules(model), ({ holds }) => holds),
       { seed, numRuns },
     );
   });
 
-  test("has a run with a reply, a snapshot and every kind of fault", () => {
+  test("has a run with a reply, a snapshot and every kind of fault", async () => {
     const wanted = ["reply", "snapshot", ...faults];
     const isTrivial = (labels: readonly string[]) => !wanted.every((label) => labels.includes(label));
     const allAreTrivial = fc.property(schedules(build("none")), ({ events }) => isTrivial(events.map(labelOf)));
-    const { failed, errorInstance } = fc.check(allAreTrivial, { seed, numRuns: 1000, endOnFailure: true });
+    const { failed, errorInstance } = await detailsOf(allAreTrivial, { seed, numRuns: 1000, endOnFailure: true });
     expect(failed).toBe(true);
     expect(String(errorInstance)).toContain("returning false");
   });
 
-  test.each(guarantees)("the properties for %s catch %s", (_, bug, names) => {
+  test.each(guarantees)("the properties for %s catch %s", async (_, bug, names) => {
     const model = build(bug);
     const properties = model.properties.filter(({ name }) => names.includes(name));
     const allHold = fc.property(schedules({ ...model, properties }), ({ holds }) => holds);
-    const { counterexample } = fc.check(allHold, { seed, numRuns: 1000, endOnFailure: true });
+    const { counterexample } = await detailsOf(allHold, { seed, numRuns: 1000, endOnFailure: true });
     expect(names).toContain(counterexample?.[0].failure?.property);
   });
 }

@@ -19,13 +19,13 @@ import {
 import { describe, expect, test } from "vitest";
 import { endOf, isExplained, logCall, moments, recorded, registerCall, storeCall, withLie } from "./recorded.ts";
 
-function agreesWithBruteForce<State, Call, Result>(
+async function agreesWithBruteForce<State, Call, Result>(
   object: SequentialObject<State, Call, Result>,
   call: fc.Arbitrary<Call>,
 ) {
   const verdicts = { explained: 0, unexplained: 0 };
   const operations = fc.array(moments(call), { minLength: 1, maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(operations, fc.nat(5), fc.nat(5), fc.boolean(), (happened, liar, other, isHonest) => {
       const truth = recorded(object, happened);
       const history = isHonest ? truth : withLie(truth, liar, other);
@@ -86,29 +86,29 @@ function expectRightExplanation<State, Call, Result>(
 }
 
 describe("the search agrees with brute force", () => {
-  test("on registers", () => {
-    const { explained, unexplained } = agreesWithBruteForce<string, RegisterCall, RegisterResult>(
+  test("on registers", async () => {
+    const { explained, unexplained } = await agreesWithBruteForce<string, RegisterCall, RegisterResult>(
       register(""),
       registerCall,
     );
     expect(Math.min(explained, unexplained)).toBeGreaterThan(50);
   });
 
-  test("on key-value stores, where it checks each key separately", () => {
-    const { explained, unexplained } = agreesWithBruteForce(keyValueStore, storeCall);
+  test("on key-value stores, where it checks each key separately", async () => {
+    const { explained, unexplained } = await agreesWithBruteForce(keyValueStore, storeCall);
     expect(Math.min(explained, unexplained)).toBeGreaterThan(50);
   });
 
-  test("on logs", () => {
-    const { explained, unexplained } = agreesWithBruteForce(appendLog, logCall);
+  test("on logs", async () => {
+    const { explained, unexplained } = await agreesWithBruteForce(appendLog, logCall);
     expect(Math.min(explained, unexplained)).toBeGreaterThan(50);
   });
 });
 
-test("both history formats give the same verdict", () => {
+test("both history formats give the same verdict", async () => {
   const happening = fc.record({ client: fc.nat(2), call: registerCall, result: fc.constantFrom("", "a", "b") });
   let explained = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(happening, { maxLength: 12 }), (happenings) => {
       let history: History<RegisterCall, RegisterResult> = {};
       const operations: (TimedOperation<RegisterCall, RegisterResult> & { readonly client: string })[] = [];
@@ -137,13 +137,13 @@ test("both history formats give the same verdict", () => {
 
 describe("long histories", () => {
   /** Generates a history of eight clients, each with up to three outstanding operations. */
-  function long<State, Call, Result>(
+  async function long<State, Call, Result>(
     object: SequentialObject<State, Call, Result>,
     call: fc.Arbitrary<Call>,
     length: number,
-  ): TimedOperation<Call, Result>[] {
-    const calls = fc.sample(call, { numRuns: length, seed: 7 });
-    const durations = fc.sample(fc.tuple(fc.integer({ min: 1, max: 24 }), fc.integer({ min: 1, max: 24 })), {
+  ): Promise<TimedOperation<Call, Result>[]> {
+    const calls = await fc.sample(call, { numRuns: length, seed: 7 });
+    const durations = await fc.sample(fc.tuple(fc.integer({ min: 1, max: 24 }), fc.integer({ min: 1, max: 24 })), {
       numRuns: length,
       seed: 8,
     });
@@ -159,23 +159,23 @@ describe("long histories", () => {
   /** About a second of work. A search that needs more throws. */
   const limits = { steps: 1_000_000 };
 
-  test("checks 500 store operations, 24 at a time, within a million steps", () => {
-    const history = long(keyValueStore, storeCall, 500);
+  test("checks 500 store operations, 24 at a time, within a million steps", async () => {
+    const history = await long(keyValueStore, storeCall, 500);
     expect(findOrder(history, keyValueStore, limits)).toHaveLength(500);
   });
 
-  test("checks 500 log operations within a million steps", () => {
-    const history = long(appendLog, logCall, 500);
+  test("checks 500 log operations within a million steps", async () => {
+    const history = await long(appendLog, logCall, 500);
     expect(findOrder(history, appendLog, limits)).toHaveLength(500);
   });
 
-  test("finds one wrong result among 500 within a million steps", () => {
-    const history = long(appendLog, logCall, 500);
+  test("finds one wrong result among 500 within a million steps", async () => {
+    const history = await long(appendLog, logCall, 500);
     const wrong = history.map((each, at) => (at === 400 ? { ...each, result: history[399]?.result ?? [] } : each));
     expect(explain(wrong, appendLog, limits)?.operation).toBe(wrong[400]);
   });
 
-  test("5,000 operations do not overflow the stack", () => {
-    expect(findOrder(long(register(""), registerCall, 5000), register(""))).toHaveLength(5000);
+  test("5,000 operations do not overflow the stack", async () => {
+    expect(findOrder(await long(register(""), registerCall, 5000), register(""))).toHaveLength(5000);
   });
 });

@@ -11,6 +11,7 @@ import { buildRunPageData } from "../../src/report/page/build-run-page-data.ts";
 import { reads, till } from "../fixtures/stale.ts";
 import { temporaryFolder } from "../support/folder.ts";
 import { run } from "../support/run-cli.ts";
+import { detailsOf, reportOf } from "../support/run-details.ts";
 import { replay } from "../support/steps.ts";
 import { drawn } from "./browser/runs.ts";
 
@@ -126,7 +127,7 @@ describe("a violated refinement", () => {
   test("shows them in the matchers and in fast-check", async () => {
     await expect(expect(till()).toHold()).rejects.toThrow(REPORT);
     const property = fc.property(schedules(till()), ({ holds }) => holds);
-    expect(fc.defaultReportMessage(fc.check(property, { seed: 1 }))).toContain(REPORT);
+    expect(await reportOf(await detailsOf(property, { seed: 1 }))).toContain(REPORT);
   });
 
   test("--verbose lists all possible steps", async () => {

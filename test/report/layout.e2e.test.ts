@@ -17,8 +17,8 @@ test("wide characters take two columns and combining marks take none", () => {
   expect(padToWidth("語", 4)).toBe("語  ");
 });
 
-test("wrapped text fits and keeps every character", () => {
-  fc.assert(
+test("wrapped text fits and keeps every character", async () => {
+  await fc.assert(
     fc.property(text, columns, (given, room) => {
       const lines = wrapText(given, room);
       expect(Math.max(...lines.map(measureWidth))).toBeLessThanOrEqual(room);
@@ -28,8 +28,8 @@ test("wrapped text fits and keeps every character", () => {
   );
 });
 
-test("flowed parts fit the width, keep every character and are not split unnecessarily", () => {
-  fc.assert(
+test("flowed parts fit the width, keep every character and are not split unnecessarily", async () => {
+  await fc.assert(
     fc.property(fc.array(text, { minLength: 1, maxLength: 6 }), fc.integer({ min: 10, max: 40 }), (parts, room) => {
       const lines = flowParts(parts, ";", room);
       expect(Math.max(...lines.map(measureWidth))).toBeLessThanOrEqual(room);
@@ -70,10 +70,10 @@ describe("text in Markdown", () => {
 });
 
 describe("numbers", () => {
-  test("formats counts of any size with thousands separators", () => {
+  test("formats counts of any size with thousands separators", async () => {
     const english = new Intl.NumberFormat("en-US");
     const value = fc.oneof(fc.nat(), fc.maxSafeInteger(), fc.double({ min: 0, noNaN: true }));
-    fc.assert(
+    await fc.assert(
       fc.property(value, (given) => formatCount(given) === english.format(Math.round(given))),
       { seed: 1, numRuns: 1000 },
     );

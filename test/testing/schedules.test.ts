@@ -7,25 +7,26 @@ import { basicPaxos } from "../../models/basic-paxos/index.ts";
 import { primaryBackup } from "../../models/primary-backup/index.ts";
 import { deep } from "../fixtures/deep.ts";
 import { run } from "../support/run-cli.ts";
+import { detailsOf, reportOf } from "../support/run-details.ts";
 import { evaluateAtEnd, replay } from "../support/steps.ts";
 
 const root = join(import.meta.dirname, "../..");
 const broken = primaryBackup({ backups: 3 });
 
-test("a correct model holds in all runs", () => {
-  fc.assert(
+test("a correct model holds in all runs", async () => {
+  await fc.assert(
     fc.property(schedules(basicPaxos()), ({ holds, failure }) => holds && failure === undefined),
     { seed: 1 },
   );
 });
 
-test("a failing property prints the shrunk trace instead of a list of numbers", () => {
-  const details = fc.check(
+test("a failing property prints the shrunk trace instead of a list of numbers", async () => {
+  const details = await detailsOf(
     fc.property(schedules(broken), ({ holds }) => holds),
     { seed: 3 },
   );
   // The search for a shorter run covers this model, but which of the shortest runs it finds depends on the seed.
-  const report = (fc.defaultReportMessage(details) ?? "")
+  const report = (await reportOf(details))
     .replace(/, down from \d+/, "")
     .replace(/(after|path:|Shrunk) [\d":]+( tests|,| time)/g, "$1 N$2")
     .replace(/^( +\d+) {2}(primary|backup) \d.*$/gm, "$1  a step")
@@ -57,7 +58,7 @@ test("a failing property prints the shrunk trace instead of a list of numbers", 
     ]
     Shrunk N time(s)
 
-    Hint: Enable verbose mode in order to have the list of all failing values encountered during the run"
+    Hint: Increase the verbosity level to see more details about the run"
   `);
 });
 
@@ -69,9 +70,9 @@ function commandsIn(report: string): string[][] {
 
 const stepsIn = (story: string) => story.split("\n\n")[1] ?? "no steps";
 
-function thrownBy(call: () => void): string {
+async function thrownBy(call: () => Promise<void>): Promise<string> {
   try {
-    call();
+    await call();
   } catch (thrown) {
     return String(thrown);
   }
@@ -80,7 +81,7 @@ function thrownBy(call: () => void): string {
 
 test("the commands in the report replay and shrink the trace of a run that was not shrunk", async () => {
   const seen = fc.property(schedules(broken), schedules(broken), (one, other) => one.holds && other.holds);
-  const report = fc.defaultReportMessage(fc.check(seen, { seed: 7, endOnFailure: true })) ?? "";
+  const report = await reportOf(await detailsOf(seen, { seed: 7, endOnFailure: true }));
   const [replay = [], shrink = [], ...others] = commandsIn(report);
   for (const words of [replay, ...others.filter(([command]) => command === "replay")]) {
     const { code, stdout } = await run(root, words);
@@ -92,7 +93,7 @@ test("the commands in the report replay and shrink the trace of a run that was n
 
 test("the commands in the report also work for a run that ends in an exception", async () => {
   const all = fc.property(schedules(deep()), ({ holds }) => holds);
-  const [replay = [], shrink = []] = commandsIn(thrownBy(() => fc.assert(all, { seed: 1 })));
+  const [replay = [], shrink = []] = commandsIn(await thrownBy(() => fc.assert(all, { seed: 1 })));
   expect(await run(root, replay)).toMatchObject({
     code: 2,
     stdout: expect.stringContaining("throws: the log is full"),
@@ -100,41 +101,46 @@ test("the commands in the report also work for a run that ends in an exception",
   expect(await run(root, shrink)).toMatchObject({ stdout: expect.stringContaining("throws: the log is full") });
 });
 
-test("prints a run that fails a custom assertion without violating any model property", () => {
+test("prints a run that fails a custom assertion without violating any model property", async () => {
   const runs = schedules(broken.system);
-  const details = fc.check(
+  const details = await detailsOf(
     fc.property(runs, ({ events }) => events.length < 9),
     { seed: 3 },
   );
-  expect(fc.defaultReportMessage(details)).toMatch(
+  expect(await reportOf(details)).toMatch(
     /\n✗ your predicate {2}a system {2}failed after 9 steps.*\n\n {3}#.*\n {3}1 {2}primary \d/,
   );
 });
 
 const textOf = ({ events, holds }: Run<unknown>) => `${holds} ${canonicalText(events)}`;
 
-test("a fast-check seed gives the same runs with a fresh or a reused arbitrary", () => {
+test("a fast-check seed gives the same runs with a fresh or a reused arbitrary", async () => {
   const once = schedules(broken);
-  const first = fc.sample(once, { seed: 9, numRuns: 15 }).map(textOf);
-  fc.sample(once, { seed: 10, numRuns: 15 });
-  expect(fc.sample(once, { seed: 9, numRuns: 15 }).map(textOf)).toEqual(first);
-  expect(fc.sample(schedules(primaryBackup({ backups: 3 })), { seed: 9, numRuns: 15 }).map(textOf)).toEqual(first);
+  const first = (await fc.sample(once, { seed: 9, numRuns: 15 })).map(textOf);
+  await fc.sample(once, { seed: 10, numRuns: 15 });
+  expect((await fc.sample(once, { seed: 9, numRuns: 15 })).map(textOf)).toEqual(first);
+  expect((await fc.sample(schedules(primaryBackup({ backups: 3 })), { seed: 9, numRuns: 15 })).map(textOf)).toEqual(
+    first,
+  );
   expect(new Set(first).size).toBeGreaterThan(10);
 });
 
-test("the seed and path in a report reproduce the failing run", () => {
+test("the seed and path in a report reproduce the failing run", async () => {
   const runs = schedules(basicPaxos.configured("promise-reports-nothing"));
   const property = fc.property(runs, ({ holds }) => holds);
-  const { seed, counterexamplePath, counterexample, numShrinks } = fc.check(property, { seed: 5, numRuns: 1000 });
-  const again = fc.check(property, { seed, path: counterexamplePath ?? "", numRuns: 1000 });
+  const { seed, counterexamplePath, counterexample, numShrinks } = await detailsOf(property, {
+    seed: 5,
+    numRuns: 1000,
+  });
+  const again = await detailsOf(property, { seed, path: counterexamplePath ?? "", numRuns: 1000 });
   expect(numShrinks).toBeGreaterThan(0);
   expect(again.numRuns).toBe(1);
   expect(again.counterexample?.map(textOf)).toEqual(counterexample?.map(textOf));
 });
 
-test("a reported violation reproduces with the real reducers", () => {
+test("a reported violation reproduces with the real reducers", async () => {
   const model = basicPaxos.configured("skip-prepare");
-  const runs = fc.sample(schedules(model), { seed: 1, numRuns: 60 });
+  const runs = await fc.sample(schedules(model), { seed: 1, numRuns: 60 });
   const failing = runs.flatMap(({ failure }) => failure ?? []);
   expect(failing.length).toBeGreaterThan(3);
   expect(failing.length).toBeLessThan(60);
@@ -145,8 +151,8 @@ test("a reported violation reproduces with the real reducers", () => {
   }
 });
 
-test("the states of a run match a replay of its events", () => {
-  const [run] = fc.sample(schedules(broken, { strategy: "uniform", depth: 5 }), { seed: 1, numRuns: 1 });
+test("the states of a run match a replay of its events", async () => {
+  const [run] = await fc.sample(schedules(broken, { strategy: "uniform", depth: 5 }), { seed: 1, numRuns: 1 });
   expect(run?.events).toHaveLength(5);
   expect(run?.states).toHaveLength(6);
   const values = run?.states.map(({ nodes }) => nodes.backup.map(({ value }) => value)) ?? [];
@@ -158,21 +164,23 @@ test("rejects an unknown strategy", () => {
   expect(() => schedules(broken, { strategy: "lucky" })).toThrow(/there is no strategy "lucky"/);
 });
 
-test("the fields of a run are the same objects on every read", () => {
+test("the fields of a run are the same objects on every read", async () => {
   const lamp = transitionSystem<{ isOn: boolean }>({
     initial: { isOn: false },
     actions: [{ name: "flip", reads: ["isOn"], next: ({ isOn }) => ({ isOn: !isOn }) }],
   });
-  const [run] = fc.sample(schedules(lamp, { depth: 3 }), { seed: 1, numRuns: 1 });
+  const [run] = await fc.sample(schedules(lamp, { depth: 3 }), { seed: 1, numRuns: 1 });
   expect(run?.states.indexOf(run.states.find(({ isOn }) => isOn) as never)).toBe(1);
   expect(run?.events).toBe(run?.events);
 });
 
-test("a property that checks nothing is refused in strict mode, however few the runs", () => {
+test("a property that checks nothing is refused in strict mode, however few the runs", async () => {
   const discards = always<{ n: number }>("discards", ({ n }) => {
     [n].every((each) => each < 1);
   });
   const system = transitionSystem({ initial: { n: 0 }, actions: [] });
   const model = { name: "idle", parameters: {}, system, properties: [discards] };
-  expect(() => fc.sample(schedules(model, { strict: true }), 1)).toThrow("[unreturned-violation: discards]");
+  await expect(fc.sample(schedules(model, { strict: true }), { numRuns: 1 })).rejects.toThrow(
+    "[unreturned-violation: discards]",
+  );
 });

@@ -20,6 +20,7 @@ import { schedules } from "synod/fast-check";
 import "synod/vitest";
 import { describe, expect, test } from "vitest";
 import { modelOf } from "../support/model-of.ts";
+import { detailsOf } from "../support/run-details.ts";
 import { seeds } from "../support/seeds.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: the slips are those that types would prevent
@@ -212,18 +213,18 @@ describe("a short test of schedules does not miss what its first simulation has 
     return modelOf(transitionSystem({ initial: { drawn: 0 }, actions }), property);
   }
 
-  const runTest = (onWrong: () => Any, seed: number) =>
-    fc.check(
+  const runTest = async (onWrong: () => Any, seed: number) =>
+    detailsOf(
       fc.property(schedules(createLottery(onWrong), { depth: 1, strategy: "uniform" }), ({ holds }) => holds),
       { seed, numRuns: 10 },
     );
 
-  test.each(seeds(3))("a violation, with seed %i", (seed) => {
-    expect(runTest(() => violation("wrong"), seed).counterexample?.[0].states.at(-1)).toEqual({ drawn: 17 });
+  test.each(seeds(3))("a violation, with seed %i", async (seed) => {
+    expect((await runTest(() => violation("wrong"), seed)).counterexample?.[0].states.at(-1)).toEqual({ drawn: 17 });
   });
 
-  test.each(seeds(3))("an exception, with seed %i", (seed) => {
-    expect(() => runTest(() => JSON.parse("{"), seed)).toThrow("property right");
+  test.each(seeds(3))("an exception, with seed %i", async (seed) => {
+    await expect(runTest(() => JSON.parse("{"), seed)).rejects.toThrow("property right");
   });
 });
 

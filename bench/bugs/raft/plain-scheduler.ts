@@ -5,6 +5,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import * as fc from "fast-check";
+import { detailsOf } from "../../../test/support/run-details.ts";
 import { type Disk, ELECTION_TICKS, RaftNode } from "./raft-node.ts";
 import { type Command, type Data, type Entry, kv, type Message } from "./types.ts";
 
@@ -168,6 +169,6 @@ function run(picks: number[]): void {
 
 const schedules = fc.noBias(fc.array(fc.nat(9999), { minLength: DEPTH, maxLength: DEPTH }));
 const seed = Number(process.argv[2] ?? 1);
-const result = fc.check(fc.property(schedules, run), { seed, numRuns: RUNS, endOnFailure: true });
+const result = await detailsOf(fc.property(schedules, run), { seed, numRuns: RUNS, endOnFailure: true });
 if (!(result.errorInstance instanceof Violation)) throw result.errorInstance;
 console.log(`${result.errorInstance.message}: violated after ${result.numRuns} runs and ${stepsTaken} steps`);

@@ -89,7 +89,7 @@ const PAXOS: Starter = {
   directory: "paxos",
   model: "model",
   source: "models",
-  testTools: { "fast-check": "^4.0.0" },
+  testTools: { "fast-check": "^5.0.0" },
   files: [
     "paxos/messages.ts",
     "paxos/state.ts",

@@ -20,7 +20,7 @@ function explainedBy({ system }: Checkable, lines: readonly Line[], isUnlogged: 
       return enabled.flatMap(({ event, after }) => (fits(event, after) ? [after] : []));
     });
   for (const [at, line] of lines.entries()) {
-    for (let size = -1; size < states.size; ) {
+    for (let size = -1; size < states.size;) {
       size = states.size;
       for (const each of next(isUnlogged)) states.set(canonicalText(each), each);
     }
@@ -43,7 +43,7 @@ const steps = fc.array(
 );
 const damage = fc.option(fc.record({ line: fc.nat(8), what: fc.constantFrom("dropped", "twice", "swapped") }));
 
-test("accepts exactly the same prefix of a log as a naive search", () => {
+test("accepts exactly the same prefix of a log as a naive search", async () => {
   const model = twoPhaseCommit({ rms: 3 });
   const { components, initial } = model.system;
   const isUnlogged = (event: Event) => "action" in event && event.action === "TMRcvPrepared";
@@ -86,7 +86,7 @@ test("accepts exactly the same prefix of a log as a naive search", () => {
     if (!hasGaps) expect(run.steps).toHaveLength(expected);
     seen[verdict]++;
   });
-  fc.assert(property, { seed: 11, numRuns: 500 });
+  await fc.assert(property, { seed: 11, numRuns: 500 });
   expect(seen.explained).toBeGreaterThan(20);
   expect(seen["not explained"]).toBeGreaterThan(20);
 });

@@ -14,7 +14,7 @@ const reloaded = (state: unknown) => fromJson(toJson(state));
 
 test("random commands have the same effect on a program that is reloaded", { timeout: 900_000 }, async () => {
   let [accepted, all] = [0, 0];
-  const property = fc.asyncProperty(stepsOf(4), fc.boolean(), async (steps, isStrict) => {
+  const property = fc.property(stepsOf(4), fc.boolean(), async (steps, isStrict) => {
     let program = programOf(loaded(undefined, isStrict));
     let state = program.initial;
     all += steps.length;
@@ -36,7 +36,7 @@ test("random commands have the same effect on a program that is reloaded", { tim
 
 test("random commands have the same effect on a server that restarts", { timeout: 900_000 }, async () => {
   let [accepted, all, runs] = [0, 0, 0];
-  const property = fc.asyncProperty(stepsOf(10), async (steps) => {
+  const property = fc.property(stepsOf(10), async (steps) => {
     const servers = await freeEndpoints(1);
     // Every restart loads a snapshot, because one is taken after 100 commands.
     const options = { servers, self: 0, folder: join(folder, `${runs++}`) };

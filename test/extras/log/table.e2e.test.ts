@@ -9,7 +9,7 @@ const tableOf = <V>(entries: Iterable<readonly [string, V]>) =>
   [...entries].reduce((sofar, [key, value]) => table.set(sofar, key, value), table.empty<V>());
 const numbered = (keys: readonly string[]) => tableOf(keys.map((key, at) => [key, at] as const));
 
-test("agrees with a Map, and has the same JSON whatever the order of the changes", () => {
+test("agrees with a Map, and has the same JSON whatever the order of the changes", async () => {
   const key = fc.oneof(fc.nat(150).map(String), fc.constantFrom("__proto__", "constructor", "#map", "", "é"));
   const changes = fc.array(fc.tuple(key, fc.option(fc.nat(), { freq: 3 })), { maxLength: 400, size: "max" });
   const property = fc.property(changes, (all) => {
@@ -27,7 +27,7 @@ test("agrees with a Map, and has the same JSON whatever the order of the changes
     const reloaded: Table<number> = JSON.parse(JSON.stringify(actual));
     expect([...map.keys()].reduce(table.delete, reloaded)).toEqual(table.empty());
   });
-  fc.assert(property, { seed: 51, numRuns: 20 });
+  await fc.assert(property, { seed: 51, numRuns: 20 });
 });
 
 test("keeps its stored layout", () => {

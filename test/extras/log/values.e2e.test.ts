@@ -59,7 +59,7 @@ test.each<[string, unknown, string]>([
   expect(() => serverOf({ initial: value, commands: {} }, 3)).toThrow(expect.objectContaining({ kind }));
 });
 
-test("keeps any plain data as it would be read back, and measures it exactly", () => {
+test("keeps any plain data as it would be read back, and measures it exactly", async () => {
   const options = { withBigInt: true, withMap: true, withSet: true, withNullPrototype: true, withSparseArray: true };
   const key = fc.oneof(
     fc.string({ unit: fc.constantFrom(...'a#"\\\né😀\ud800'), maxLength: 3 }),
@@ -72,7 +72,7 @@ test("keeps any plain data as it would be read back, and measures it exactly", (
     expect(sizeOf(state).stateBytes).toBe(Buffer.byteLength(toJson(state)));
     expect(sizeOf(reloaded(state))).toEqual(sizeOf(state));
   });
-  fc.assert(property, { seed: 51, numRuns: 100 });
+  await fc.assert(property, { seed: 51, numRuns: 100 });
 });
 
 test("servers check the depth of arguments, and accept 100 levels", () => {

@@ -93,7 +93,7 @@ test.each<[string, Plan]>([
 ])("a service behaves observably the same as its reference with %s", (_, plan) => comparedWithPlain(plan));
 
 test("a service behaves observably the same as one whose replies are delayed", async () => {
-  await fc.assert(fc.asyncProperty(plans, comparedWithPlain), {
+  await fc.assert(fc.property(plans, comparedWithPlain), {
     numRuns: CASES,
     seed: 1,
     // Each shrinking step would cost another case.

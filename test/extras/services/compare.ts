@@ -7,6 +7,7 @@
  */
 import * as fc from "fast-check";
 import type { Level, Statement } from "../../../extras/services/store/rows.ts";
+import { detailsOf } from "../../support/run-details.ts";
 import { differenceIn, type Mode } from "./interleavings.ts";
 import { startPostgres } from "./postgres.ts";
 import { featuresOf, interleavings } from "./random-statements.ts";
@@ -29,12 +30,12 @@ const postgres = await startPostgres();
 const startedAt = performance.now();
 const runs = Array.from({ length: SIDE_BY_SIDE }, async (_, lane) => {
   const real = await RealStore.start(postgres, `t${lane}`);
-  const property = fc.asyncProperty(interleavings(level as Level | undefined), async (interleaving) => {
+  const property = fc.property(interleavings(level as Level | undefined), async (interleaving) => {
     const difference = await differenceIn(interleaving, real, { count: note });
     if (difference !== undefined) throw new Error(difference);
   });
   const numRuns = Math.ceil(Number(count) / SIDE_BY_SIDE);
-  const details = await fc.check(property, { numRuns, seed: Number(seed) * SIDE_BY_SIDE + lane });
+  const details = await detailsOf(property, { numRuns, seed: Number(seed) * SIDE_BY_SIDE + lane });
   if (details.failed) {
     process.exitCode = 1;
     console.log((details.errorInstance as Error).message);

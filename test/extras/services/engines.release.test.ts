@@ -15,7 +15,7 @@ test("both engines agree on random services", async () => {
     members: ({ servers }) => servers,
     newcomers: ({ callers }) => callers.filter((memory) => memory > 0),
   };
-  const agree = fc.asyncProperty(fc.noBias(plans), fc.noBias(propertyPlans), stresses, (plan, properties, stress) =>
+  const agree = fc.property(fc.noBias(plans), fc.noBias(propertyPlans), stresses, (plan, properties, stress) =>
     compareEngines({ system: () => systemOf(plan), properties: () => propertiesOf(properties, sights) }, stress),
   );
   await fc.assert(agree, { seed: 1, numRuns: 30 });

@@ -18,7 +18,7 @@ describe.runIf(hasPostgres)("the store allows every behaviour of PostgreSQL", ()
       const postgres = await startPostgres();
       onTestFinished(() => postgres?.stop());
       const real = await RealStore.start(postgres, "t");
-      const property = fc.asyncProperty(interleavings(name === "several levels" ? undefined : name), async (each) => {
+      const property = fc.property(interleavings(name === "several levels" ? undefined : name), async (each) => {
         expect(await differenceIn(each, real)).toBe(undefined);
       });
       await fc.assert(property, SERIES);
@@ -31,7 +31,7 @@ describe.runIf(hasRedis)("every behaviour of Redis is allowed", () => {
     const redis = await startRedis();
     onTestFinished(() => redis.stop());
     let cases = 0;
-    const property = fc.asyncProperty(stepsOf(part), async (steps) => {
+    const property = fc.property(stepsOf(part), async (steps) => {
       expect(await differenceFromRedis(steps, part, redis, `${cases++}`)).toBe(undefined);
     });
     await fc.assert(property, SERIES);

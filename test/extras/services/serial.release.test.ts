@@ -60,7 +60,7 @@ function* ordersOf(all: readonly number[]): Generator<readonly number[]> {
   for (const first of all) for (const rest of ordersOf(all.filter((each) => each !== first))) yield [first, ...rest];
 }
 
-function* always(choice: number): Generator<number> {
+function* always(choice: number): Generator<number, undefined> {
   for (;;) yield choice;
 }
 
@@ -83,8 +83,9 @@ function serializing(statement: Statement): Statement {
 
 const cases = 2_000;
 
-test("committed serializable transactions are equivalent to some serial order", { timeout: 3_600_000 }, () => {
-  const property = fc.property(transactions("serializable"), fc.infiniteStream(fc.nat()), (interleaving, chance) => {
+test("committed serializable transactions are equivalent to some serial order", { timeout: 3_600_000 }, async () => {
+  const chances = fc.iterator(fc.nat(), { minLength: Number.POSITIVE_INFINITY });
+  const property = fc.property(transactions("serializable"), chances, (interleaving, chance) => {
     const { levels, turns } = interleaving;
     const programs = interleaving.programs.map((program) => program.map(serializing));
     const pick = (ways: number) => Number(chance.next().value) % ways;
@@ -105,7 +106,7 @@ test("committed serializable transactions are equivalent to some serial order", 
   const examples = [0, 59].flatMap((choice) =>
     rare
       .filter(({ levels }) => levels.every((level) => level === "serializable"))
-      .map((each): [Interleaving, fc.Stream<number>] => [each, fc.stream(always(choice))]),
+      .map((each): [Interleaving, Generator<number, undefined>] => [each, always(choice)]),
   );
-  fc.assert(property, { numRuns: cases, seed: 1, examples });
+  await fc.assert(property, { numRuns: cases, seed: 1, examples });
 });

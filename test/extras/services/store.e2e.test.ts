@@ -30,7 +30,7 @@ compare.each(LEVELS)(
   { timeout: 3_600_000 },
   async (name) => {
     const level = name === "several levels" ? undefined : name;
-    const property = fc.asyncProperty(interleavings(level), async (interleaving) => {
+    const property = fc.property(interleavings(level), async (interleaving) => {
       expect(await differenceIn(interleaving, real)).toBe(undefined);
     });
     const examples = level === undefined ? rare.map((each): [Interleaving] => [each]) : [];

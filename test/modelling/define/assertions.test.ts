@@ -86,8 +86,8 @@ describe.each<[string, Property<State>]>([
 
   test("in Vitest", () => expect(model).toViolate("p", { within: 2 }));
 
-  test("in fast-check", () => {
-    expect(fc.sample(schedules(model), { seed: 1, numRuns: 20 }).map(({ holds }) => holds)).toContain(false);
+  test("in fast-check", async () => {
+    expect((await fc.sample(schedules(model), { seed: 1, numRuns: 20 })).map(({ holds }) => holds)).toContain(false);
   });
 });
 

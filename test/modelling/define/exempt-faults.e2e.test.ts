@@ -87,7 +87,7 @@ const ENGINES = {
   guided: running("guided"),
   simulator: running("in-place"),
   "fast-check": async (model: Checkable<State>) =>
-    fc.sample(schedules(model), { seed: 1, numRuns: 100 }).some(({ holds }) => !holds),
+    (await fc.sample(schedules(model), { seed: 1, numRuns: 100 })).some(({ holds }) => !holds),
 };
 
 describe.each(Object.entries(ENGINES))("%s", (_, isViolated) => {

@@ -99,8 +99,8 @@ describe("clock-or-random", () => {
       expect(warnings).toMatchObject([{ message: expect.stringMatching(message) }]);
     });
 
-    test("is noticed by schedules", () => {
-      expect(() => fc.sample(schedules(create(), { strict: true }), { seed: 1, numRuns: 3 })).toThrow(message);
+    test("is noticed by schedules", async () => {
+      await expect(fc.sample(schedules(create(), { strict: true }), { seed: 1, numRuns: 3 })).rejects.toThrow(message);
     });
   });
 

@@ -17,8 +17,8 @@ const filled = (network: Network, sent: readonly InboxEnvelope[]) =>
   sent.reduce<Inbox>((inbox, envelope) => network.with(inbox, envelope), []);
 const words = (inbox: Inbox) => inbox.map(({ from, message }) => `${from} ${message.type}`);
 
-test("a bag keeps duplicates and ignores the send order", () => {
-  fc.assert(
+test("a bag keeps duplicates and ignores the send order", async () => {
+  await fc.assert(
     fc.property(envelopes, (sent) => {
       const inbox = filled(bag({ noop: "leave" }), sent);
       expect(words(inbox)).toEqual(words(sent).sort());
@@ -28,8 +28,8 @@ test("a bag keeps duplicates and ignores the send order", () => {
   );
 });
 
-test("a set keeps one copy of each message forever", () => {
-  fc.assert(
+test("a set keeps one copy of each message forever", async () => {
+  await fc.assert(
     fc.property(envelopes, (sent) => {
       const inbox = filled(set(), sent);
       expect(words(inbox)).toEqual([...new Set(words(sent))].sort());
@@ -39,9 +39,9 @@ test("a set keeps one copy of each message forever", () => {
   );
 });
 
-test("a fifo network delivers each sender's messages in order", () => {
+test("a fifo network delivers each sender's messages in order", async () => {
   const network = fifo({ noop: "consume" });
-  fc.assert(
+  await fc.assert(
     fc.property(envelopes, (sent) => {
       let inbox = filled(network, sent);
       const arrived: string[] = [];

@@ -106,12 +106,12 @@ test("a system with sequential code is refused", () => {
   );
 });
 
-test("the walk and the simulator show it the same as the system does", () => {
+test("the walk and the simulator show it the same as the system does", async () => {
   const observe = (seen: number, event: unknown, address: string) => fingerprint(seen, canonicalText([event, address]));
   const observers = { everything: { initial: 0, observe, observeMessage: observe } };
   const plans = fc.oneof(untimedPlans, timedPlans, choosingPlans, interruptedPlans);
   let simulated = 0;
-  for (const plan of fc.sample(plans, { seed: 1, numRuns: 24 })) {
+  for (const plan of await fc.sample(plans, { seed: 1, numRuns: 24 })) {
     const system = actorSystem({ ...definitionOf(plan), observers }).fresh("trusting");
     const watch = (walk: RandomWalk<unknown>) => requireSameSteps(walk, system);
     new RandomRunner({ system, properties: [] }, { seed: plan.seed, depth: 12, watch }).play(0);

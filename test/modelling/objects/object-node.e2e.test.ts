@@ -25,6 +25,7 @@ import {
 } from "synod";
 import { describe, expect, test } from "vitest";
 import { modelOf } from "../../support/model-of.ts";
+import { detailsOf } from "../../support/run-details.ts";
 import letters from "./set-of-letters.ts";
 
 const harmless = always("harmless", ({ nodes }) => (Object.keys(nodes).length > 0 ? undefined : violation("no node")));
@@ -109,10 +110,10 @@ describe("an object node", () => {
     expect((await simulate(letters(), { seed: 1, runs: 3, strategy })).failures).toEqual([]);
   });
 
-  test("works with schedules", () => {
+  test("works with schedules", async () => {
     const holdsFor = (most) => fc.property(schedules(letters({ most })), ({ holds }) => holds);
-    expect(fc.check(holdsFor(2), { seed: 1, numRuns: 10 }).failed).toBe(false);
-    expect(fc.check(holdsFor(1), { seed: 1 }).counterexample[0].events).toHaveLength(3);
+    expect((await detailsOf(holdsFor(2), { seed: 1, numRuns: 10 })).failed).toBe(false);
+    expect((await detailsOf(holdsFor(1), { seed: 1 })).counterexample[0].events).toHaveLength(3);
   });
 
   test("records each fact once, although its steps are repeated", async () => {

@@ -40,13 +40,13 @@ const trace: Trace = {
   ],
 };
 
-test("round-trips arbitrary values", () => {
+test("round-trips arbitrary values", async () => {
   const same = fc.property(randomValue, (value) => {
     const event = { kind: "action", action: "go", args: { value } } as const;
     writeTrace(path, { ...trace, steps: [{ event, choice: 0 }] });
     expect(canonicalText(readTrace(path))).toBe(canonicalText({ ...trace, steps: [{ event, choice: 0 }] }));
   });
-  fc.assert(same, { numRuns: 200, seed: 12 });
+  await fc.assert(same, { numRuns: 200, seed: 12 });
 });
 
 test("a field that is named like the tag of bytes stays a field, even unescaped in format 1", () => {

@@ -21,6 +21,7 @@ import { replay } from "../../../src/modelling/trace/replay.ts";
 import { mergeShardResults } from "../../../src/random/simulate/results/conclusion.ts";
 import { buildRunPageData } from "../../../src/report/page/build-run-page-data.ts";
 import { modelOf } from "../../support/model-of.ts";
+import { detailsOf } from "../../support/run-details.ts";
 import { isDone, type ServiceState, service } from "./clusters.ts";
 
 const TWO = { servers: 2, faults: { loss: 4 } };
@@ -91,15 +92,15 @@ describe("random runs", () => {
   });
 });
 
-test("schedules fails for a stuck run, and throws for an undecided one", () => {
+test("schedules fails for a stuck run, and throws for an undecided one", async () => {
   const tested = (model: ReturnType<typeof sound>) =>
-    fc.check(
+    detailsOf(
       fc.property(schedules(model), ({ holds }) => holds),
       { seed: 1, numRuns: 60 },
     );
-  expect(tested(sound()).failed).toBe(false);
-  expect(tested(stuck()).counterexample?.[0].events).toHaveLength(2);
-  expect(() => tested(bounded())).toThrow(expect.objectContaining({ code: "SYN025" }));
+  expect((await tested(sound())).failed).toBe(false);
+  expect((await tested(stuck())).counterexample?.[0].events).toHaveLength(2);
+  await expect(tested(bounded())).rejects.toThrow(expect.objectContaining({ code: "SYN025" }));
 });
 
 test("a saved failure is not fixed by a bound", async () => {

@@ -4,7 +4,8 @@ import { type Run, schedules, transitionSystem } from "synod";
 import { expect, test } from "vitest";
 import { WorkAllowance } from "../../../src/base/allowance.ts";
 import { shrinkRun } from "../../../src/random/shrink/shrink.ts";
-import { seeds } from "../../support/seeds.ts";
+import { detailsOf } from "../../support/run-details.ts";
+import { seedWhere } from "../../support/seeds.ts";
 import { blinking, runOf } from "./blinking.ts";
 
 interface Track {
@@ -27,7 +28,7 @@ test("delta debugging continues if the search finds nothing", async () => {
   expect(shrunk).toMatchObject({ steps: { length: 150 }, isShortest: false });
 });
 
-test("a run that fails the test's own predicate shrinks to a shortest run to its last state", () => {
+test("a run that fails the test's own predicate shrinks to a shortest run to its last state", async () => {
   // Random runs hardly ever jump, since that works only in the initial state.
   const steps = Array.from({ length: 20 }, (_, way) => ({
     name: "step",
@@ -42,14 +43,15 @@ test("a run that fails the test's own predicate shrinks to a shortest run to its
   };
   const track = transitionSystem<Track>({ initial: { place: 0 }, actions: [...steps, jump] });
   const runsWith = (runSeed: number) => schedules(track, { strategy: "uniform", depth: 10, runSeed });
-  const omitsJump = (seed: number) => fc.sample(runsWith(seed), 1)[0]?.states[1]?.place === 1;
-  const runs = runsWith(seeds(10).find(omitsJump) ?? -1);
+  const omitsJump = async (seed: number) =>
+    (await fc.sample(runsWith(seed), { numRuns: 1 }))[0]?.states[1]?.place === 1;
+  const runs = runsWith(await seedWhere(omitsJump, 10));
   const lengths: number[] = [];
   const isNear = ({ states, events }: Run<Track>) => {
     if (states.every(({ place }) => place < 6)) return true;
     lengths.push(events.length);
     return false;
   };
-  fc.check(fc.property(runs, isNear), { seed: 1 });
+  await detailsOf(fc.property(runs, isNear), { seed: 1 });
   expect(lengths.slice(-2)).toEqual([6, 2]);
 });

@@ -5,6 +5,7 @@ import { schedules } from "synod/fast-check";
 import { describe, expect, test } from "vitest";
 import { CandidateRunner, type ShrinkableProperty } from "../../../src/random/shrink/candidate-runner.ts";
 import { lowerNumbers } from "../../../src/random/shrink/lower-numbers.ts";
+import { detailsOf } from "../../support/run-details.ts";
 import { dice, earlyAck, lease, numbered, takeover } from "../simulate/faulty-models.ts";
 import { expectNearlyShortest, failureOf } from "./faulty-runs.ts";
 
@@ -81,25 +82,25 @@ test("a needless crash is replaced with the step that it interrupts", async () =
 });
 
 describe("fast-check", () => {
-  const shrunkFor = (model: Checkable, isBad: (event: Event) => boolean, seed = 1) => {
+  const shrunkFor = async (model: Checkable, isBad: (event: Event) => boolean, seed = 1) => {
     const property = fc.property(schedules(model.system), ({ events }) => !events.some(isBad));
-    return fc.check(property, { seed }).counterexample?.[0].events;
+    return (await detailsOf(property, { seed })).counterexample?.[0].events;
   };
 
-  test("shrinks a choice to the lowest that fails the predicate", () => {
-    const events = shrunkFor(dice(), ({ kind, chose }) => kind === "act" && Number(chose?.[0]) >= 2);
+  test("shrinks a choice to the lowest that fails the predicate", async () => {
+    const events = await shrunkFor(dice(), ({ kind, chose }) => kind === "act" && Number(chose?.[0]) >= 2);
     expect(events?.map(({ chose }) => chose)).toEqual([[2]]);
   });
 
-  test("renumbers the nodes of a partition", () => {
+  test("renumbers the nodes of a partition", async () => {
     const cutsLeader = (event: Event) => event.kind === "partition" && event.sides[0].includes("leader 0");
     for (let seed = 1; seed <= 4; seed++)
-      expect(shrunkFor(takeover(), cutsLeader, seed)).toMatchObject([{ sides: [["leader 0"], ["follower 0"]] }]);
+      expect(await shrunkFor(takeover(), cutsLeader, seed)).toMatchObject([{ sides: [["leader 0"], ["follower 0"]] }]);
   });
 
-  test("finds and shrinks the bug that needs a pause", () => {
+  test("finds and shrinks the bug that needs a pause", async () => {
     const property = fc.property(schedules(lease(), { strategy: "guided" }), ({ holds }) => holds);
-    const kinds = fc.check(property, { seed: 1 }).counterexample?.[0].events.map(({ kind }) => kind);
+    const kinds = (await detailsOf(property, { seed: 1 })).counterexample?.[0].events.map(({ kind }) => kind);
     expect(kinds).toEqual(expect.arrayContaining(["pause", "expire"]));
     expect(kinds).toHaveLength(9);
   });

@@ -3,12 +3,13 @@ import * as fc from "fast-check";
 import { schedules } from "synod";
 import { expect } from "vitest";
 import { replicatedLog } from "../../../models/replicated-log/index.ts";
+import { detailsOf } from "../../support/run-details.ts";
 
-export function expectSchedulesToFind(bug: string, seeds: readonly number[]): void {
+export async function expectSchedulesToFind(bug: string, seeds: readonly number[]): Promise<void> {
   let found = 0;
   for (const seed of seeds) {
     const holding = fc.property(schedules(replicatedLog.configured(bug)), ({ holds }) => holds);
-    if (fc.check(holding, { seed, endOnFailure: true }).counterexample?.[0].failure !== undefined) found++;
+    if ((await detailsOf(holding, { seed, endOnFailure: true })).counterexample?.[0].failure !== undefined) found++;
     // The remaining seeds cannot undo a majority.
     if (2 * found > seeds.length) break;
   }

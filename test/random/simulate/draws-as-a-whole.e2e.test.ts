@@ -69,11 +69,11 @@ test("one shard refutes the warnings of another", async () => {
   expect(mergeShardResults([small, await shard(2, 2)]).warnings).toEqual(small.warnings);
 });
 
-test("`schedules` warns about the draws as a whole too", () => {
-  const sample = (nodes: number[]) => () =>
-    fc.sample(schedules(drawn(nodes), { strict: true }), { numRuns: 100, seed: 1 });
-  expect(sample([2, 3])).not.toThrow();
-  expect(sample([1, 2])).toThrow("node 2");
+test("`schedules` warns about the draws as a whole too", async () => {
+  const sample = async (nodes: number[]) =>
+    await fc.sample(schedules(drawn(nodes), { strict: true }), { numRuns: 100, seed: 1 });
+  await expect(sample([2, 3])).resolves.toHaveLength(100);
+  await expect(sample([1, 2])).rejects.toThrow("node 2");
 });
 
 test("an action in `exercises` must exist, and be enabled, in some draw", async () => {

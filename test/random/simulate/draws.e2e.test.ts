@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { mergeShardResults } from "../../../src/random/simulate/results/conclusion.ts";
 import { describeDraws, describeNeverDrawn } from "../../../src/report/draws.ts";
 import { tallies, talliesWith } from "../../fixtures/tallies.ts";
+import { detailsOf } from "../../support/run-details.ts";
 
 const LOWEST = { nodes: 2, most: 3, carries: true, fault: "violates" };
 const sound = () => tallies.configured("drawn");
@@ -88,19 +89,20 @@ test.each<[object, string]>([
   expect(() => drawing(configuration)).toThrow(message);
 });
 
-test("fast-check shrinks a violation with its parameters, and its path reproduces both", () => {
+test("fast-check shrinks a violation with its parameters, and its path reproduces both", async () => {
   const property = () => fc.property(schedules(broken()), ({ holds }) => holds);
-  const { counterexample, counterexamplePath } = fc.check(property(), { seed: 1 });
+  const { counterexample, counterexamplePath } = await detailsOf(property(), { seed: 1 });
   expect([counterexample?.[0].parameters, counterexample?.[0].events.length]).toEqual([LOWEST, 6]);
-  const again = fc.check(property(), { seed: 1, path: counterexamplePath ?? "", endOnFailure: true }).counterexample;
+  const again = (await detailsOf(property(), { seed: 1, path: counterexamplePath ?? "", endOnFailure: true }))
+    .counterexample;
   expect([again?.[0].parameters, again?.[0].events]).toEqual([LOWEST, counterexample?.[0].events]);
 });
 
-test("fast-check shrinks the parameters for a predicate of the user's", () => {
+test("fast-check shrinks the parameters for a predicate of the user's", async () => {
   const isLow = fc.property(schedules(sound()), ({ states }) =>
     states.every(({ nodes }) => nodes.tally.every(({ count }) => count < 4)),
   );
-  expect(fc.check(isLow, { seed: 1 }).counterexample?.[0].parameters).toMatchObject({
+  expect((await detailsOf(isLow, { seed: 1 })).counterexample?.[0].parameters).toMatchObject({
     nodes: 1,
     most: 4,
     carries: false,

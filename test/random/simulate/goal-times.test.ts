@@ -45,7 +45,7 @@ test("reports no times for a violated property", async () => {
   expect(properties[0]).not.toHaveProperty("goalTimes");
 });
 
-test("histogram statistics match those of a sorted array", () => {
+test("histogram statistics match those of a sorted array", async () => {
   const lists = fc.array(fc.array(fc.nat(12)), { maxLength: 4 });
   const exact = fc.property(lists, (parts) => {
     const sorted = parts.flat().sort((a, b) => a - b);
@@ -58,5 +58,5 @@ test("histogram statistics match those of a sorted array", () => {
         : { waits: sorted.length, median: of(0.5), nineOfTen: of(0.9), longest: sorted.at(-1) },
     );
   });
-  fc.assert(exact, { seed: 1 });
+  await fc.assert(exact, { seed: 1 });
 });

@@ -3,6 +3,7 @@ import * as fc from "fast-check";
 import { always, type Checkable, schedules, simulate, transitionSystem, violation } from "synod";
 import { describe, expect, test } from "vitest";
 import { combinationLock } from "../../fixtures/combination-lock.ts";
+import { detailsOf } from "../../support/run-details.ts";
 import { seedWhere } from "../../support/seeds.ts";
 
 const verdictOf = async (model: Checkable, strategy: string, runs: number) =>
@@ -25,15 +26,15 @@ describe("guided runs find", () => {
 });
 
 test("schedules offers guided runs, and the seed and the path reproduce their failure", async () => {
-  const checked = (options: fc.Parameters<unknown>, strategy = "guided") =>
-    fc.check(
+  const checked = (options: Pick<fc.Parameters, "seed" | "path" | "endOnFailure">, strategy = "guided") =>
+    detailsOf(
       fc.property(schedules(combinationLock(), { strategy }), ({ holds }) => holds),
-      { numRuns: 20, ...options } as never,
+      { numRuns: 20, ...options },
     );
-  const seed = await seedWhere((seed) => checked({ seed, endOnFailure: true }).failed, 20);
-  const first = checked({ seed });
+  const seed = await seedWhere(async (seed) => (await checked({ seed, endOnFailure: true })).failed, 20);
+  const first = await checked({ seed });
   expect(first.counterexample?.[0].events).toHaveLength(12);
-  const again = checked({ seed: first.seed, path: first.counterexamplePath ?? "", endOnFailure: true });
+  const again = await checked({ seed: first.seed, path: first.counterexamplePath ?? "", endOnFailure: true });
   expect(again.counterexample?.[0].events).toEqual(first.counterexample?.[0].events);
-  expect(checked({ seed }, "uniform").failed).toBe(false);
+  expect((await checked({ seed }, "uniform")).failed).toBe(false);
 });

@@ -85,8 +85,8 @@ test("a given depth cuts simulated runs off, and the report says so", async () =
 test.each([
   [{}, 400],
   [{ depth: 50 }, 50],
-])("schedules with %o have up to %i steps", (options, longest) => {
-  const runs = fc.sample(schedules({ ...modelOf(rally(400), below(999)), idle: ["player: quit"] }, options), {
+])("schedules with %o have up to %i steps", async (options, longest) => {
+  const runs = await fc.sample(schedules({ ...modelOf(rally(400), below(999)), idle: ["player: quit"] }, options), {
     seed: 1,
     numRuns: 40,
   });

@@ -3,8 +3,8 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { deriveRunSeed, Random } from "../../../src/random/walk/random.ts";
 
-test("below returns every number in its range and no others", () => {
-  fc.assert(
+test("below returns every number in its range and no others", async () => {
+  await fc.assert(
     fc.property(fc.nat(), fc.integer({ min: 1, max: 20 }), (seed, count) => {
       const random = new Random(seed);
       const drawn = new Set(Array.from({ length: 50 * count }, () => random.below(count)));

@@ -23,7 +23,7 @@ function areOne(a: Value, b: Value): boolean {
   return numbers[0] === numbers[1];
 }
 
-test("values intern to the same number exactly when their canonical texts are equal", () => {
+test("values intern to the same number exactly when their canonical texts are equal", async () => {
   const values = fc.array(randomValue, { minLength: 2, maxLength: 20 });
   const agree = fc.property(values, (all) => {
     const interner = new Interner();
@@ -36,27 +36,27 @@ test("values intern to the same number exactly when their canonical texts are eq
       }
     }
   });
-  fc.assert(agree, parameters);
+  await fc.assert(agree, parameters);
 });
 
-test("ignores undefined fields and the order of keys, entries and elements", () => {
+test("ignores undefined fields and the order of keys, entries and elements", async () => {
   const same = fc.property(randomValue, (value) => {
     expect(areOne(value, shuffled(value))).toBe(true);
     expect(canonicalText(shuffled(value))).toBe(canonicalText(value));
   });
-  fc.assert(same, parameters);
+  await fc.assert(same, parameters);
 });
 
-test("reversing the iteration order preserves equality", () => {
+test("reversing the iteration order preserves equality", async () => {
   const same = fc.property(randomValue, randomValue, (a, b) => {
     const image = (value: Value) => (reorderValue({ value }, REVERSED) as { value: Value }).value;
     expect(sameValue(a, image(a))).toBe(true);
     expect(sameValue(image(a), image(b))).toBe(canonicalText(a) === canonicalText(b));
   });
-  fc.assert(same, parameters);
+  await fc.assert(same, parameters);
 });
 
-test("the stored value is equal to the original, frozen, and interns to the same number", () => {
+test("the stored value is equal to the original, frozen, and interns to the same number", async () => {
   const kept = fc.property(randomValue, (value) => {
     const interner = new Interner();
     const number = interner.intern(value);
@@ -66,7 +66,7 @@ test("the stored value is equal to the original, frozen, and interns to the same
     expect(interner.intern(canonical)).toBe(number);
     expect(interner.intern(shuffled(canonical))).toBe(number);
   });
-  fc.assert(kept, parameters);
+  await fc.assert(kept, parameters);
 });
 
 test.each<[Value, Value]>([

@@ -24,7 +24,7 @@ const grown = sizes.chain((before) =>
   }),
 );
 
-test("each field lies within one word, and fields do not overlap", () => {
+test("each field lies within one word, and fields do not overlap", async () => {
   const separate = fc.property(sizes, (each) => {
     const { words, word, shift, width, mask } = new RowLayout(each);
     const taken = Array.from({ length: words }, () => 0n);
@@ -39,10 +39,10 @@ test("each field lies within one word, and fields do not overlap", () => {
       taken[place] = (taken[place] as bigint) | field;
     });
   });
-  fc.assert(separate, parameters);
+  await fc.assert(separate, parameters);
 });
 
-test("each field is wide enough for all of its ids", () => {
+test("each field is wide enough for all of its ids", async () => {
   const roomy = fc.property(sizes, (each) => {
     const layout = new RowLayout(each);
     each.forEach((most, component) => {
@@ -50,10 +50,10 @@ test("each field is wide enough for all of its ids", () => {
       expect(layout.fits(component, 2 ** (layout.width[component] as number))).toBe(false);
     });
   });
-  fc.assert(roomy, parameters);
+  await fc.assert(roomy, parameters);
 });
 
-test("uses as many words as first-fit packing of minimal-width fields", () => {
+test("uses as many words as first-fit packing of minimal-width fields", async () => {
   const tight = fc.property(sizes, (each) => {
     const free: number[] = [];
     for (const need of each.map(countBitsNeeded).sort((a, b) => b - a)) {
@@ -63,17 +63,17 @@ test("uses as many words as first-fit packing of minimal-width fields", () => {
     }
     expect(new RowLayout(each).words).toBe(free.length);
   });
-  fc.assert(tight, parameters);
+  await fc.assert(tight, parameters);
 });
 
-test("unpacking inverts packing", () => {
+test("unpacking inverts packing", async () => {
   const round = fc.property(grown, ({ before, ids }) => {
     expect(unpack(pack(ids, new RowLayout(before)), new RowLayout(before))).toEqual(ids);
   });
-  fc.assert(round, parameters);
+  await fc.assert(round, parameters);
 });
 
-test("translating a row is equivalent to packing it in the other layout", () => {
+test("translating a row is equivalent to packing it in the other layout", async () => {
   const same = fc.property(grown, ({ before, ids, after }) => {
     const from = new RowLayout(before);
     const to = new RowLayout(after);
@@ -82,10 +82,10 @@ test("translating a row is equivalent to packing it in the other layout", () => 
     new LayoutTranslation(from, to).apply(rows, to.words, 0);
     expect(rows.slice(0, to.words)).toEqual(pack(ids, to));
   });
-  fc.assert(same, parameters);
+  await fc.assert(same, parameters);
 });
 
-test("a row can be translated in place", () => {
+test("a row can be translated in place", async () => {
   const same = fc.property(grown, ({ before, ids, after }) => {
     const from = new RowLayout(before);
     const to = new RowLayout(after);
@@ -94,10 +94,10 @@ test("a row can be translated in place", () => {
     new LayoutTranslation(from, to).apply(rows, 0, 0);
     expect(rows.slice(0, to.words)).toEqual(pack(ids, to));
   });
-  fc.assert(same, parameters);
+  await fc.assert(same, parameters);
 });
 
-test("adding the field deltas turns one row into another", () => {
+test("adding the field deltas turns one row into another", async () => {
   const added = fc.property(grown, fc.nat(), ({ before, ids }, seed) => {
     const layout = new RowLayout(before);
     const next = ids.map((_, component) => (seed * (component + 7)) % Math.min(before[component] as number, 1000));
@@ -108,7 +108,7 @@ test("adding the field deltas turns one row into another", () => {
     });
     expect(unpack(row, layout)).toEqual(next);
   });
-  fc.assert(added, parameters);
+  await fc.assert(added, parameters);
 });
 
 test("N bits are enough for 2^N ids", () => {

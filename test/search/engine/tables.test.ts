@@ -11,7 +11,7 @@ const plans = fc.record({
   rows: fc.array(fc.array(fc.nat(), { minLength: 6, maxLength: 6 }), { maxLength: 300 }),
 });
 
-test("tables find exactly what was added to them", () => {
+test("tables find exactly what was added to them", async () => {
   const exact = fc.property(plans, ({ reads, sizes, rows }) => {
     const table = new GroupTable(reads);
     const known = new Map<string, { block: number; offset: number }>();
@@ -30,7 +30,7 @@ test("tables find exactly what was added to them", () => {
       for (const each of known.values()) each.offset = 0;
     });
   });
-  fc.assert(exact, { numRuns: 300, seed: 7 });
+  await fc.assert(exact, { numRuns: 300, seed: 7 });
 });
 
 test("distinguishes tens of thousands of combinations that differ in a single id", () => {

@@ -16,7 +16,7 @@ function rowsOf({ rows, size }: VisitedSet, words: number): string[] {
   return Array.from({ length: size }, (_, state) => rows.slice(state * words, (state + 1) * words).join());
 }
 
-test("stores random rows once each, in order", () => {
+test("stores random rows once each, in order", async () => {
   const row = (words: number) => fc.array(fc.integer({ min: -2, max: 12 }), { minLength: words, maxLength: words });
   const some = fc.integer({ min: 1, max: 3 }).chain((words) =>
     fc.record({
@@ -40,7 +40,7 @@ test("stores random rows once each, in order", () => {
     const stranger = new Int32Array(words).fill(99);
     expect(visited.find(stranger, 0)).toBe(-1);
   });
-  fc.assert(exact, { numRuns: 10, seed: 8 });
+  await fc.assert(exact, { numRuns: 10, seed: 8 });
 });
 
 /** Returns a two-word row with the same hash as (0, 0). The second word cancels the contribution of the first. */
@@ -63,7 +63,7 @@ test("distinguishes rows with the same hash", () => {
 
 test.each([1, 2, 3])("keeps all rows of %i words when the table grows", (words) => expectToKeepRows(30_000, words));
 
-test("keeps all rows across layout changes", () => {
+test("keeps all rows across layout changes", async () => {
   const states = fc.array(fc.array(fc.nat({ max: 30 }), { minLength: 9, maxLength: 9 }), {
     maxLength: 200,
     size: "max",
@@ -100,7 +100,7 @@ test("keeps all rows across layout changes", () => {
       ).toEqual([]);
     }
   });
-  fc.assert(same, { numRuns: 30, seed: 9 });
+  await fc.assert(same, { numRuns: 30, seed: 9 });
 });
 
 test.each([1, 2, 5])("a small set with rows of %i words reports that it is full before it overflows", (words) => {

@@ -20,7 +20,7 @@ function isRepacked({ space }: ExplicitSearch<Components>): boolean {
   return new StateSpace(space.system).layout.width.join() !== space.layout.width.join();
 }
 
-export function compareWideSystems(runs: number): void {
+export async function compareWideSystems(runs: number): Promise<void> {
   const seen = { repacked: 0, hashed: 0, severalWords: 0, manyComponents: 0 };
   const alike = fc.property(widePlans, propertyPlans, fc.constantFrom(1, 7, 512), (plan, properties, batch) => {
     const checked = propertiesOf(properties, looksAt(plan));
@@ -33,7 +33,7 @@ export function compareWideSystems(runs: number): void {
     if (search.space.layout.words > 1) seen.severalWords++;
     if (plan.domains.length > 31) seen.manyComponents++;
   });
-  fc.assert(alike, { numRuns: runs, seed: 4 });
+  await fc.assert(alike, { numRuns: runs, seed: 4 });
   for (const times of Object.values(seen)) expect(times).toBeGreaterThan(runs / 8);
 }
 

@@ -16,9 +16,9 @@ const { value } = fc.letrec((tie) => ({
   ),
 }));
 
-test("the slices add up to the JSON of the value", () => {
+test("the slices add up to the JSON of the value", async () => {
   const property = fc.property(value, (state) => [...slicesOf({ state })].join("") === toJson({ state }));
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
 test("no slice of a large collection is long", () => {
