@@ -73,7 +73,7 @@ describe.each<[string, Property<Counter>]>([
   });
 
   test("fails even a short test of schedules", async () => {
-    await expect(fc.sample(schedules(modelOf(counter, property)), { seed: 1, numRuns: 5 })).rejects.toThrow(
+    await expect(async () => fc.sample(schedules(modelOf(counter, property)), { seed: 1, numRuns: 5 })).rejects.toThrow(
       "small is vacuous",
     );
   });

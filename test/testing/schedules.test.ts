@@ -180,7 +180,7 @@ test("a property that checks nothing is refused in strict mode, however few the 
   });
   const system = transitionSystem({ initial: { n: 0 }, actions: [] });
   const model = { name: "idle", parameters: {}, system, properties: [discards] };
-  await expect(fc.sample(schedules(model, { strict: true }), { numRuns: 1 })).rejects.toThrow(
+  await expect(async () => fc.sample(schedules(model, { strict: true }), { numRuns: 1 })).rejects.toThrow(
     "[unreturned-violation: discards]",
   );
 });

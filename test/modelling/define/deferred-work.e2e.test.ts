@@ -138,9 +138,9 @@ describe.each([
     const all = [...results, ...(await Promise.all(ofRuns))].map(({ namedWarnings }) => namedWarnings);
     expect(all[0]).toHaveLength(1);
     for (const each of all) expect(each).toEqual(all[0]);
-    await expect(fc.sample(schedules(modelFor(work), { strict: true }), { seed: 1, numRuns: 1 })).rejects.toThrow(
-      WARNING,
-    );
+    await expect(async () =>
+      fc.sample(schedules(modelFor(work), { strict: true }), { seed: 1, numRuns: 1 }),
+    ).rejects.toThrow(WARNING);
     await expect(expect(modelFor(work)).toHold([], { strict: true })).rejects.toThrow(WARNING);
   });
 

@@ -100,7 +100,9 @@ describe("clock-or-random", () => {
     });
 
     test("is noticed by schedules", async () => {
-      await expect(fc.sample(schedules(create(), { strict: true }), { seed: 1, numRuns: 3 })).rejects.toThrow(message);
+      await expect(async () =>
+        fc.sample(schedules(create(), { strict: true }), { seed: 1, numRuns: 3 }),
+      ).rejects.toThrow(message);
     });
   });
 
