@@ -93,7 +93,7 @@ describe("random runs", () => {
 });
 
 test("schedules fails for a stuck run, and throws for an undecided one", async () => {
-  const tested = (model: ReturnType<typeof sound>) =>
+  const tested = async (model: ReturnType<typeof sound>) =>
     detailsOf(
       fc.property(schedules(model), ({ holds }) => holds),
       { seed: 1, numRuns: 60 },
