@@ -194,7 +194,7 @@ const gitignore = () => readFileSync(join(folder, ".gitignore"), "latin1");
 test("creates a .gitignore for the reports and the dependencies, and does not repeat itself", async () => {
   expect((await init()).stdout).toMatch(/^\.gitignore +ignores node_modules\/ and reports\/$/m);
   expect((await init("--services")).stdout).not.toContain(".gitignore");
-  expect(gitignore()).toBe("node_modules/\nreports/\n");
+  expect(gitignore()).toBe("node_modules/\n.vitest/\nreports/\n");
 });
 
 test.each([
@@ -227,7 +227,7 @@ test.each([
 test("ignores only the top-level reports in a project that has code", async () => {
   mkdirSync(join(folder, "src/reports"), { recursive: true });
   await init();
-  expect(gitignore()).toBe("node_modules/\n/reports/\n");
+  expect(gitignore()).toBe("node_modules/\n.vitest/\n/reports/\n");
 });
 
 test("does not append to a UTF-16 .gitignore, and reports that", async () => {

@@ -18,6 +18,8 @@ export class LaterUseAnalyser {
   private readonly file: string;
   private readonly tree: Node | undefined;
   private readonly calls: readonly AstPath[];
+  /** The code that may run after loading. */
+  private readonly deferred: readonly AstPath[];
   /** The top-level calls that create the values known to be used, with all nodes around those calls. */
   private readonly roots: ReadonlySet<Node>;
   /** For each exported name, whether another script may import it. */
@@ -28,6 +30,7 @@ export class LaterUseAnalyser {
     this.file = file;
     this.tree = loadSyntaxTree(file);
     this.calls = findAstPaths(this.tree, isCall);
+    this.deferred = findAstPaths(this.tree, isDeferred);
     this.roots = new Set(roots.flatMap((stack) => this.findTopLevelCall(stack) ?? []));
   }
 
@@ -44,10 +47,10 @@ export class LaterUseAnalyser {
   private findTopLevelCall(stack: SiteStack): AstPath | undefined {
     return (
       stack
-        .filter(({ file }) => file === this.file)
+        .filter((site) => site.file === this.file && !this.deferred.some(([node]) => contains(node, site)))
         // Of the calls that contain a site, the last is the innermost.
         .map((site) => this.calls.findLast(([call]) => contains(call, site)))
-        .find((call) => call !== undefined && !call.some(isDeferred))
+        .find((call) => call !== undefined)
     );
   }
 

@@ -20,8 +20,8 @@ export function planGitignoreChange(path: string, rule: string): GitignoreChange
   const stats = lstatSync(path, { throwIfNoEntry: false });
   if (stats === undefined)
     return {
-      about: `ignores node_modules/ and ${rule}`,
-      write: () => appendAtomically(path, `node_modules/\n${rule}\n`),
+      about: `ignores node_modules/, .vitest/ and ${rule}`,
+      write: () => appendAtomically(path, `node_modules/\n.vitest/\n${rule}\n`),
       undo: () => rmSync(path, { force: true }),
     };
   // Git does not follow a symlink here, and does not read UTF-16.

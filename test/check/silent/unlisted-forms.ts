@@ -70,6 +70,9 @@ export const USED: Readonly<Record<string, Form>> = {
   "seen through a view": { list: `invariants.push(...over((state) => state, [${P}]));` },
   "listed by another model": { after: `export const other = define("other", [${P}]);` },
   "added by withProperties": { after: `const p = ${P};\nexport const more = define("other", []).withProperties(p);` },
+  "created after an await, in a callback": {
+    after: `async function make() { await null; ${P}; }\nqueueMicrotask(async () => { await make(); });\nawait new Promise(setImmediate);`,
+  },
   "imported by a test": { before: `export const p = ${P};`, test: 'import { p } from "./model.ts";' },
 };
 
