@@ -60,7 +60,7 @@ export { type Replay, replay, type TraceStep } from "../src/modelling/trace/repl
 export { toSafeFileName, writeAtomically } from "../src/modelling/trace/trace-file.ts";
 export { runWithShiftedClocks } from "../src/modelling/values/purity/ambient.ts";
 export { callUserCode } from "../src/modelling/values/purity/call.ts";
-export { freeze } from "../src/modelling/values/purity/freeze.ts";
+export { freeze, MUTATORS } from "../src/modelling/values/purity/freeze.ts";
 export { detached } from "../src/modelling/values/purity/return-values.ts";
 export { runWithFullAudits } from "../src/modelling/values/purity/sampling.ts";
 export {

@@ -1,6 +1,8 @@
 /** Takes the containers of plain data apart and builds them again: arrays, objects, Maps and Sets. */
+
 import { Buffer } from "node:buffer";
 import { freeze } from "synod/host";
+import { MUTATORS } from "../internal.ts";
 import { mapPlaces, objectOf } from "./views.ts";
 
 /** The contents of a container, without looking inside its items. */
@@ -31,9 +33,6 @@ export function contentsOf(value: object): Contents | string {
 type Collection = ReadonlyMap<unknown, unknown> | ReadonlySet<unknown>;
 
 const BUILT_IN = new Set<unknown>([null, Object.prototype, Array.prototype, Map.prototype, Set.prototype]);
-
-/** The methods that `freeze` overrides in a Map or Set. */
-const MUTATORS = ["add", "clear", "delete", "set"];
 
 /** This is faster than `Object.getOwnPropertyDescriptor`. */
 const { __lookupGetter__: getterOf } = Object.prototype as {

@@ -3,8 +3,10 @@
  * assignment in sloppy mode, whereas a view records it. Two views are identical only if they are of the same place, or
  * of places with the same label (see sharing.ts). What is identical in memory changes at a restart, and never shows.
  */
+
 import { inspect } from "node:util";
 import { freeze, toJson } from "synod/host";
+import { MUTATORS } from "../internal.ts";
 
 /** The label of an object that is stored in several places, and the labels within its parts by place. */
 export interface Labels {
@@ -274,8 +276,6 @@ class ArrayStandIn extends Array {
   }
 }
 
-const MUTATORS = new Set<unknown>(["add", "clear", "delete", "getOrInsert", "getOrInsertComputed", "set"]);
-
 /** The view of a Map or Set. Looking up a primitive key takes constant time, and any other method works on a copy. */
 class CollectionView extends NestedView {
   private copy: object | undefined;
@@ -286,7 +286,7 @@ class CollectionView extends NestedView {
     const stored = this.stored as Map<unknown, unknown>;
     const member: unknown = Reflect.get(this.getPrototypeOf(), name, stored);
     if (typeof member !== "function" || name === "constructor") return member;
-    if (MUTATORS.has(name)) return () => this.refuse();
+    if (MUTATORS.includes(name as string)) return () => this.refuse();
     return (...args: unknown[]) => {
       const [key] = args;
       if (name === "has" && !isContainer(key)) return stored.has(key);

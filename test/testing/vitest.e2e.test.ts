@@ -160,7 +160,7 @@ async function expectTrace(text: string): Promise<void> {
   const replayed = await scratch.synod("replay", trace, file);
   expect(replayed.code).toBe(1);
   expect(replayed.text).toContain("the leader is at 3, the follower at 0");
-  const folder = join(scratch.folder, ".vitest-attachments");
+  const folder = join(scratch.folder, ".vitest/attachments");
   const attached = readdirSync(folder).map((name) => readFileSync(join(folder, name), "utf8"));
   expect(attached).toContain(readFileSync(join(scratch.folder, trace), "utf8"));
 }

@@ -11,11 +11,9 @@ const throwingMethod = {
     throw new TypeError(`Cannot change a ${this instanceof Map ? "Map" : "Set"} that is frozen`);
   },
 };
-/** These methods of a Map insert without calling `set`. */
-const INSERTING = ["getOrInsert", "getOrInsertComputed"];
-const frozenMethods = Object.fromEntries(
-  ["add", "clear", "delete", "set", ...INSERTING].map((name) => [name, throwingMethod]),
-);
+/** The methods that change a Map or a Set. `freeze` overrides them all. */
+export const MUTATORS: readonly string[] = ["add", "clear", "delete", "getOrInsert", "getOrInsertComputed", "set"];
+const frozenMethods = Object.fromEntries(MUTATORS.map((name) => [name, throwingMethod]));
 
 /** Freezes a value, recursively if `isDeep` is set. A value that is already frozen is assumed to be deeply frozen. */
 export function freeze<T>(value: T, isDeep = false): T {
