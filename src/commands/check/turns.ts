@@ -147,7 +147,7 @@ class PausableCheck {
   runs = 0;
   settled: PromiseSettledResult<EngineOutcome> | undefined;
   /** Starts the check the first time. After that, it resolves the promise on which the paused check is waiting. */
-  private resume: (mayStartWorkers: boolean) => void;
+  private resume: (maxWorkers: number) => void;
   /** Resolves the promise on which the current call of `advance` is waiting. */
   private onPause = () => {};
 
@@ -163,12 +163,12 @@ class PausableCheck {
     await new Promise<void>((resolve) => {
       this.onPause = resolve;
       // Only the awaited check may start workers. If all could, there would be far more threads than cores.
-      this.resume(role === "awaited");
+      this.resume(role === "awaited" ? Number.POSITIVE_INFINITY : 0);
     });
     return this.settled;
   }
 
-  private pause(runs: number): Promise<boolean> {
+  private pause(runs: number): Promise<number> {
     this.runs = runs;
     this.onPause();
     return new Promise((resolve) => {

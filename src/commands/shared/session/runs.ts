@@ -8,7 +8,7 @@ import type { JobItem } from "../../../job/job-item.ts";
 import { resolveThreadFile } from "../../../threads/thread.ts";
 import type { WorkerOptions } from "../../../threads/worker-options.ts";
 import type { CommandOptions } from "../cli/options.ts";
-import { countWorkers } from "../threads/parallel.ts";
+import { countThreads } from "../threads/parallel.ts";
 
 export interface CommandRequest extends JobRequest {
   readonly options: CommandOptions;
@@ -28,7 +28,7 @@ export function createWorkerOptions(
   purpose: JobPurpose,
 ): WorkerOptions {
   const data: RandomRunsWorkerInput = { folder, options, name, file, purpose };
-  return { members: countWorkers(options.workers), entry: resolveThreadFile("worker"), data };
+  return { members: countThreads(options.workers) - 1, entry: resolveThreadFile("worker"), data };
 }
 
 const LARGE_PROCESS_BYTES = 512 * 2 ** 20;
