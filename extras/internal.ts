@@ -3,7 +3,7 @@
  * other file of the extras imports from src/, except through the public entry point.
  */
 
-export { type Cache, getOrCompute, SingleEntryCache } from "../src/base/memo.ts";
+export { type Cache, SingleEntryCache } from "../src/base/memo.ts";
 export { formatCount, formatMegabytes, formatSeconds, pluralise, sum } from "../src/base/numbers.ts";
 export { createReadError, detectEncoding } from "../src/base/read-text.ts";
 export { isStopRequested, recordCurrentModel } from "../src/base/thread-status.ts";

@@ -4,15 +4,7 @@
  * exists.
  */
 
-import {
-  canonicalText,
-  type Evidence,
-  getInitialValues,
-  getOrCompute,
-  pluralise,
-  type StateVector,
-  sameValue,
-} from "../internal.ts";
+import { canonicalText, type Evidence, getInitialValues, pluralise, type StateVector, sameValue } from "../internal.ts";
 import { errorAt } from "./definition.ts";
 import { type Limits, REASONS } from "./limits.ts";
 import type { Lines } from "./lines.ts";
@@ -207,7 +199,7 @@ export class Search<State, Line> {
     if (this.open.length === 0 && reachedBy !== "unlogged step") return false;
     const { seen, ids } = this;
     const values = this.symmetry?.representative(trail.values) ?? trail.values;
-    const state = values.map((value) => getOrCompute(ids, canonicalText(value), () => ids.size));
+    const state = values.map((value) => ids.getOrInsert(canonicalText(value), ids.size));
     const mark = this.goal === "violating" && violation !== undefined ? "!" : "";
     const isRepeat = seen.size === seen.add(mark + [...next, ...state].join()).size;
     if (isRepeat) this.repeats++;

@@ -20,9 +20,7 @@ const combinationCache = new Map<string, readonly (readonly number[])[]>();
 
 function getIndexCombinations(memberCount: number, quorum: number): readonly (readonly number[])[] {
   const key = `${quorum} of ${memberCount}`;
-  const indices = combinationCache.get(key) ?? listCombinations([...Array(memberCount).keys()], quorum);
-  combinationCache.set(key, indices);
-  return indices;
+  return combinationCache.getOrInsertComputed(key, () => listCombinations([...Array(memberCount).keys()], quorum));
 }
 
 function listCombinations(indices: readonly number[], size: number): (readonly number[])[] {

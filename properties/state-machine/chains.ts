@@ -143,9 +143,7 @@ function forgetRequest(chains: Chains, id: string): Chains {
   // Many messages share one Map, and should go on sharing it.
   const known = new Map<ServersByRequest, ServersByRequest>();
   const removeRequest = (received: ServersByRequest) => {
-    const others = known.get(received) ?? omitKey(received, id);
-    known.set(received, others);
-    return others;
+    return known.getOrInsertComputed(received, () => omitKey(received, id));
   };
   const messages = pruneMap(chains.messages, (onLink) => pruneMap(onLink, removeRequest));
   return { ...chains, open: omitKey(chains.open, id), nodes: pruneMap(chains.nodes, removeRequest), messages };
@@ -178,9 +176,7 @@ function pruneMap<Key, Item extends { readonly size: number }>(
 const texts = new WeakMap<Message, string>();
 
 function getMessageText(message: Message): string {
-  const text = texts.get(message) ?? canonicalText(message);
-  texts.set(message, text);
-  return text;
+  return texts.getOrInsertComputed(message, () => canonicalText(message));
 }
 
 const formatLink = (from: Address, to: Address) => `${from} → ${to}`;

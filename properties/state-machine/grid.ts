@@ -38,8 +38,7 @@ export function buildSlotGrid(
   const logs = new Map<string, GridColumn>();
   let latest = firstSlot;
   for (const { node, event, step } of events) {
-    const log = logs.get(node) ?? new GridColumn(settings);
-    logs.set(node, log);
+    const log = logs.getOrInsertComputed(node, () => new GridColumn(settings));
     latest = log.add(event, step) ?? latest;
   }
   const end = [...logs.values()].reduce((most, log) => Math.max(most, log.end), firstSlot);

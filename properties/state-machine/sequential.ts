@@ -105,7 +105,7 @@ export class SequentialMachine {
             ? this.applyCache.applyAt(position++, state, command)
             : this.applyCommand(state, command);
         state = result.state;
-        if (!executions.has(id)) executions.set(id, { id, slot, reply: result.reply, state });
+        executions.getOrInsert(id, { id, slot, reply: result.reply, state });
       }
     return { state, executions: [...executions.values()] };
   }

@@ -3,17 +3,12 @@
 /** The methods that a Map, a WeakMap and a `SingleEntryCache` have in common. */
 export interface Cache<Key, Value> {
   get(key: Key): Value | undefined;
-  has(key: Key): boolean;
-  set(key: Key, value: NoInfer<Value>): unknown;
+  getOrInsertComputed(key: Key, compute: (key: Key) => NoInfer<Value>): Value;
 }
 
 /** Looks up a key in a cache, computing and storing the value on first use. */
 export function getOrCompute<Key, Value>(map: Cache<Key, Value>, key: Key, compute: (key: Key) => Value): Value {
-  const known = map.get(key);
-  if (known !== undefined || map.has(key)) return known as Value;
-  const value = compute(key);
-  map.set(key, value);
-  return value;
+  return map.getOrInsertComputed(key, compute);
 }
 
 /** Returns a function that computes an object on its first call. */
@@ -31,12 +26,11 @@ export class SingleEntryCache<Key extends object, Value> implements Cache<Key, V
     return key === this.key ? this.value : undefined;
   }
 
-  has(key: Key): boolean {
-    return key === this.key;
-  }
-
-  set(key: Key, value: Value): void {
-    this.key = key;
-    this.value = value;
+  getOrInsertComputed(key: Key, compute: (key: Key) => Value): Value {
+    if (key !== this.key) {
+      this.value = compute(key);
+      this.key = key;
+    }
+    return this.value as Value;
   }
 }

@@ -5,7 +5,6 @@
  * through its states are replayed on real objects. They can only end the check with an error, and are not counted.
  */
 
-import { getOrCompute } from "../base/memo.ts";
 import { isErrorOfKind, SynodError } from "../errors.ts";
 import { listOpenWarnings } from "../modelling/define/accepted-warnings.ts";
 import { assumesViews } from "../modelling/define/host.ts";
@@ -41,7 +40,7 @@ export function confirmLongRuns<State>(model: Checkable<State>, findings: Search
     try {
       let values = getInitialValues(system, initial);
       while (steps.length < LIMITS.length && canContinue()) {
-        const all = getOrCompute(enabled, canonicalText(values), () => {
+        const all = enabled.getOrInsertComputed(canonicalText(values), () => {
           const found = listStepsWithChoices(system, values);
           spent.successors += found.length;
           return found;

@@ -111,7 +111,7 @@ export class CorrectionTester {
         const entry = { values: after, next: at < successors.length ? next + 1 : next };
         if (!violatesNothing(model, [values, after])) return "remains";
         const key = `${entry.next} ${canonicalText(after)}`;
-        if (!reached.has(key)) reached.set(key, entry);
+        reached.getOrInsert(key, entry);
       }
     }
     return "prevents";

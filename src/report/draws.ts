@@ -5,7 +5,6 @@
  */
 
 import { includesName } from "../base/lists.ts";
-import { getOrCompute } from "../base/memo.ts";
 import { pluralise } from "../base/numbers.ts";
 import type { DrawsResult } from "../modelling/define/draws.ts";
 import type { ParameterValue } from "../modelling/define/parameters.ts";
@@ -41,7 +40,7 @@ export function listUnsearchedValues(
   const searched = searches.map(selectEffectiveParameters);
   for (const [name, value] of simulations.map(selectEffectiveParameters).flatMap(listTriedValues))
     if (searched.every(({ parameters }) => parameters[name] !== value))
-      getOrCompute(byName, name, () => new Set()).add(value);
+      byName.getOrInsertComputed(name, () => new Set()).add(value);
   const sortValues = (values: Set<ParameterValue>) => [...values].sort((a, b) => (a < b ? -1 : 1));
   return [...byName].map(([name, values]) => toPrintable(`${name}=${formatAsRanges(sortValues(values), " or ")}`, 200));
 }

@@ -1,6 +1,5 @@
 /** Describes models for `synod list`: as a table with a line per model, in full detail, or as JSON. */
 
-import { getOrCompute } from "../base/memo.ts";
 import { formatCount, pluralise } from "../base/numbers.ts";
 import { SynodError } from "../errors.ts";
 import { formatConfigurationName } from "../modelling/define/configuration.ts";
@@ -51,7 +50,7 @@ function collectProperties(model: Model) {
   for (const configuration of model.configurations)
     for (const { properties } of buildInstances(model, configuration.name))
       for (const { name, kind, about, source } of properties)
-        getOrCompute(byName, name, () => ({ name, kind, about, source }));
+        byName.getOrInsertComputed(name, () => ({ name, kind, about, source }));
   return [...byName.values()];
 }
 
@@ -145,10 +144,9 @@ function groupParameters({ parameters }: Model): ListingSections {
   for (const [name, { default: value, about, accepts, needs, group }] of Object.entries(parameters)) {
     const title = `parameters${group ? `: ${toPrintable(group, 40)}` : ""} (--set name=value)`;
     const needed = formatParameters(needs ?? {});
-    getOrCompute(sections, title, () => []).push([
-      formatParameter(name, value),
-      `${about} (${accepts}${needed && `; needs ${needed}`})`,
-    ]);
+    sections
+      .getOrInsert(title, [])
+      .push([formatParameter(name, value), `${about} (${accepts}${needed && `; needs ${needed}`})`]);
   }
   return Object.fromEntries(sections);
 }

@@ -6,7 +6,6 @@
 
 import { groupBy } from "../base/group-by.ts";
 import { dedupe, exclude, includesName, listNames } from "../base/lists.ts";
-import { getOrCompute } from "../base/memo.ts";
 import type { ConfigurationResult } from "../job/result/outcome.ts";
 import type { CheckResult } from "../search/analysis/result.ts";
 import { createLedger, isExamined } from "../verdict/ledger.ts";
@@ -129,7 +128,7 @@ function describeConditions(passes: readonly ConfigurationResult[], verbose: boo
       ...describeUnchecked(unchecked),
       ...compact(describeUnexercised(unexercised)),
     ];
-    for (const text of texts) getOrCompute(byText, text, () => []).push(getShortName(result));
+    for (const text of texts) byText.getOrInsert(text, []).push(getShortName(result));
   }
   return [...byText].map(([text, names]) => (names.length < passes.length ? `${names.join(", ")}: ${text}` : text));
 }

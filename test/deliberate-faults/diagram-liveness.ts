@@ -32,8 +32,8 @@ export const diagramLivenessFaults: readonly CaughtByTest[] = [
   {
     what: "in diagrams, an unfair step kept a run from ending",
     file: `${DIRECTORY}/fair-events.ts`,
-    right: "if (event.fairness !== undefined) getOrCompute",
-    wrong: "getOrCompute",
+    right: "if (event.fairness !== undefined) groups.getOrInsert",
+    wrong: "groups.getOrInsert",
     test,
     name: "only unfair steps",
   },

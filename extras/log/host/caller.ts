@@ -128,7 +128,7 @@ export class Caller {
     if (identity === undefined) socket.on("connect", onReached);
     const call: Call = { connection, since: undefined, isReached: false, kept };
     this.called.set(to, call);
-    if (!this.greetingDue.has(to)) this.greetingDue.set(to, performance.now() + GREETING_TIMEOUT);
+    this.greetingDue.getOrInsert(to, performance.now() + GREETING_TIMEOUT);
     socket.on("data", () => {
       call.since = undefined;
       if (connection.isOpen) this.heardAt.set(to, performance.now());

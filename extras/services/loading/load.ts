@@ -164,9 +164,9 @@ class LoadedModule {
   /** Returns the instance that belongs to a replay. */
   instanceIn(loop: EventLoop): ModuleInstance {
     const { instances } = loop;
-    if (!instances.has(this)) instances.set(this, this.evaluated(instances));
-    if (!this.before.has(loop)) this.before.set(loop, this.outside.record());
-    return instances.get(this) as ModuleInstance;
+    const instance = instances.getOrInsertComputed(this, () => this.evaluated(instances));
+    this.before.getOrInsertComputed(loop, () => this.outside.record());
+    return instance;
   }
 
   private required(specifier: string): unknown {
@@ -177,8 +177,7 @@ class LoadedModule {
       createRequire(this.path).resolve(specifier);
       refuse(`requires ${specifier}, which could not be bundled`, "Import it by a constant name, or use `replace`.");
     }
-    if (!this.modules.has(name)) this.modules.set(name, this.platform.builtIn(specifier));
-    return this.modules.get(name);
+    return this.modules.getOrInsertComputed(name, () => this.platform.builtIn(specifier));
   }
 
   private evaluated(instances: EventLoop["instances"]): ModuleInstance {

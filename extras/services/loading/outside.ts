@@ -69,8 +69,7 @@ export class Outside {
    * changed by assigning to the `written` objects.
    */
   compare({ cells }: Before, flow: string, written: ReadonlySet<unknown>) {
-    const changed = this.changedBy.get(flow) ?? new Set();
-    this.changedBy.set(flow, changed);
+    const changed = this.changedBy.getOrInsertComputed(flow, () => new Set());
     for (const { owner, object } of cells.filter(hasChanged)) {
       if (object) this.changed.set(object, owner[0]);
       changed.add(owner[0]);

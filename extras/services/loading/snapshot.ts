@@ -8,9 +8,8 @@ export const MAX_OBJECTS = 100_000;
 /** What a proxy or a weak collection has been given, since neither can list it. */
 const givenTo = new WeakMap<object, Set<object>>();
 function noteGiven<T extends object>(owner: T, ...given: object[]): T {
-  const known = givenTo.get(owner) ?? new Set();
+  const known = givenTo.getOrInsertComputed(owner, () => new Set());
   for (const each of given) known.add(each);
-  givenTo.set(owner, known);
   return owner;
 }
 

@@ -29,7 +29,6 @@ import {
   createDeliveryStimulus,
   type EventFilter,
   type EventResult,
-  getOrCompute,
   type NodeResponse,
   type NodeSteps,
   type Stimulus,
@@ -119,8 +118,8 @@ export class CallChannel {
       const stimulus = { ...createDeliveryStimulus(node, definition, { from, message }), call: { connection } };
       return collectResponses(stimulus, (path) => callee.respondWhileRunning(calleeState, stimulus, path));
     };
-    const cache = getOrCompute(this.served, calleeState as object, () => new Map());
-    return getOrCompute(cache, canonicalText([connection, message]), respond);
+    const cache = this.served.getOrInsertComputed(calleeState as object, () => new Map());
+    return cache.getOrInsertComputed(canonicalText([connection, message]), respond);
   }
 
   /** Notifies the caller's sequential code of an incident. */
@@ -146,10 +145,10 @@ export class CallChannel {
 
   private runCaller(self: Value, key: string, input: Value, run: Stimulus["run"]): NodeResponse {
     const { caller } = this;
-    const cache = getOrCompute(this.resumed, self as object, () => new Map());
+    const cache = this.resumed.getOrInsertComputed(self as object, () => new Map());
     const what = `${caller.node.identity.address}: ${key}`;
     const stimulus = { what, hasOtherInput: true, run, react: Reflect.get(this.sequential.code, TRUSTED) };
-    return getOrCompute(cache, canonicalText([key, input]), () => caller.respond(self, stimulus));
+    return cache.getOrInsertComputed(canonicalText([key, input]), () => caller.respond(self, stimulus));
   }
 }
 

@@ -5,7 +5,6 @@ import {
   createSpontaneousEvent,
   type FaultBudget,
   freeze,
-  getOrCompute,
   type InternalSteps,
   type NodeSteps,
   SingleEntryCache,
@@ -51,7 +50,7 @@ export class SequentialNode implements InternalSteps {
   }
 
   private getPendingWork(local: Value): PendingWork {
-    return getOrCompute(this.cache, local as object, () => {
+    return this.cache.getOrInsertComputed(local as object, () => {
       const { identity, role } = this.steps.node;
       if (!this.hasTimeouts) this.noteSpentBudget(local);
       const calls: PendingCall[] = [];

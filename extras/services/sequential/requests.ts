@@ -11,7 +11,6 @@ import {
   findSender,
   findUserSite,
   formatLaneName,
-  getOrCompute,
   isCrash,
   type NodeLane,
   type RequestAttribution,
@@ -183,7 +182,7 @@ function isTakenBy(event: Event, pending: Pending): boolean {
 /** Returns the nodes whose requests overlap. Requests that take no step are ignored, such as a loop that stays idle. */
 function findOverlappingNodes(turns: readonly RequestTurn[]): ReadonlySet<Address> {
   const active = new Map<Address, Set<string>>();
-  for (const { node, request } of turns) getOrCompute(active, node, () => new Set()).add(request);
+  for (const { node, request } of turns) active.getOrInsertComputed(node, () => new Set()).add(request);
   const overlaps = ({ node, request, running }: RequestTurn) =>
     [...running].some((other) => other !== request && active.get(node)?.has(other));
   return new Set(turns.filter(overlaps).map(({ node }) => node));
@@ -198,7 +197,7 @@ class LaneAllocator {
 
   /** Call this for each of a node's turns in order. */
   allocate({ node, request, running }: RequestTurn): NodeLane {
-    const occupants = getOrCompute(this.occupants, node, () => []);
+    const occupants = this.occupants.getOrInsert(node, []);
     let index = occupants.indexOf(request);
     if (index < 0 && occupants.length >= MAX_LANES) index = occupants.findIndex((other) => !running.has(other));
     if (index < 0) index = occupants.length;

@@ -3,7 +3,6 @@
  * analyse scopes, so a name that is declared twice stays unknown.
  */
 import type { Function as FunctionNode, Node } from "@babel/types";
-import { getOrCompute } from "../memo.ts";
 import { type AstPath, findAstPaths, isFunction, unwrapExpression } from "./ast-path.ts";
 
 export class Bindings {
@@ -14,8 +13,7 @@ export class Bindings {
     this.tree = tree;
     for (const path of findAstPaths(tree, (node) => node.type === "Identifier")) {
       const [node] = path;
-      if (node.type === "Identifier" && isDeclaration(path))
-        getOrCompute(this.declarations, node.name, () => []).push(path);
+      if (node.type === "Identifier" && isDeclaration(path)) this.declarations.getOrInsert(node.name, []).push(path);
     }
   }
 

@@ -6,7 +6,6 @@
  */
 
 import type { Node, ObjectExpression } from "@babel/types";
-import { getOrCompute } from "../memo.ts";
 import {
   type AstPath,
   findAstPaths,
@@ -106,7 +105,7 @@ export class FieldUsage {
       if (!isMentioned) return false;
       const tree = loadSyntaxTree(file);
       if (tree === undefined) return ifUnparsable;
-      const uses = getOrCompute(indices, tree, buildNameIndex).get(name) ?? [];
+      const uses = indices.getOrInsertComputed(tree, buildNameIndex).get(name) ?? [];
       return uses.some(isWanted);
     });
   }

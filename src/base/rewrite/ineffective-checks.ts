@@ -7,7 +7,6 @@
  * expression is classified (effects.ts) as `inert` like `x`, `computed` like `x < y`, or as having an `effect`.
  */
 import type { Function as FunctionNode, Node } from "@babel/types";
-import { getOrCompute } from "../memo.ts";
 import { tryOrUndefined } from "../try-or-undefined.ts";
 import {
   findAstPaths,
@@ -44,8 +43,11 @@ const finders = new Map<Node | undefined, Map<string, IneffectiveCheckFinder>>()
 
 /** Returns the kinds of mistakes in a function that has been passed to a definition in `file`. */
 export function findIneffectiveChecks(fn: (...args: never) => unknown, file: string): readonly IneffectiveCheck[] {
-  const findersByFile = getOrCompute(finders, loadSyntaxTree(file), () => new Map<string, IneffectiveCheckFinder>());
-  return getOrCompute(findersByFile, file, () => new IneffectiveCheckFinder(file)).findInSource(String(fn));
+  const findersByFile = finders.getOrInsertComputed(
+    loadSyntaxTree(file),
+    () => new Map<string, IneffectiveCheckFinder>(),
+  );
+  return findersByFile.getOrInsertComputed(file, () => new IneffectiveCheckFinder(file)).findInSource(String(fn));
 }
 
 function listComparedByIdentity(node: Node): readonly Node[] {
@@ -68,7 +70,7 @@ class IneffectiveCheckFinder {
   }
 
   findInSource(source: string): readonly IneffectiveCheck[] {
-    return getOrCompute(this.resultsBySource, source, () => {
+    return this.resultsBySource.getOrInsertComputed(source, () => {
       // A method is not an expression by itself.
       const tree = tryOrUndefined(() => parse(`(${source})`, {})) ?? tryOrUndefined(() => parse(`({${source}})`, {}));
       const [check] = findNodes(tree, isFunction);

@@ -5,7 +5,6 @@
  * identified by the call stack that created it. Unclear code counts as a use.
  */
 import type { Node } from "@babel/types";
-import { getOrCompute } from "../memo.ts";
 import type { Site } from "../site.ts";
 import { type AstPath, findAstPaths, isCall, isFunction, isMember, listChainNames } from "./ast-path.ts";
 import { isReference } from "./bindings.ts";
@@ -87,7 +86,9 @@ export class LaterUseAnalyser {
 
   private isImported(name: string): boolean {
     const { file } = this;
-    return getOrCompute(this.imported, name, () => mayHaveScript(file, (script) => mayImport(script, file, name)));
+    return this.imported.getOrInsertComputed(name, () =>
+      mayHaveScript(file, (script) => mayImport(script, file, name)),
+    );
   }
 }
 

@@ -7,7 +7,6 @@
  * an entry under a computed key. That is what a cache does, so it is left to the purity audit.
  */
 import type { Node } from "@babel/types";
-import { getOrCompute } from "../memo.ts";
 import { isProjectFile, type LazyCallStack, listDefiningSites, listStackFiles, type Site } from "../site.ts";
 import { type AstPath, findAstPaths, getFieldName, isCall, isFunction, isMember } from "./ast-path.ts";
 import { isDeclaration, isReference } from "./bindings.ts";
@@ -70,7 +69,7 @@ class VariableTracer {
 
   /** Records the uses of variables in a piece of code, and in all that it refers to. */
   visit(file: string, code: Node, outer: Phase): void {
-    const phases = getOrCompute(this.visited, code, () => new Set());
+    const phases = this.visited.getOrInsertComputed(code, () => new Set());
     if (phases.has(outer)) return;
     phases.add(outer);
     for (const path of this.listIdentifiers(file)) {
@@ -96,7 +95,7 @@ class VariableTracer {
   }
 
   private recordUse({ file, path }: Occurrence, variable: Node, phase: Phase): void {
-    const uses = getOrCompute(this.variables, variable, (): VariableUses => ({ isRead: false, writes: [] }));
+    const uses = this.variables.getOrInsertComputed(variable, (): VariableUses => ({ isRead: false, writes: [] }));
     const assignment = findAssignment(path);
     const change = assignment ?? (phase === "step" ? findMutation(path) : undefined);
     uses.isRead ||= change === undefined || path[path.indexOf(change) + 1]?.type !== "ExpressionStatement";
@@ -108,14 +107,14 @@ class VariableTracer {
   }
 
   private listIdentifiers(file: string): AstPath[] {
-    return getOrCompute(this.identifiers, file, () =>
+    return this.identifiers.getOrInsertComputed(file, () =>
       findAstPaths(loadSyntaxTree(file), (node) => node.type === "Identifier"),
     );
   }
 
   /** Returns the declarations of a name that belong directly to a function, or else to the file. */
   private listDeclarations(file: string, name: string, scope?: Node): Occurrence[] {
-    const all = getOrCompute(this.declarations, file, () =>
+    const all = this.declarations.getOrInsertComputed(file, () =>
       this.listIdentifiers(file).filter((path) => isDeclaration(path) && findAssignment(path) === undefined),
     );
     const findScope = ([node, ...ancestors]: AstPath) =>

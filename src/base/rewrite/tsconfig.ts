@@ -1,7 +1,6 @@
 /** Finds the tsconfig that applies to a file, following project references as `tsc` and editors do. */
 import { dirname, join, resolve, sep } from "node:path";
 import { findFilesAbove } from "../files-above.ts";
-import { getOrCompute } from "../memo.ts";
 import { tryOrUndefined } from "../try-or-undefined.ts";
 import { loadTsconfigReader } from "./tools.ts";
 
@@ -22,12 +21,12 @@ const projects = new Map<string, TsconfigProject>();
 export function findTsconfig(file: string): TsconfigProject | undefined {
   const [closest] = findFilesAbove(dirname(file), "tsconfig.json");
   if (closest === undefined || isInstalled(file)) return undefined;
-  const nearest = getOrCompute(projects, closest, parseProject);
+  const nearest = projects.getOrInsertComputed(closest, parseProject);
   const paths = new Set([closest]);
   // The set grows during iteration. Each project is visited once, even if the references form a cycle.
   for (const path of paths) {
     // A broken referenced project may be unrelated to this file.
-    const project = tryOrUndefined(() => getOrCompute(projects, path, parseProject));
+    const project = tryOrUndefined(() => projects.getOrInsertComputed(path, parseProject));
     // Some projects declare aliases only in the root config, for tools that do not follow references.
     if (project?.matchFile(file)) return { ...project, matchAlias: project.matchAlias ?? nearest.matchAlias };
     // A reference may point to a config file or to its folder.

@@ -111,9 +111,10 @@ export class TurnScheduler {
   }
 
   private getOrCreateTask(at: number, hooks: TurnHooks = { signal: this.context.signal }): PausableCheck {
-    const task = this.tasks.get(at) ?? new PausableCheck((pause) => this.context.check(at, { ...hooks, pause }));
-    this.tasks.set(at, task);
-    return task;
+    return this.tasks.getOrInsertComputed(
+      at,
+      () => new PausableCheck((pause) => this.context.check(at, { ...hooks, pause })),
+    );
   }
 
   /**

@@ -4,7 +4,6 @@
  * and sends its own outcomes to the supervisor in case it is lost too.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
 import type { AnyOutcome } from "../../report/run.ts";
 import { findAddressSpaceHint } from "../shared/loading/address-space.ts";
@@ -58,9 +57,10 @@ function createThreadLossError({ kind, message, hint }: ThreadLoss): SynodError 
  */
 function toCloneable(value: unknown, copies = new Map<unknown, unknown>()): unknown {
   if (typeof value === "function") return undefined;
-  if (Array.isArray(value)) return getOrCompute(copies, value, () => value.map((item) => toCloneable(item, copies)));
+  if (Array.isArray(value))
+    return copies.getOrInsertComputed(value, () => value.map((item) => toCloneable(item, copies)));
   if (typeof value !== "object" || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value;
-  return getOrCompute(copies, value, () => {
+  return copies.getOrInsertComputed(value, () => {
     const fields = Object.entries(Object.getOwnPropertyDescriptors(value));
     return Object.fromEntries(fields.map(([name, field]) => [name, field.get ? [] : toCloneable(field.value, copies)]));
   });

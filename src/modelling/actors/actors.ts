@@ -7,7 +7,6 @@
  * a property asks for it, so the engines learn which components the property depends on.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { PrivateFieldHost } from "../../base/private-field-host.ts";
 import { SynodError } from "../../errors.ts";
 import { type DisplaySubstitution, makeGettersPrintable, setPrintedValue } from "../define/display.ts";
@@ -195,7 +194,7 @@ const comparedProjections = new Map<string, Projection>();
 
 /** Returns the projection that selects the messages of one type from an inbox. */
 function getInboxProjection(type: string, cache: typeof readProjections): Projection {
-  return getOrCompute(cache, type, () => {
+  return cache.getOrInsertComputed(type, () => {
     const of = (value: Value) => (value as Inbox).filter(({ message }) => message.type === type);
     return { name: `inbox of ${type}`, messages: type, isCompared: cache === comparedProjections, of };
   });

@@ -8,7 +8,6 @@
  * handler that waits in `sync()` (`UnsyncedCrashes`).
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import type { Event } from "../define/event.ts";
 import { EVENT_KINDS, type NodeFault } from "../define/event-kinds.ts";
 import type { Inbox } from "../define/network.ts";
@@ -142,11 +141,11 @@ export class UnsyncedCrashes {
       ...steps.computeSpontaneous(kinds, local, mayBeInterrupted),
     ].filter(({ requests }) => (requests?.syncs.length ?? 0) > 0);
     const computeOnce = (cause: object, points: () => readonly CrashPoint[]) =>
-      getOrCompute(
-        getOrCompute(this.resultCache, cause, () => new Map()),
-        `${remaining} ${canonicalText(unsynced)}`,
-        () => points().flatMap((point) => this.computeCrashesAt(point, local, remaining)),
-      );
+      this.resultCache
+        .getOrInsertComputed(cause, () => new Map())
+        .getOrInsertComputed(`${remaining} ${canonicalText(unsynced)}`, () =>
+          points().flatMap((point) => this.computeCrashesAt(point, local, remaining)),
+        );
     const wantsCrashBetweenSteps = filter?.within?.(undefined) !== false;
     const betweenSteps = wantsCrashBetweenSteps
       ? computeOnce(local as object, () => [{ event, local, unsynced, done: [] }])
@@ -235,7 +234,7 @@ export class UnsyncedCrashes {
     return all.flatMap(({ local, unsynced, lost }) => {
       const crashUpdates = [...point.done, ...computeFaultUpdates(steps, "restart", unsynced)];
       const crash = Object.freeze({ ...point.event, ...(lost.length > 0 && { lost }) });
-      const responses = getOrCompute(this.restartCache, canonicalText(local), () => steps.computeRestarts(local));
+      const responses = this.restartCache.getOrInsertComputed(canonicalText(local), () => steps.computeRestarts(local));
       return responses.flatMap((response) => {
         const { reaction, updates } = response;
         const done = [

@@ -8,7 +8,6 @@
  * cell independently. For example, if `term` goes from 1 to 2 to 3 without a sync, the earlier contents are 1 and 2,
  * and a crash leaves 1, 2 or 3.
  */
-import { getOrCompute } from "../../base/memo.ts";
 import type { Update } from "../define/system.ts";
 import { canonicalText, sameValue, type Value, type ValueRecord } from "../values/value.ts";
 import type { AnyNodeDefinition } from "./actors.ts";
@@ -149,7 +148,7 @@ export function listCrashRemains(
     const survivor = { ...(local as ValueRecord), ...Object.fromEntries(lost.map((name) => [name, fields[name]])) };
     const remains = lost.length === 0 ? { local, unsynced, lost } : { local: survivor, unsynced: ALL_SYNCED, lost };
     // Several mixtures may give the same fields. Keep the first.
-    getOrCompute(all, canonicalText(fields), () => remains);
+    all.getOrInsert(canonicalText(fields), remains);
   }
   return [...all.values()];
 }

@@ -11,7 +11,7 @@
  * A `filter` limits which events are computed, and its `selection` limits their choice paths (outcomes.ts).
  */
 
-import { type Cache, getOrCompute, SingleEntryCache } from "../../base/memo.ts";
+import { type Cache, SingleEntryCache } from "../../base/memo.ts";
 import { createWarning } from "../../base/warning.ts";
 import type { Address, Event, Message } from "../define/event.ts";
 import { EVENT_KINDS, type MessageFault, type NodeFault } from "../define/event-kinds.ts";
@@ -145,7 +145,7 @@ export class NodeSteps {
   /** Returns the results of delivering each message that the network can deliver from an inbox. */
   computeDeliveries(local: Value, inbox: Inbox, filter?: EventFilter): EventResult[] {
     const results: EventResult[] = [];
-    for (const { event, envelope } of getOrCompute(this.arrivalsByInbox, inbox, this.listArrivals))
+    for (const { event, envelope } of this.arrivalsByInbox.getOrInsertComputed(inbox, this.listArrivals))
       if (filter === undefined || filter(event))
         for (const result of this.outcomes.getResults(
           local,
@@ -312,7 +312,7 @@ export class NodeSteps {
   }
 
   private createArrival(envelope: InboxEnvelope): Arrival {
-    return getOrCompute(this.arrivals, envelope, () => ({
+    return this.arrivals.getOrInsertComputed(envelope, () => ({
       envelope,
       faults: {},
       // Freeze the event so that its canonical string is cached. Replay compares it in every state.

@@ -3,7 +3,7 @@
  * envelopes: messages together with their senders. Each `NodeSteps` has one outbox.
  */
 
-import { getOrCompute, SingleEntryCache } from "../../base/memo.ts";
+import { SingleEntryCache } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
 import type { Address, Message } from "../define/event.ts";
 import type { Inbox, InboxEnvelope } from "../define/network.ts";
@@ -32,7 +32,7 @@ export class Outbox {
     /** A broadcast sends one object to every receiver. */
     const last = new SingleEntryCache<Message, InboxEnvelope>();
     for (const { to, message } of sent)
-      getOrCompute(envelopesTo, to, () => []).push(getOrCompute(last, message, this.internEnvelope));
+      envelopesTo.getOrInsert(to, []).push(last.getOrInsertComputed(message, this.internEnvelope));
     const updates: (readonly [number, Update])[] = [];
     envelopesTo.forEach(
       (envelopes, to) => void updates.push([this.getInbox(to, "sends to"), this.getSendUpdate(envelopes)]),
@@ -55,7 +55,7 @@ export class Outbox {
     const createEnvelope = () => Object.freeze({ from, message });
     // Random runs intern messages themselves, and seldom send the same one twice.
     if (this.shared.mode === "uncached") return createEnvelope();
-    return getOrCompute(this.envelopes, toTransientText(message), createEnvelope);
+    return this.envelopes.getOrInsertComputed(toTransientText(message), createEnvelope);
   };
 
   /** Returns the update that adds messages to an inbox. */
@@ -69,7 +69,7 @@ export class Outbox {
     });
     const [first] = envelopes;
     return envelopes.length === 1 && first !== undefined && this.shared.mode !== "uncached"
-      ? getOrCompute(this.sends, first, createUpdate)
+      ? this.sends.getOrInsertComputed(first, createUpdate)
       : createUpdate();
   }
 }

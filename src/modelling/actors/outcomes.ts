@@ -9,7 +9,7 @@
  * off, the run draws again. The handler runs for all options only where the answer depends on all of them, for example
  * to show that an event does nothing.
  */
-import { type Cache, getOrCompute, SingleEntryCache } from "../../base/memo.ts";
+import { type Cache, SingleEntryCache } from "../../base/memo.ts";
 import { isFault } from "../define/event-kinds.ts";
 import { drawOptionIndex, type OutcomeSelection, type WantedOutcomes } from "../define/outcome-selection.ts";
 import { canonicalText, sameValue, type Value } from "../values/value.ts";
@@ -84,7 +84,7 @@ export class HandlerOutcomes {
   }
 
   private computeAll({ local, cause, prepare }: EventOccurrence): readonly EventResult[] {
-    return getOrCompute(getResultsByCause(this.complete, local), cause, () => {
+    return getResultsByCause(this.complete, local).getOrInsertComputed(cause, () => {
       const handler = prepare();
       return this.finaliseResults(local, handler, runChoicePaths(handler));
     });
@@ -172,7 +172,8 @@ function createPicker(wanted: Exclude<WantedOutcomes, "any">): ChoicePath["pick"
   };
 }
 
-const getResultsByCause = (cache: ResultCache, local: Value) => getOrCompute(cache, local as object, () => new Map());
+const getResultsByCause = (cache: ResultCache, local: Value) =>
+  cache.getOrInsertComputed(local as object, () => new Map());
 const getChoices = ({ requests }: EventResult): readonly HandlerChoice[] => requests?.choices ?? [];
 const listOptionCounts = (result: EventResult) => getChoices(result).map(({ count }) => count);
 const multiplyAll = (numbers: readonly number[]) => numbers.reduce((product, each) => product * each, 1);

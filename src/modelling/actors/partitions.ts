@@ -6,7 +6,6 @@
  */
 
 import { dedupe, exclude } from "../../base/lists.ts";
-import { getOrCompute } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
 import { type Address, type Event, isSameEvent, listCutLinks, NETWORK } from "../define/event.ts";
 import type { Effect } from "../define/system.ts";
@@ -123,8 +122,8 @@ function createCutLinkFilter(nodes: readonly ActorNode[]): (effect: Effect, cut:
     const arrives = ([inbox, { sends }]: Effect["updates"][number]) =>
       sends?.[0] === undefined || !cut.includes(formatLink(sends[0].from, owners.get(inbox) as Address));
     if (effect.updates.every(arrives)) return effect;
-    const byCut = getOrCompute(cache, effect, () => new Map());
-    return getOrCompute(byCut, cut.join(), () => ({
+    const byCut = cache.getOrInsertComputed(effect, () => new Map());
+    return byCut.getOrInsertComputed(cut.join(), () => ({
       ...effect,
       updates: effect.updates.filter(arrives),
       blocked: effect.updates.filter((update) => !arrives(update)),

@@ -2,7 +2,6 @@
  * Names the steps of nodes, as in `server: vote`. A search counts steps under these names, and requires that each is
  * enabled at least once.
  */
-import { getOrCompute } from "../../base/memo.ts";
 import type { ActorNode } from "./actors.ts";
 
 /** The kinds of steps that a node can define. If names collide, the earlier kind keeps the unqualified name. */
@@ -24,7 +23,7 @@ export function createStepNamer(nodes: readonly Pick<ActorNode, "role" | "defini
   const takenBy = new Map<string, NodeStepKind>();
   for (const [kind, field] of STEP_KINDS)
     for (const { role, definition } of nodes)
-      for (const name of Object.keys(definition[field] ?? {})) getOrCompute(takenBy, `${role}: ${name}`, () => kind);
+      for (const name of Object.keys(definition[field] ?? {})) takenBy.getOrInsert(`${role}: ${name}`, kind);
   return (role, kind, name) => {
     const plain = `${role}: ${name}`;
     return (takenBy.get(plain) ?? kind) === kind ? plain : `${plain} (${kind})`;

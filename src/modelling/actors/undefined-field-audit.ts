@@ -11,7 +11,6 @@
  * It has its own copies of the nodes and reports nothing else, so it cannot affect the runs or other warnings.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { DistinctWarnings } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
 import type { Event } from "../define/event.ts";
@@ -95,7 +94,7 @@ export class UndefinedFieldAudit implements StepAudit {
   }
 
   private audit(node: number, local: Value, event: Event): void {
-    const steps = getOrCompute(this.copies, node, () => this.copyNode(this.shared.nodes[node] as ActorNode));
+    const steps = this.copies.getOrInsertComputed(node, () => this.copyNode(this.shared.nodes[node] as ActorNode));
     const reached = computeNextStates(steps, local, event);
     const places = steps.audit?.placesFromMessages ?? 0;
     this.placeCounts[node] = Math.max(this.placeCounts[node] ?? 0, Math.min(places, MAX_SAMPLE_RESTARTS));

@@ -7,7 +7,7 @@
  * result, encoded as a storable value (values/summaries.ts). The property receives the decoded result.
  */
 
-import { getOrCompute, SingleEntryCache } from "../../base/memo.ts";
+import { SingleEntryCache } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
 import { requireFinished } from "../values/purity/call.ts";
 import { DerivedSummaries } from "../values/summaries.ts";
@@ -53,8 +53,8 @@ export function derived<Source, Result>(compute: (source: Source) => Result): De
   const results = new WeakMap<ReadComponent, Map<string, WeakMap<object, Value>>>();
   // Each location, before and after a step, gets its own result objects, as it would if `compute` were called directly.
   const getResultCache = ({ read, component, projection }: ValueLocation) => {
-    const byLocation = getOrCompute(results, read, () => new Map());
-    return getOrCompute(byLocation, `${component} ${projection?.field}`, () => new WeakMap());
+    const byLocation = results.getOrInsertComputed(read, () => new Map());
+    return byLocation.getOrInsertComputed(`${component} ${projection?.field}`, () => new WeakMap());
   };
   return (holder, key, ...others: unknown[]) => {
     if (typeof holder !== "object" || holder === null || key === undefined || others.length > 0)
@@ -64,7 +64,7 @@ export function derived<Source, Result>(compute: (source: Source) => Result): De
     const location = locateValue(holder, key);
     // The holder is not part of the state, but an object of the user's own view, for example.
     if (location === undefined) return run(holder[key]);
-    const projection = getOrCompute(projections, location.projection, (source) =>
+    const projection = projections.getOrInsertComputed(location.projection, (source) =>
       createDerivedProjection(source, summaries),
     );
     const summary = location.read(location.component, projection);
@@ -72,7 +72,7 @@ export function derived<Source, Result>(compute: (source: Source) => Result): De
     if (summary === undefined) return run(holder[key]);
     // If a step property fails, the evaluator reads the source to learn whether the step has changed it.
     recordDerivedSource(() => holder[key]);
-    return getOrCompute(getResultCache(location), summary as object, summaries.restoreResult) as Result;
+    return getResultCache(location).getOrInsertComputed(summary as object, summaries.restoreResult) as Result;
   };
 }
 
@@ -87,7 +87,9 @@ function createDerivedProjection(source: Projection | undefined, summaries: Deri
       const value = source === undefined ? whole : source.of(whole);
       // A frozen object cannot change, so the summary of the last one can be reused.
       const isConstant = typeof value === "object" && value !== null && Object.isFrozen(value);
-      return isConstant ? getOrCompute(last, value, () => summaries.summarise(value)) : summaries.summarise(value);
+      return isConstant
+        ? last.getOrInsertComputed(value, () => summaries.summarise(value))
+        : summaries.summarise(value);
     },
     unaudited: (whole) => summaries.summariseUnaudited(source === undefined ? whole : source.of(whole)),
   };

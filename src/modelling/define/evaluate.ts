@@ -14,7 +14,6 @@
  */
 
 import { types } from "node:util";
-import { getOrCompute } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
 import { callUserCode } from "../values/purity/call.ts";
 import { describeKind } from "../values/value.ts";
@@ -310,7 +309,7 @@ let evaluationDepth = 0;
  */
 const labels = new Map<string, string>();
 const createLabel = (name: string) => `property ${name}`;
-export const getPropertyLabel = (name: string): string => getOrCompute(labels, name, createLabel);
+export const getPropertyLabel = (name: string): string => labels.getOrInsertComputed(name, createLabel);
 
 /** Returns whether a property or its view is running. */
 export const isEvaluating = (): boolean => evaluationDepth > 0;

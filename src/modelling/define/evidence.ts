@@ -1,6 +1,5 @@
 /** Property metadata, and the evidence that a violated property returns. */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { captureCallers, computeStackKey, type LazyCallStack } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
 import { describeKind, isKind, requireKind } from "../values/value.ts";
@@ -183,7 +182,8 @@ export function traceEvidence<Result>(origins: EvidenceOrigins | undefined, eval
   if (origins === undefined || origins.size >= MAX_ORIGINS) return evaluate();
   const outer = shared[TRACER];
   // Capture each distinct call stack only once.
-  shared[TRACER] = (creator) => void getOrCompute(origins, computeStackKey(creator), () => captureCallers(creator));
+  shared[TRACER] = (creator) =>
+    void origins.getOrInsertComputed(computeStackKey(creator), () => captureCallers(creator));
   try {
     return evaluate();
   } finally {

@@ -3,7 +3,6 @@
  * to explain skipped properties (applicability.ts): for example, whether a property is skipped only because the user
  * has overridden a parameter.
  */
-import { getOrCompute } from "../../base/memo.ts";
 import { type ApplicabilityContext, type BoundRestrictions, findPropertySkipReason } from "./applicability.ts";
 import type { Configuration } from "./configuration.ts";
 import { collectCreated } from "./created-properties.ts";
@@ -57,7 +56,7 @@ export class OtherValuesProbe {
 
   /** Builds the model with the given values, and returns what its bounds rule out. */
   private computeRestrictions(values: ParameterValues): BoundRestrictions {
-    return getOrCompute(this.restrictionsCache, JSON.stringify(values), () => {
+    return this.restrictionsCache.getOrInsertComputed(JSON.stringify(values), () => {
       try {
         // `collectCreated` keeps the properties of this trial build from being recorded as the user's.
         const { cannotProgress, idealises } = collectCreated(() => this.model.build(values as never)).result;

@@ -8,7 +8,6 @@
  */
 
 import { dedupe, listNames } from "../../base/lists.ts";
-import { getOrCompute } from "../../base/memo.ts";
 import { captureCallers } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
@@ -243,7 +242,7 @@ function buildGroups<State>(
   const byReads = new Map<string, { readonly reads: readonly number[]; readonly members: Action<State>[] }>();
   for (const each of actions) {
     const reads = toComponentIndices(each.reads, formatActionTitle(each), components);
-    getOrCompute(byReads, reads.join(), () => ({ reads, members: [] })).members.push(each);
+    byReads.getOrInsertComputed(reads.join(), () => ({ reads, members: [] })).members.push(each);
   }
   return [...byReads.values()].map(({ reads, members }) => {
     const steps = members.map((each) => compileAction(each, reads, components, audit));
@@ -281,7 +280,9 @@ function compileAction<State>(
   const eventCache = new Map<string, Event>();
   const getEvent = (change: Change<State>) => {
     const alternative = Reflect.get(change, ALTERNATIVE_NAME) as string | undefined;
-    return alternative === undefined ? event : getOrCompute(eventCache, alternative, () => ({ ...event, alternative }));
+    return alternative === undefined
+      ? event
+      : eventCache.getOrInsertComputed(alternative, () => ({ ...event, alternative }));
   };
   const run = (values: readonly Value[]): readonly Effect[] => {
     // Byte arrays cannot be frozen, so `watchBytes` has `callUserCode` verify that the action leaves them unchanged.

@@ -7,7 +7,6 @@
  */
 
 import { types } from "node:util";
-import { getOrCompute } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
 import { isBytes } from "../values/bytes.ts";
 import { freeze } from "../values/purity/freeze.ts";
@@ -103,7 +102,8 @@ function createFieldProjection(field: string): Projection {
 export function createTrackedObject(read: ReadComponent, component: number): object {
   const readWhole = () => read(component) as object;
   const isField = (name: PropertyKey) => typeof name === "string" && !(name in Object.prototype);
-  const getProjection = (name: PropertyKey) => getOrCompute(fieldProjections, name as string, createFieldProjection);
+  const getProjection = (name: PropertyKey) =>
+    fieldProjections.getOrInsertComputed(name as string, createFieldProjection);
   const locate: ValueLocator = (key) =>
     isField(key) ? { read, component, projection: getProjection(key) } : undefined;
   return new Proxy(

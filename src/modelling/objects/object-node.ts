@@ -5,7 +5,6 @@
  */
 
 import { isDraft, original } from "immer";
-import { getOrCompute } from "../../base/memo.ts";
 import { mapValues } from "../../base/records.ts";
 import { SynodError } from "../../errors.ts";
 import { requireArguments, warnAboutExtraArgument } from "../define/arguments.ts";
@@ -167,8 +166,8 @@ const tables = new WeakMap<SystemScope, Map<Address, ViewTable>>();
 
 function getViewTable(definition: AnyObjectNode, scope: SystemScope, context: EngineContext): ViewTable {
   const address = context.self;
-  const tablesByAddress = getOrCompute(tables, scope, () => new Map<Address, ViewTable>());
-  return getOrCompute(tablesByAddress, address, () => {
+  const tablesByAddress = tables.getOrInsertComputed(scope, () => new Map<Address, ViewTable>());
+  return tablesByAddress.getOrInsertComputed(address, () => {
     const stepper = new ObjectStepper(definition, context, Reflect.get(context, HOST) ?? {});
     return new ViewTable(stepper, scope, (other) => tables.get(other)?.get(address));
   });

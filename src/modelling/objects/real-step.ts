@@ -4,7 +4,6 @@
  * holds the key of its history (the inputs that the object has had), so no objects are merged, and every new history is
  * tested with `requireReadOnlyView`.
  */
-import { getOrCompute } from "../../base/memo.ts";
 import { HISTORY } from "../define/host.ts";
 import { buildViewedObject, requireReadOnlyView } from "./changing-view.ts";
 import { extendHistory, isCreation, type ObjectCause, type ObjectHistory } from "./history.ts";
@@ -20,7 +19,7 @@ const histories = new WeakMap<ViewTable, Map<string, ObjectHistory>>();
 /** Builds the object of a state again, takes one step, and returns the new view with the key of the new history. */
 export function stepRealObject(table: ViewTable, state: object, cause: ObjectCause, engine: EngineContext): object {
   const { stepper } = table;
-  const historyByKey = getOrCompute(histories, table, () => new Map<string, ObjectHistory>());
+  const historyByKey = histories.getOrInsertComputed(table, () => new Map<string, ObjectHistory>());
   const previousKey: string | undefined = Reflect.get(state, HISTORY);
   let history: ObjectHistory | undefined;
   if (!isCreation(cause)) {
@@ -32,7 +31,7 @@ export function stepRealObject(table: ViewTable, state: object, cause: ObjectCau
   const result = toStepResult(stepper, step);
   stepper.dispose(step.after);
   const key = extendHistoryKey(previousKey, step.input);
-  getOrCompute(historyByKey, key, () => {
+  historyByKey.getOrInsertComputed(key, () => {
     const next = extendHistory(history, step.input);
     requireReadOnlyView(stepper, next);
     return next;

@@ -13,7 +13,6 @@
  * The simulator never returns to an earlier state, so its steps use one live object, and add nothing to the table.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
 import type { Address, Event } from "../define/event.ts";
 import { COMPLETE_VIEW, type EngineHost, HOST, type NodeRun, type SystemScope } from "../define/host.ts";
@@ -272,7 +271,7 @@ export class ViewTable {
    */
   private getEntry(state: object): ViewEntry {
     const key = computeStateKey(state);
-    return getOrCompute(this.entries, key, () => {
+    return this.entries.getOrInsertComputed(key, () => {
       for (const { current, entries } of this.relatedTables) {
         const history = current && sameValue(current.state, state) ? current.history : entries.get(key)?.representative;
         if (history !== undefined) return createEntry(key, history);
@@ -331,7 +330,7 @@ export class ViewTable {
     if (state === undefined || isCutOff) return undefined;
     const key = computeStateKey(state);
     const next = extendHistory(history, input, serialiseInput(input));
-    const { representative } = getOrCompute(this.entries, key, () => createEntry(key, next));
+    const { representative } = this.entries.getOrInsertComputed(key, () => createEntry(key, next));
     return representative === next ? next : undefined;
   }
 

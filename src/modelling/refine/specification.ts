@@ -6,7 +6,6 @@
 
 import { types } from "node:util";
 import { createLoopPoller } from "../../base/long-work.ts";
-import { getOrCompute } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
 import { detachFromBuild } from "../define/builds.ts";
 import { isSystem } from "../define/model.ts";
@@ -90,7 +89,7 @@ export class Specification {
       this.successors = new Map();
     }
     const beforeId = this.seen.add(before);
-    const successors = getOrCompute(this.successors, beforeId, () => this.computeSuccessorIds(before));
+    const successors = this.successors.getOrInsertComputed(beforeId, () => this.computeSuccessorIds(before));
     // All successors are in `seen` by now. Any other state has the id -1, which is in no set.
     return successors.has(this.seen.findId(after));
   }

@@ -1,6 +1,5 @@
 /** Formats events and values as text, such as `proposer 0 → acceptor 1  prepare  epoch 2`. */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { type Answer, type Event, findCall } from "../define/event.ts";
 import { isRecord } from "../define/views.ts";
 import { formatBytes, isBytes } from "../values/bytes.ts";
@@ -140,7 +139,7 @@ export function showValue(value: Value): string {
   if (value === null || value === undefined) return "–";
   if (typeof value === "string") return value === "" ? '""' : value;
   if (typeof value !== "object") return canonicalText(value);
-  return Object.isFrozen(value) ? getOrCompute(textCache, value, () => showObject(value)) : showObject(value);
+  return Object.isFrozen(value) ? textCache.getOrInsertComputed(value, () => showObject(value)) : showObject(value);
 }
 
 /** The texts of frozen objects. The states of a run share most of their parts. */

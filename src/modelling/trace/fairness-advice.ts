@@ -5,7 +5,6 @@
  * An action is suggested only if its name does not look like a fault, and a small search shows that it leads to the
  * goal. whole-run.ts appends the advice to the message of the violation.
  */
-import { getOrCompute } from "../../base/memo.ts";
 import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import type { Event } from "../define/event.ts";
 import type { System } from "../define/system.ts";
@@ -79,7 +78,7 @@ function selectHelpful(system: System<unknown>, stall: LivenessStall, candidates
 
 /** Returns whether the goal is found after a chosen step, by way of steps that are chosen or already fair. */
 function leadsToGoal(system: System<unknown>, { values, isMet }: LivenessStall, isChosen: (event: Event) => boolean) {
-  const trusting = getOrCompute(trustingSystems, system, () => system.fresh("trusting"));
+  const trusting = trustingSystems.getOrInsertComputed(system, () => system.fresh("trusting"));
   // A step that throws lies beyond this run, so it is for the check to report, and not for the advice.
   const listSteps = (from: StateVector) => tryOrUndefined(() => listEnabledSteps(trusting, from)) ?? [];
   const pending = listSteps(values).filter(({ event }) => isChosen(event));

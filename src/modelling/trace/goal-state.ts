@@ -3,7 +3,6 @@
  * report. The steps of a trace show only changes, and so would miss a field that is stuck.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { tryToDisplay } from "../define/display.ts";
 import { isGoal } from "../define/evaluate.ts";
 import { roleOf } from "../define/event.ts";
@@ -50,9 +49,9 @@ function collectGoalFields<State>(
   const reads = new Map<string, GoalFieldSet>();
   // The view calls this function for every read. A projection selects one part of a component, such as a field.
   const state = system.state((component, projection) => {
-    getOrCompute(reads, roleOf(system.components[component]?.name ?? ""), (): GoalFieldSet => new Set()).add(
-      projection?.field,
-    );
+    reads
+      .getOrInsertComputed(roleOf(system.components[component]?.name ?? ""), (): GoalFieldSet => new Set())
+      .add(projection?.field);
     return projection === undefined ? values[component] : projection.of(values[component]);
   });
   isGoal(property, state);

@@ -4,7 +4,6 @@
  * Equal messages are separate copies, of which the oldest is assumed to leave the inbox first.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { toPrintable } from "../../base/printable.ts";
 import { toDisplayedEvent } from "../define/display.ts";
 import { type Address, type Event, type Message, unwrapInterrupted } from "../define/event.ts";
@@ -152,7 +151,7 @@ function createMessageNumbering(): (message: Message) => number {
   const byObject = new WeakMap<Message, number>();
   const byText = new Map<string, number>();
   return (message) =>
-    getOrCompute(byObject, message, () => getOrCompute(byText, canonicalText(message), () => byText.size));
+    byObject.getOrInsertComputed(message, () => byText.getOrInsert(canonicalText(message), byText.size));
 }
 
 export const toMessageColumns = ({ show }: System<unknown>, { from, to, message }: AddressedMessage): EventColumns =>

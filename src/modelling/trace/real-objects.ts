@@ -7,7 +7,6 @@
  * earlier calls of `view` affect it (../objects/real-step.ts). The error is then replayed and shrunk like any other
  * exception.
  */
-import { getOrCompute } from "../../base/memo.ts";
 import { HISTORY, isViewMutationError, type SystemScope, type ViewMutationError } from "../define/host.ts";
 import type { System } from "../define/system.ts";
 import { canonicalText, isObject, type Value } from "../values/value.ts";
@@ -87,7 +86,7 @@ export function findChangingView(
     if (seen.has(text)) return;
     seen.add(text);
     const rank = histories.indexOf(Reflect.get(Object(values[component]), HISTORY));
-    getOrCompute(queues, rank, () => []).push({ ...run, values });
+    queues.getOrInsert(rank, []).push({ ...run, values });
   };
   for (const initial of system.initial.keys()) add({ initial, steps: [] }, getInitialValues(system, initial));
   while (seen.size < MAX_STATES) {

@@ -7,7 +7,6 @@
  * reads. It also avoids showing one fact twice, as a recorded event and as a change.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { toPrintable } from "../../base/printable.ts";
 import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import { tryToDisplay } from "../define/display.ts";
@@ -224,7 +223,7 @@ export class HistoryDescriber<State> {
     const { mapping } = this;
     if (mapping === undefined) return undefined;
     // If the mapping throws, the property reports that.
-    return getOrCompute(this.abstractions, values, () =>
+    return this.abstractions.getOrInsertComputed(values, () =>
       tryOrUndefined(() => mapping(createStepViews(this.system, values, values).after) as ValueRecord),
     );
   }

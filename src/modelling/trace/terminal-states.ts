@@ -71,7 +71,7 @@ export class TerminalStateDetector {
       if (!isAtBound && isCutOff(values)) return false;
       for (const after of next) {
         const key = canonicalText(after);
-        if (!reached.has(key)) reached.set(key, { values: after, parent: text });
+        reached.getOrInsert(key, { values: after, parent: text });
       }
     }
     // Nothing but idle steps was found. Cache that for each reached state that would get the same answer.

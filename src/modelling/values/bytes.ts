@@ -6,7 +6,6 @@
  * handlers their own copies of the snapshots.
  */
 import { hashText } from "../../base/hash.ts";
-import { getOrCompute } from "../../base/memo.ts";
 
 /**
  * Declared here because the browser code of the HTML reports imports types that lead to this file, and is compiled
@@ -121,7 +120,8 @@ export function getBytesExtent(bytes: Uint8Array): BytesExtent {
   const origin = origins.get(bytes);
   if (origin !== undefined) return origin;
   const { buffer, byteOffset, length } = bytes;
-  const memory = getOrCompute(bufferIds, buffer, () => ++lastBufferId);
+  const memory = bufferIds.get(buffer) ?? ++lastBufferId;
+  bufferIds.set(buffer, memory);
   return { memory, size: buffer.byteLength, start: byteOffset, end: byteOffset + length };
 }
 

@@ -1,7 +1,6 @@
 /** Hashes of values that depend only on their contents. */
 
 import { combineHash, hashText } from "../../base/hash.ts";
-import { getOrCompute } from "../../base/memo.ts";
 import { isBytes, toCanonicalBytesText } from "./bytes.ts";
 import { dedupeByValue, type Value, type ValueRecord } from "./value.ts";
 
@@ -16,7 +15,7 @@ export function hashValue(value: Value): number {
   if (typeof value !== "object" || value === null) return hashText(String(value));
   // A short array takes less time to hash than to look up.
   if (Array.isArray(value) && value.length <= MAX_UNCACHED_LENGTH) return hashItems(value);
-  return Object.isFrozen(value) ? getOrCompute(hashes, value, hashObject) : hashObject(value);
+  return Object.isFrozen(value) ? hashes.getOrInsertComputed(value, hashObject) : hashObject(value);
 }
 
 function hashObject(value: object): number {

@@ -3,7 +3,6 @@
  * record, and its optional `tabulate` function presents that history as a table. This file calls it for each state of
  * the run, and validates the result.
  */
-import { getOrCompute } from "../../base/memo.ts";
 import { summariseError } from "../../errors.ts";
 import type { ObserverTable, RecordedEvent, TableCell, TableRow } from "../../modelling/define/observer-table.ts";
 import { listComponentOwners, type System } from "../../modelling/define/system.ts";
@@ -52,7 +51,7 @@ function poolRows(
 ): ObserverTableHistory {
   const rows: TableRow[] = [];
   const numbers = new Map<string, number>();
-  const internRow = (row: TableRow) => getOrCompute(numbers, JSON.stringify(row), () => rows.push(row) - 1);
+  const internRow = (row: TableRow) => numbers.getOrInsertComputed(JSON.stringify(row), () => rows.push(row) - 1);
   const states = tables.map((table) => ({ title: table.title, rows: table.rows.map(internRow) }));
   const used = new Set(rows.flatMap(({ cells }) => cells.map(({ column }) => column)));
   // The columns that are named after nodes come first, in the order of the nodes.

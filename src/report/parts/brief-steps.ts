@@ -6,7 +6,6 @@
  * effects only fill the space that is left. A key step, such as the cause or the last step, may take several lines.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { escapeText } from "../../base/printable.ts";
 import { findFittingForm, type StringInText, shortenToFit } from "../../base/shorten.ts";
 import type { Event } from "../../modelling/define/event.ts";
@@ -157,7 +156,7 @@ function formatEventWithout(event: Event, omitted: readonly string[]): string {
 function listConstantFields(steps: readonly LabelledStep[]): string[] {
   const values = new Map<string, string[]>();
   for (const [name, value] of steps.flatMap(({ step }) => listMessageFields(step.shown)))
-    getOrCompute(values, name, () => []).push(showValue(value));
+    values.getOrInsert(name, []).push(showValue(value));
   return [...values].filter(([, all]) => all.length > 1 && new Set(all).size === 1).map(([name]) => name);
 }
 

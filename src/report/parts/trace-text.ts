@@ -4,7 +4,6 @@
  * The file also has the formatters for marks, parameters and commands that all text reports share.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { pluralise } from "../../base/numbers.ts";
 import { quoteForShell } from "../../base/shell.ts";
 import type { FailureCause, FailureExplanation } from "../../job/result/explanation.ts";
@@ -196,7 +195,7 @@ export const formatStart = (start: string): string => `begins with ${start}`;
 function describeInitialTimers([first]: readonly ReplayedStep[]): string {
   const nodes = new Map<string, string[]>();
   for (const span of first?.timers ?? [])
-    if (span.startedIn === 0) getOrCompute(nodes, `${span.timer} (${formatDueTime(span)})`, () => []).push(span.node);
+    if (span.startedIn === 0) nodes.getOrInsert(`${span.timer} (${formatDueTime(span)})`, []).push(span.node);
   const texts = [...nodes].map(([timer, all]) => `${timer} at ${all.join(", ")}`);
   return texts.length === 0 ? "" : `running from the start: ${texts.join("; ")}`;
 }

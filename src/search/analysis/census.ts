@@ -12,7 +12,6 @@
  */
 
 import { listNames } from "../../base/lists.ts";
-import { getOrCompute } from "../../base/memo.ts";
 import { isProjectFile, listStackFiles } from "../../base/site.ts";
 import { hasNoMembers } from "../../modelling/define/evaluate.ts";
 import { roleOf } from "../../modelling/define/event.ts";
@@ -95,7 +94,7 @@ class FieldTree {
       if (traversal.root.paths++ >= LIMITS.paths) return false;
     }
     try {
-      const child = known ?? getOrCompute(children, name, createTree);
+      const child = known ?? children.getOrInsertComputed(name, createTree);
       return child.add((holder as Record<string, unknown>)[key], traversal);
     } catch {
       // The field depends on a component that is not known, or its getter cannot handle this state.
@@ -171,7 +170,9 @@ export class Census<State> {
     });
     for (const property of properties)
       for (const view of listViews(property))
-        getOrCompute(this.views, view, () => ({ properties: [], tree: createTree() })).properties.push(property.name);
+        this.views
+          .getOrInsertComputed(view, () => ({ properties: [], tree: createTree() }))
+          .properties.push(property.name);
     this.userViews = new Set(properties.flatMap(listUserViews));
     this.emptyProperties = new Set(
       properties.filter(isEvaluable).filter((each) => "each" in each && each.each !== undefined),

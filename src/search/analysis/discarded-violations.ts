@@ -7,7 +7,6 @@
  * An *ineffective check* is code that only looks like a check, such as `expect(x)` without a matcher. It gets a
  * warning.
  */
-import { getOrCompute } from "../../base/memo.ts";
 import { findIneffectiveChecks, type IneffectiveCheck } from "../../base/rewrite/ineffective-checks.ts";
 import { isDiscarded } from "../../base/rewrite/value-flow.ts";
 import { isProjectFile, type LazyCallStack, listStackFiles } from "../../base/site.ts";
@@ -27,7 +26,7 @@ const discarded = new WeakMap<LazyCallStack, boolean>();
 
 /** Returns whether a property has created a violation that its code certainly discards. */
 export function discardsViolations({ withheld }: UnviolatedProperty): boolean {
-  return [...withheld.values()].some((sites) => getOrCompute(discarded, sites, () => isDiscarded(sites())));
+  return [...withheld.values()].some((sites) => discarded.getOrInsertComputed(sites, () => isDiscarded(sites())));
 }
 
 /** Warns about withheld violations and ineffective checks. Skips the properties that are vacuous anyway. */

@@ -9,7 +9,6 @@
 
 import { countOccurrences } from "../../base/counts.ts";
 import { findByName, includesName, listNames } from "../../base/lists.ts";
-import { getOrCompute } from "../../base/memo.ts";
 import { formatCount } from "../../base/numbers.ts";
 import { roleOf } from "../../modelling/define/event.ts";
 import type { Inbox } from "../../modelling/define/network.ts";
@@ -154,7 +153,7 @@ function measureFields({ name }: Component, domain: InternedDomain): GrowthCandi
   const fields = new Map<string | undefined, Value[]>();
   for (const value of values)
     for (const [field, part] of isRecord(value) ? Object.entries(value) : [[undefined, value] as const])
-      getOrCompute(fields, field, () => []).push(part);
+      fields.getOrInsert(field, []).push(part);
   const isString = ([first]: readonly Value[]) => typeof first === "string";
   // Collections are normally measured by their lengths. But a string with many values, such as a document, is often
   // derived from a short array with even more. Beside such a string, count their values, so that the array is blamed.

@@ -1,6 +1,5 @@
 /** Warns about data that a model keeps in a module variable, where no check can see or restore it. */
 import { basename } from "node:path";
-import { getOrCompute } from "../../base/memo.ts";
 import { type AssignedVariable, findAssignedVariables } from "../../base/rewrite/module-variables.ts";
 import { formatSite, type LazyCallStack } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
@@ -20,7 +19,7 @@ export function warnAboutModuleVariables({ definedAt, system, properties }: Defi
   // The call of `defineModel` leads to all of these parts, but a bare system has no such call.
   const definitions = definedAt ? [definedAt] : [system, ...properties].flatMap((part) => part.definedAt ?? []);
   return definitions.flatMap((each) =>
-    getOrCompute(warningsByDefinition, each, () => findAssignedVariables(each).map(createVariableWarning)),
+    warningsByDefinition.getOrInsertComputed(each, () => findAssignedVariables(each).map(createVariableWarning)),
   );
 }
 

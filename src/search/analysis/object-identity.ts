@@ -5,7 +5,6 @@
  * To notice that, a sample of its evaluations is repeated on deep copies that share nothing. A rare duplicate may be
  * missing from the sample, and evaluations that use a `derived` value are not repeated.
  */
-import { getOrCompute } from "../../base/memo.ts";
 import { sendHeartbeat } from "../../base/thread-status.ts";
 import { createWarning } from "../../base/warning.ts";
 import { decides, type MemberSpan, type TrackedViews } from "../../modelling/define/evaluate.ts";
@@ -68,7 +67,7 @@ class IdentityComparison<State> {
     const stored = this.evaluate(property, span, (component) => values[component]);
     if (stored.fails || stored.hasDerived) return false;
     const copied = this.evaluate(property, span, (component) =>
-      getOrCompute(this.copies[component]!, values[component], (value) => freeze(deepCopy(value), true)),
+      this.copies[component]!.getOrInsertComputed(values[component], (value) => freeze(deepCopy(value), true)),
     );
     return copied.fails || [...copied.places].some((place) => !stored.places.has(place));
   }

@@ -5,7 +5,6 @@
  * `nodes.server[].log`.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { isForMessage } from "../../base/rewrite/value-flow.ts";
 import { captureCallers, computeStackKey, isUserCode, listStackFiles } from "../../base/site.ts";
 import { ASSERTION_LIBRARY } from "../../base/throw-site.ts";
@@ -187,8 +186,8 @@ export class RecordedReads {
   private wrap(value: unknown, path: FieldPath): unknown {
     if (value !== undefined) this.defined.add(formatFieldPath(path));
     if (typeof value !== "object" || value === null) return value;
-    const copies = getOrCompute(this.copies, value, () => new Map());
-    return getOrCompute(copies, formatFieldPath(path), () => {
+    const copies = this.copies.getOrInsertComputed(value, () => new Map());
+    return copies.getOrInsertComputed(formatFieldPath(path), () => {
       if (value instanceof Map || value instanceof Set) return this.wrapMapOrSet(value, path);
       this.keyed.add(formatFieldPath(path));
       if (Array.isArray(value)) return this.wrapArray(value, path);
@@ -229,8 +228,7 @@ export class RecordedReads {
     const isObject = sizeOf(holder) === undefined;
     const keys = isObject ? Object.keys(holder) : [];
     if (!isBeyondFields(path)) this.absent.set(field, keys);
-    const { holders, siblings } = getOrCompute(
-      this.missing,
+    const { holders, siblings } = this.missing.getOrInsertComputed(
       formatFieldPath(path),
       (): MissingField => ({ path, holders: new Set(), siblings: new Set() }),
     );
@@ -312,8 +310,7 @@ export class RecordedReads {
     const isMethod = typeof found === "function";
     const usesWholeCollection = isMethod ? !LOOKUPS.includes(key) : key === "length" || key === "size";
     if (usesWholeCollection) {
-      const use = getOrCompute(
-        this.uses,
+      const use = this.uses.getOrInsertComputed(
         formatFieldPath(path),
         (): CollectionUse => ({ path, isIterated: false, hasMembers: false }),
       );

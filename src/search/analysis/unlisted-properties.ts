@@ -6,7 +6,6 @@
 
 import { basename } from "node:path";
 import { dedupe } from "../../base/lists.ts";
-import { getOrCompute } from "../../base/memo.ts";
 import { LaterUseAnalyser } from "../../base/rewrite/later-uses.ts";
 import { collectWithImports, readSourceText } from "../../base/rewrite/source-files.ts";
 import { isProjectFile, type LazyCallStack, listDefiningSites, listStackFiles } from "../../base/site.ts";
@@ -29,7 +28,8 @@ export function warnAboutUnlistedProperties<State>(model: Checkable<State>): str
   const { definedAt, asBuilt } = model;
   if (definedAt === undefined) return [];
   const listed = [...listKnownProperties(model), ...(asBuilt?.properties ?? [])];
-  const warnings = getOrCompute(unlistedCache, definedAt, () => findUnlisted(model, listed))
+  const warnings = unlistedCache
+    .getOrInsertComputed(definedAt, () => findUnlisted(model, listed))
     .filter(({ property }) => !isAmong(listed, property))
     .map(({ property: { name }, file }) => {
       const where = hasInvariantList(file) ? "its list of invariants" : "the properties of the model";
@@ -62,7 +62,7 @@ function findUnlisted<State>({ definedAt }: Checkable<State>, listed: readonly P
     const roots = [...models.flatMap((each) => [each.definedAt, each.addedAt]), ...used.map((each) => each.definedAt)];
     const uses = new Map<string, LaterUseAnalyser>();
     return missing.filter(({ property, file }) => {
-      const laterUses = getOrCompute(uses, file, () => new LaterUseAnalyser(file, roots.map(listDefiningSites)));
+      const laterUses = uses.getOrInsertComputed(file, () => new LaterUseAnalyser(file, roots.map(listDefiningSites)));
       return !isAmong(used, property) && laterUses.isUnused(listDefiningSites(property.definedAt));
     });
   };

@@ -4,7 +4,6 @@
  * coverage use these attributes.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { type Event, roleOf, stripOutcome } from "../../modelling/define/event.ts";
 import type { Fairness } from "../../modelling/define/liveness.ts";
 import type { System } from "../../modelling/define/system.ts";
@@ -33,7 +32,7 @@ export function createEventTable(system: Pick<System<unknown>, "fairness">) {
   const intern = (event: Event): EventWithFairness => byIdentity.get(event) ?? internByText(event);
 
   function internByText(event: Event): EventWithFairness {
-    const known = getOrCompute(byText, canonicalText(event), () => add(event));
+    const known = byText.getOrInsertComputed(canonicalText(event), () => add(event));
     if (Object.isFrozen(event)) byIdentity.set(event, known);
     return known;
   }

@@ -7,7 +7,6 @@
  * component of the state from 0, so that its *ids* need few bits.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { toBytesSnapshot, toCanonicalBytesText } from "../../modelling/values/bytes.ts";
 import { freeze } from "../../modelling/values/purity/freeze.ts";
 import { holdsBytes } from "../../modelling/values/purity/private-bytes.ts";
@@ -86,7 +85,7 @@ export class Interner {
   }
 
   private internBytes(bytes: Uint8Array): number {
-    return getOrCompute(this.bytesByText, toCanonicalBytesText(bytes), () => {
+    return this.bytesByText.getOrInsertComputed(toCanonicalBytesText(bytes), () => {
       const snapshot = toBytesSnapshot(bytes);
       this.stringParts += bytes.length >> 2;
       this.canonical.set(snapshot, this.values.length);
@@ -128,10 +127,10 @@ export class Interner {
   private getRecordShape(fields: ValueRecord): RecordShape {
     let node = this.shapes;
     for (const name of Object.keys(fields))
-      if (fields[name] !== undefined) node = getOrCompute(node.next, name, createTrieNode);
+      if (fields[name] !== undefined) node = node.next.getOrInsertComputed(name, createTrieNode);
     if (node.shape !== undefined) return node.shape;
     const keys = listDefinedKeys(fields);
-    node.shape = { keys, number: getOrCompute(this.shapeNumbers, JSON.stringify(keys), () => this.shapeNumbers.size) };
+    node.shape = { keys, number: this.shapeNumbers.getOrInsert(JSON.stringify(keys), this.shapeNumbers.size) };
     return node.shape;
   }
 
@@ -217,7 +216,7 @@ export class ValueDomain implements InternedDomain {
 
   intern(value: Value): number {
     const number = this.interner.intern(value, this.path);
-    return getOrCompute(this.idsByNumber, number, this.add);
+    return this.idsByNumber.getOrInsertComputed(number, this.add);
   }
 }
 

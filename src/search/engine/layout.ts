@@ -146,9 +146,7 @@ export class LayoutTranslation {
       const left = to.shift[component]! - from.shift[component]!;
       const move = { from: from.word[component]!, mask: 0, left, to: to.word[component]! };
       const key = `${move.from} ${move.to} ${left}`;
-      const known = moves.get(key) ?? move;
-      known.mask |= from.mask[component]! << from.shift[component]!;
-      moves.set(key, known);
+      moves.getOrInsert(key, move).mask |= from.mask[component]! << from.shift[component]!;
     });
     this.moves = Int32Array.from(
       [...moves.values()].flatMap(({ from: before, mask, left, to: after }) => [before, mask, left, after]),

@@ -8,7 +8,6 @@
  * followed by the operation numbers. A step is identified by its offset, which is the same for every occurrence of an
  * effect.
  */
-import { getOrCompute } from "../../base/memo.ts";
 import type { CutOff, Effect } from "../../modelling/define/system.ts";
 import { createEventTable, type EventTable, type EventWithFairness } from "./event-attributes.ts";
 import { GroupTable } from "./group-table.ts";
@@ -106,7 +105,9 @@ export class SingleSteps<State> {
     if (cutOffs === undefined) return [];
     const block = this.getBlock(group, ids);
     const attachEvent = (cut: CutOff) => ({ ...cut, known: this.events.intern(cut.event) });
-    return getOrCompute(this.cutOffsByBlock, block, () => cutOffs(this.space.readValues(reads, ids)).map(attachEvent));
+    return this.cutOffsByBlock.getOrInsertComputed(block, () =>
+      cutOffs(this.space.readValues(reads, ids)).map(attachEvent),
+    );
   }
 
   private getBlock(group: number, ids: Int32Array): number {

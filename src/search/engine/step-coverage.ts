@@ -4,7 +4,6 @@
  * not been checked. Both search engines feed this recorder.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { roleOf } from "../../modelling/define/event.ts";
 import { actsOn } from "../../modelling/define/event-kinds.ts";
 import type { Effect, System } from "../../modelling/define/system.ts";
@@ -57,7 +56,9 @@ export class StepCoverageRecorder {
       if (action === null) continue;
       this.actions.add(action);
       if (!actsOn(event, "node")) continue;
-      getOrCompute(this.stepKindsByPhase, this.getPhase(event.node, ids), () => new Set()).add(getEventType(event));
+      this.stepKindsByPhase
+        .getOrInsertComputed(this.getPhase(event.node, ids), () => new Set())
+        .add(getEventType(event));
     }
   }
 

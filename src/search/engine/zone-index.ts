@@ -7,7 +7,6 @@
  * This is an R-tree over the bounds of the zones. A zone covers another if none of its bounds is lower, so each search
  * is a range query. Zones are placed in lexicographic order, which keeps similar ones together.
  */
-import { getOrCompute } from "../../base/memo.ts";
 import type { ZoneDomain } from "./zones.ts";
 
 /** A node with more children than this is split. */
@@ -43,7 +42,7 @@ export class ZoneIndex {
 
   add(entry: ZoneEntry): void {
     const clocks = this.zones.getClockListId(entry.zone);
-    const root = getOrCompute(this.roots, clocks, () => this.createBranch([], entry.zone));
+    const root = this.roots.getOrInsertComputed(clocks, () => this.createBranch([], entry.zone));
     const halves = this.insert(root, entry, this.zones.readBounds(entry.zone));
     if (halves !== undefined) this.roots.set(clocks, this.createBranch(halves));
   }

@@ -4,7 +4,6 @@
  * exists as an object only for the moment in which a step reads it.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import type { ClockName, Zone } from "../../modelling/define/clocks.ts";
 import type { Value } from "../../modelling/values/value.ts";
 import { type InternedDomain, TupleTable } from "./interner.ts";
@@ -140,6 +139,6 @@ export class ZoneDomain implements InternedDomain {
   }
 
   private internClocks(clocks: readonly ClockName[]): number {
-    return getOrCompute(this.listNumbers, clocks.join("\n"), () => this.clockLists.push(clocks) - 1);
+    return this.listNumbers.getOrInsertComputed(clocks.join("\n"), () => this.clockLists.push(clocks) - 1);
   }
 }

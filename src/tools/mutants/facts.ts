@@ -4,7 +4,6 @@
  * invariant that would catch the mutant.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { roleOf } from "../../modelling/define/event.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import type { Effect, System } from "../../modelling/define/system.ts";
@@ -71,12 +70,12 @@ export class LocalStateFacts {
   }
 
   private getSubjectFacts(subject: FactSubject): SubjectFacts {
-    return getOrCompute(this.bySubject, subject.name, () => ({ subject, states: new Set(), steps: new Map() }));
+    return this.bySubject.getOrInsertComputed(subject.name, () => ({ subject, states: new Set(), steps: new Map() }));
   }
 
   private addStep(subjectFacts: SubjectFacts | undefined, before: Value, after: Value): void {
     if (subjectFacts === undefined) return;
-    const successors = getOrCompute(subjectFacts.steps, before, () => new Set());
+    const successors = subjectFacts.steps.getOrInsertComputed(before, () => new Set());
     if (successors.has(after)) return;
     successors.add(after);
     subjectFacts.states.add(after);

@@ -4,7 +4,6 @@
  * how the edited expression evaluated there (source/probes.ts).
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { sum } from "../../base/numbers.ts";
 import { summariseError } from "../../errors.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
@@ -84,7 +83,7 @@ export class SourceMutant {
     this.instantiate ??= await this.program.compile((each) =>
       each === this.source
         ? addBudgetProbes(parseSource(each.path, applyEdit(each, this.edit)))
-        : getOrCompute(guardedFiles, each, addBudgetProbes),
+        : guardedFiles.getOrInsertComputed(each, addBudgetProbes),
     );
     const probes = new ProbeRuntime(this.original.longestLoop, () => budget.isOverdue());
     const configuration = formatTargetName(target);

@@ -5,7 +5,6 @@
  * compared with them.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
 import { formatConfigurationName } from "../../modelling/define/configuration.ts";
 import type { Checkable, Model } from "../../modelling/define/model.ts";
@@ -103,7 +102,7 @@ export class OriginalProgram {
 
   /** Returns the number of the probe of a kind on a syntax node, and assigns one if there is none. */
   getProbeId(syntax: SyntaxNode, kind: ProbeKind = "ran"): number {
-    const probes = getOrCompute(this.placedProbes, syntax, (): Partial<Record<ProbeKind, number>> => ({}));
+    const probes = this.placedProbes.getOrInsertComputed(syntax, (): Partial<Record<ProbeKind, number>> => ({}));
     probes[kind] ??= this.probeCount++;
     return probes[kind];
   }

@@ -7,7 +7,6 @@ import { createRequire, isBuiltin } from "node:module";
 import { dirname, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { OnResolveResult, Plugin } from "esbuild";
-import { getOrCompute } from "../../base/memo.ts";
 import { readTextFile } from "../../base/read-text.ts";
 import { bundle } from "../../base/rewrite/bundler.ts";
 import { createImportMeta, getCompilerOptions } from "../../base/rewrite/compiler.ts";
@@ -107,7 +106,7 @@ export class ModelProgram {
           if (pluginData === PACKAGE || this.entries.includes(path)) return undefined;
           const find = async (name: string) =>
             (await bundler.resolve(name, { kind, resolveDir, pluginData: PACKAGE })).path;
-          return getOrCompute(this.resolved, `${importer}\0${kind}\0${path}`, async () => {
+          return this.resolved.getOrInsertComputed(`${importer}\0${kind}\0${path}`, async () => {
             // The model must use the running copy of Synod, so the name is resolved from this file, not from the model.
             if (/^synod(?:\/|$)/.test(path)) return await this.loadPackage(path);
             const usual = await find(path);
@@ -124,7 +123,7 @@ export class ModelProgram {
         });
         bundler.onLoad({ filter: /./, namespace: PACKAGE }, ({ path }) => ({ contents: this.generateReexports(path) }));
         bundler.onLoad({ filter: SCRIPT, namespace: "file" }, async ({ path }) => {
-          const source = getOrCompute(this.sources, path, () => parseSource(path, readTextFile(path)));
+          const source = this.sources.getOrInsertComputed(path, () => parseSource(path, readTextFile(path)));
           // In TypeScript, the bundler allows a re-export of a name that was only a type.
           return { contents: await this.transform(path, getText(source)), loader: needsCompiler(path) ? "ts" : "js" };
         });

@@ -5,7 +5,6 @@
  * A *term* is a number in a node's state, such as `log.length`. A *claim* says that one term is at least another, or
  * that a term never decreases. More complex claims that happen to hold are mostly accidents of the configurations.
  */
-import { getOrCompute } from "../../base/memo.ts";
 import { isRecord } from "../../modelling/define/views.ts";
 import type { Value } from "../../modelling/values/value.ts";
 import type { LocalStateFacts, SubjectFacts } from "./facts.ts";
@@ -36,7 +35,7 @@ export class InvariantProposer {
     for (const [name, changed] of mutant.bySubject) {
       const sound = this.sound.bySubject.get(name);
       if (sound === undefined || this.sound.unknown.has(name)) continue;
-      const terms = getOrCompute(this.terms, sound, ({ states }) => collectTerms([], [...states]));
+      const terms = this.terms.getOrInsertComputed(sound, ({ states }) => collectTerms([], [...states]));
       const found = listClaims(terms)
         .filter(isRelevant)
         .find((claim) => isBrokenIn(changed, claim) && !isBrokenIn(sound, claim) && isTightIn(sound, claim));

@@ -4,7 +4,6 @@
  * code refers to, even through imports.
  */
 import type { Node } from "@babel/types";
-import { getOrCompute } from "../../base/memo.ts";
 import {
   getDeclaredName,
   getLastName,
@@ -45,7 +44,7 @@ export function findUsedCode(
    */
   function follow(name: string, source: ParsedSource | undefined, member = ALL): void {
     if (source === undefined) return;
-    const names = getOrCompute(followed, source, () => new Set());
+    const names = followed.getOrInsertComputed(source, () => new Set());
     if (names.has(`${name}.${member}`)) return;
     names.add(`${name}.${member}`);
     for (const statement of source.root.children) {

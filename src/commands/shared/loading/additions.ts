@@ -6,7 +6,6 @@
 
 import { realpathSync } from "node:fs";
 import { resolve } from "node:path";
-import { getOrCompute } from "../../../base/memo.ts";
 import { findAstPaths } from "../../../base/rewrite/ast-path.ts";
 import { isReference } from "../../../base/rewrite/bindings.ts";
 import { LaterUseAnalyser } from "../../../base/rewrite/later-uses.ts";
@@ -75,7 +74,9 @@ export function applyAdditions(model: Model, { additions }: LoadedAdditions): Mo
   // A function may return a property that is also exported. Both get the same marked copy, and so stay one property.
   const copies = new Map<unknown, unknown>();
   const markProperty = (item: unknown) =>
-    isProperty(item) ? getOrCompute(copies, item, () => ({ ...(item as PropertyMetadata), origin: "--with" })) : item;
+    isProperty(item)
+      ? copies.getOrInsertComputed(item, () => ({ ...(item as PropertyMetadata), origin: "--with" }))
+      : item;
   const markResult = (result: unknown) =>
     flattenGroups(result).some(isProperty) ? flattenGroups(result).map(markProperty) : result;
   const all = additions.map((each) =>

@@ -8,7 +8,6 @@ import { existsSync } from "node:fs";
 import type { Profiler, Session } from "node:inspector/promises";
 import { isAbsolute, join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
-import { getOrCompute } from "../../../base/memo.ts";
 import { isProjectFile, isUserCode, PACKAGE_ROOT } from "../../../base/site.ts";
 import type { ExecutedCode, ExecutionMoment, FunctionPlace } from "../../../job/result/code.ts";
 import type { Event } from "../../../modelling/define/event.ts";
@@ -88,7 +87,7 @@ export class CodeCoverage {
         : "";
     const tokens = tokeniseScript(path, code).map((token) => ({
       ...token,
-      file: getOrCompute(names, token.file, toDisplayName),
+      file: names.getOrInsertComputed(token.file, toDisplayName),
     }));
     return { code, tokens: tokens.filter(({ file }) => file !== "") };
   }
@@ -136,6 +135,6 @@ function listExecutedFunctions(
 
 function groupLinesByFile(tokens: readonly ScriptToken[]): ExecutedCode["lines"] {
   const lines = new Map<string, Set<number>>();
-  for (const { file, line } of tokens) getOrCompute(lines, file, () => new Set()).add(line);
+  for (const { file, line } of tokens) lines.getOrInsertComputed(file, () => new Set()).add(line);
   return Object.fromEntries([...lines].map(([file, numbers]) => [file, [...numbers].sort((a, b) => a - b)]));
 }

@@ -7,7 +7,6 @@
  * zone. All others update it without reading it.
  */
 
-import { getOrCompute } from "../../../base/memo.ts";
 import {
   type ClockName,
   type ClockOperation,
@@ -37,7 +36,7 @@ export function addClockLayer(groups: readonly ActorGroup[], timed: TimedSystem)
   const { zone, nodes } = timed;
   const cache = new WeakMap<Effect, Effect>();
   const rewrite = (effect: Effect, read: LayerReader) =>
-    getOrCompute(cache, effect, (): Effect => {
+    cache.getOrInsertComputed(effect, (): Effect => {
       const operations = listStepOperations(effect, read, timed);
       if (operations.length === 0) return effect;
       return { ...effect, updates: [...effect.updates, [zone, createClockUpdate(operations)]] };

@@ -5,7 +5,6 @@
  * after a crash.
  */
 
-import { getOrCompute } from "../../../base/memo.ts";
 import { SynodError } from "../../../errors.ts";
 import { type DurationRange, scaleDrift, type Time, toDurationRange, UNBOUNDED } from "../../define/durations.ts";
 import type { Message } from "../../define/event.ts";
@@ -67,7 +66,7 @@ export class NodeTimers {
       const { enabled } = this.getTimer(name);
       return !enabled || this.query(`${address}: ${name}: enabled`, local, (self) => enabled(self, index), Boolean);
     };
-    return getOrCompute(this.running, local as object, () => this.names.filter(isRunning));
+    return this.running.getOrInsertComputed(local as object, () => this.names.filter(isRunning));
   }
 
   /**

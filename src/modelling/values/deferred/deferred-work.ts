@@ -4,7 +4,6 @@
  * into warnings, and keeps the first error that a late callback throws. Calls of real clocks and random number
  * generators (purity/stand-ins.ts) become warnings in the same way.
  */
-import { getOrCompute } from "../../../base/memo.ts";
 import { runTracked } from "../../../base/thread-status.ts";
 import { createWarning, DistinctWarnings } from "../../../base/warning.ts";
 import { SynodError, summariseError } from "../../../errors.ts";
@@ -64,7 +63,7 @@ export class DeferredWork implements DeferredWorkListener {
   }
 
   private warn(name: keyof typeof TOO_MANY, what: string, kind: string, origin: DeferredWorkOrigin, deed: string) {
-    const reported = getOrCompute(this.reportedOrigins, name, () => new WeakSet());
+    const reported = this.reportedOrigins.getOrInsertComputed(name, () => new WeakSet());
     if (reported.has(origin)) return;
     reported.add(origin);
     const { file, call, callers } = origin;

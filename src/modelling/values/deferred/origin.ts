@@ -8,7 +8,6 @@
  */
 import { basename, sep } from "node:path";
 import { hashText } from "../../../base/hash.ts";
-import { getOrCompute } from "../../../base/memo.ts";
 import { readTextFile } from "../../../base/read-text.ts";
 import { formatSite, isSynodFile, isUserCode, parseSites, type Site, toFilePath } from "../../../base/site.ts";
 import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
@@ -66,7 +65,7 @@ export function findOrigin(innermost: StackBoundary): DeferredWorkOrigin | undef
   if (origins.size >= MAX_STACKS) origins.clear();
   // The key comes from raw frames, which are cheap. The description needs the application's own stack format, since a
   // test runner applies its source maps there.
-  return getOrCompute(origins, key, () =>
+  return origins.getOrInsertComputed(key, () =>
     describeOrigin(parseSites(captureStack(boundary, MAX_FRAMES, Error.prepareStackTrace))),
   );
 }
@@ -92,7 +91,7 @@ function findStackKey(boundary: StackBoundary, limit: number): string | undefine
   if (!Array.isArray(frames)) return undefined;
   let key = "";
   for (const frame of frames as NodeJS.CallSite[]) {
-    const file = getOrCompute(files, frame.getFileName() ?? "", classifyFile);
+    const file = files.getOrInsertComputed(frame.getFileName() ?? "", classifyFile);
     if (file === "housekeeping" || isWriteOfFileStream(frame)) return "";
     // Node has called a package that patches its file system, such as graceful-fs, which reads the clock.
     if (key !== "" && frame.getFileName() === "node:fs") return "";

@@ -10,7 +10,6 @@
  * warning instead of an error.
  */
 
-import { getOrCompute } from "../../../base/memo.ts";
 import { isComposite, listMembers } from "../parts.ts";
 import type { Value, ValueRecord } from "../value.ts";
 import { freeze } from "./freeze.ts";
@@ -48,7 +47,7 @@ const largestSizes = new WeakMap<object, number>();
 /** Returns the size of the largest Map, Set or dictionary in a value. */
 export function measureLargestCollection(value: Value): number {
   if (!isComposite(value)) return 0;
-  return Object.isFrozen(value) ? getOrCompute(largestSizes, value, measure) : measure(value);
+  return Object.isFrozen(value) ? largestSizes.getOrInsertComputed(value, measure) : measure(value);
 }
 
 /** Computes `measureLargestCollection` for one object, without its cache. */
@@ -141,8 +140,8 @@ const reorderedCache = new Map<EntryOrder, WeakMap<object, object>>();
 /** Returns a frozen, equal value in which every object, Map and Set is arranged in the given order. */
 export function reorderValue(value: Value, order: EntryOrder): Value {
   if (!isComposite(value)) return value;
-  const known = getOrCompute(reorderedCache, order, () => new WeakMap());
-  return getOrCompute(known, value, () => freeze(createReorderedCopy(freeze(value, true), order)));
+  const known = reorderedCache.getOrInsertComputed(order, () => new WeakMap());
+  return known.getOrInsertComputed(value, () => freeze(createReorderedCopy(freeze(value, true), order)));
 }
 
 function createReorderedCopy(value: object, order: EntryOrder): object {

@@ -8,7 +8,6 @@
  * parameter called `place` is the current node of that tree.
  */
 
-import { getOrCompute } from "../../../base/memo.ts";
 import { copyBytes, isBytes } from "../bytes.ts";
 import { isComposite } from "../parts.ts";
 import { mapParts, sameValue, type Value, type ValueRecord } from "../value.ts";
@@ -181,6 +180,6 @@ export function copyMessage<M extends object>(message: M, order: EntryOrder): M 
     if (Array.isArray(copy) || !isDictionary(copy)) return copy;
     return Object.fromEntries(reorderEntries(Object.entries(copy), order));
   };
-  const known = getOrCompute(messageCopies, message, () => new Map());
-  return getOrCompute(known, order, () => freeze(copyValue(message), true)) as M;
+  const known = messageCopies.getOrInsertComputed(message, () => new Map());
+  return known.getOrInsertComputed(order, () => freeze(copyValue(message) as M, true)) as M;
 }

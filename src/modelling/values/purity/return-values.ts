@@ -7,7 +7,6 @@
 
 import { inspect, isDeepStrictEqual } from "node:util";
 import { current, isDraft, isDraftable } from "immer";
-import { getOrCompute } from "../../../base/memo.ts";
 import { SynodError } from "../../../errors.ts";
 import { isBytes, toBytesSnapshot } from "../bytes.ts";
 import { listMembers } from "../parts.ts";
@@ -118,7 +117,7 @@ export function detached<T>(value: T): T {
     // The root occurs only once, so a flat value needs no Map.
     if (part === value) return createCopy(part);
     copies ??= new Map();
-    return getOrCompute(copies, part, createCopy);
+    return copies.getOrInsertComputed(part, createCopy);
   };
   const createCopy = (part: object) => {
     if (isDraftable(part)) return freeze(mapParts(part, copyPart));

@@ -5,7 +5,6 @@
  * The audit (plain-audit.ts) records each *view* of such a buffer that a step stores. Before it reruns a handler, it
  * puts the stored content back into the view, and afterwards checks whether the handler has overwritten it.
  */
-import { getOrCompute } from "../../../base/memo.ts";
 import { createHandlerWarning } from "../../../base/warning.ts";
 import { isBytes, toCanonicalBytesText } from "../bytes.ts";
 import type { Value } from "../value.ts";
@@ -23,8 +22,8 @@ export class ReusedMemory {
   /** Records that a function has stored a view of memory that outlives the step. */
   record(by: string, place: StatePath, view: Uint8Array): void {
     if (this.count >= MAX_VIEWS) return;
-    const known = getOrCompute(this.views, place, () => new Map());
-    getOrCompute(known, toCanonicalBytesText(view), () => {
+    const known = this.views.getOrInsertComputed(place, () => new Map());
+    known.getOrInsertComputed(toCanonicalBytesText(view), () => {
       this.count++;
       return { by, view };
     });

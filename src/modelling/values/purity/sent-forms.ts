@@ -8,7 +8,6 @@
  * a random run is not the one that audits its delivery.
  */
 
-import { getOrCompute } from "../../../base/memo.ts";
 import { isBytes } from "../bytes.ts";
 import { asKept, canonicalText, type Value, type ValueRecord } from "../value.ts";
 import { freeze } from "./freeze.ts";
@@ -100,7 +99,7 @@ export class SentForms {
       this.recent = new Map();
       this.characters = 0;
     }
-    return getOrCompute(this.recent, text, () => {
+    return this.recent.getOrInsertComputed(text, () => {
       this.characters += text.length;
       return this.older.get(text) ?? [];
     });

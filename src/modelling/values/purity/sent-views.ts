@@ -5,7 +5,6 @@
  *
  * A *form* is a message as its sender wrote it (sent-forms.ts). A *trait* is one offset or overlap in it (traits.ts).
  */
-import { getOrCompute } from "../../../base/memo.ts";
 import { createHandlerWarning } from "../../../base/warning.ts";
 import { MEMORY_HINTS } from "./memory.ts";
 import { UNCHANGED } from "./orders.ts";
@@ -91,7 +90,7 @@ export class SentViewAudit {
 
   /** Returns the tree of the traits in a form. */
   private getTraitRoot(form: SentForm): StatePath {
-    return getOrCompute(this.roots, form, () => {
+    return this.roots.getOrInsertComputed(form, () => {
       const traits = new TraitRecorder(() => undefined);
       traits.record(form.by, form.written, undefined, undefined);
       return traits.root;

@@ -13,7 +13,6 @@
 
 import crypto, { randomUUID as importedRandomUuid } from "node:crypto";
 import { createRequire, syncBuiltinESMExports } from "node:module";
-import { getOrCompute } from "../../../base/memo.ts";
 import { runningFunction } from "../../../base/thread-status.ts";
 import { forwardCall } from "../deferred/origin.ts";
 import { reportSourceCall } from "../deferred/watch.ts";
@@ -94,8 +93,7 @@ function isConstantOverTime(sample: () => unknown): boolean {
 function isFixed(source: AmbientSource, original: object, sample: () => unknown): boolean {
   // Fake timers with `shouldAdvanceTime` move only between two turns of the event loop, which no probe can see.
   if (source.kind === "clock" && Reflect.get(Date, "clock")?.attachedInterval !== undefined) return false;
-  if (!fixedness.has(original)) fixedness.set(original, isConstantOverTime(sample));
-  return fixedness.get(original) as boolean;
+  return fixedness.getOrInsertComputed(original, () => isConstantOverTime(sample));
 }
 
 /** Computes the result of one call of a source, by the rules above. `call` calls the original. */
@@ -195,7 +193,7 @@ const originals = new WeakMap<object, object>();
 
 /** Returns the stand-in for a function. A proxy keeps the properties of the original, such as those of a spy. */
 function getStandIn(source: AmbientSource, original: object): object {
-  const byOriginal = getOrCompute(standIns, source.name, () => new WeakMap<object, object>());
+  const byOriginal = standIns.getOrInsertComputed(source.name, () => new WeakMap<object, object>());
   const known = byOriginal.get(original);
   if (known !== undefined) return known;
   const standIn = new Proxy(original, createTraps(source));

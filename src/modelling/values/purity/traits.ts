@@ -8,7 +8,6 @@
  */
 
 import { hashText } from "../../../base/hash.ts";
-import { getOrCompute } from "../../../base/memo.ts";
 import { isBytes, isSnapshot, toCanonicalBytesText } from "../bytes.ts";
 import { canonicalText, deepCopy, sameValue, type Value, type ValueRecord } from "../value.ts";
 import { type BufferMargins, computeMargins, findOverlaps, sharesMemory } from "./memory.ts";
@@ -151,7 +150,7 @@ export class TraitRecorder {
     if (route.parent === undefined) return this.root;
     const parent = this.getOrCreatePath(route.parent);
     if (parent === undefined || this.pathCount >= MAX_PLACES) return parent?.children.get(route.key);
-    return getOrCompute(parent.children, route.key, (key) => {
+    return parent.children.getOrInsertComputed(route.key, (key) => {
       this.pathCount++;
       return createStatePath(parent, key);
     });

@@ -6,7 +6,6 @@
  * In an *open* state the goal is still pending, and a *live* state may lie on a violating run (open-states.ts). The
  * entry point is always open, so a fair loop through it also violates a goal that must stay true (`eventuallyAlways`).
  */
-import { getOrCompute } from "../../../base/memo.ts";
 import type { EventWithFairness } from "../../engine/event-attributes.ts";
 import { findStateNumber, type StateGraph } from "../state-graph.ts";
 import { createComponentFinder, type FairComponents } from "./fair-components.ts";
@@ -74,7 +73,7 @@ function findFairLoop<State>(graph: StateGraph<State>, components: FairComponent
 
   /** Returns the fair events enabled in a state, and the steps that stay within its component. */
   const getEnabled = (state: number) =>
-    getOrCompute(known, state, () => {
+    known.getOrInsertComputed(state, () => {
       const events = new Set<EventWithFairness>();
       const steps: LassoStep[] = [];
       // The visitor returns nothing, so this visits every enabled event.

@@ -9,7 +9,6 @@
  * Model code runs only when the search meets a reachable combination of the values that a group reads. The results do
  * not depend on the order of the levels, so they survive reordering.
  */
-import { getOrCompute } from "../../../base/memo.ts";
 import { type Event, unwrapInterrupted } from "../../../modelling/define/event.ts";
 import type { Inbox, InboxEnvelope } from "../../../modelling/define/network.ts";
 import type { Effect, Update } from "../../../modelling/define/system.ts";
@@ -198,7 +197,7 @@ export class TransitionCache {
     for (const envelope of messages) {
       const level = levels.getBucket(component, envelope);
       buckets.add(level);
-      getOrCompute(moved, level, () => []).push(envelope);
+      moved.getOrInsert(level, []).push(envelope);
     }
     return [...buckets].map((level): readonly [number, Update] => [
       level.id,

@@ -14,7 +14,6 @@
  * A set is the number of its root node (store.ts). `makePath` turns a state into a set, and `pickPath` picks a state.
  */
 
-import { getOrCompute } from "../../../base/memo.ts";
 import { sum } from "../../../base/numbers.ts";
 import type { Coroutine } from "./coroutine.ts";
 import { NodeHandle } from "./gc-roots.ts";
@@ -118,7 +117,7 @@ export function findLowestState(store: DiagramStore, set: number): LabelPath {
   /** For each node, the least height of its paths, and the edge with which such a path starts. */
   const known = new Map([[END, { height: 0, edge: 0 }]]);
   const findBestEdge = (node: number): { height: number; edge: number } =>
-    getOrCompute(known, node, () => {
+    known.getOrInsertComputed(node, () => {
       let best = { height: Number.POSITIVE_INFINITY, edge: 0 };
       for (let edge = node + EDGES, end = store.endOf(node); edge < end; edge += 2) {
         const height = words[edge]! + findBestEdge(words[edge + 1]!).height;

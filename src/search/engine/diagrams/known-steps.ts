@@ -9,7 +9,6 @@
  * A set is a node of the store. A result is built by pushing its edges (label, child) onto the store's stack, from
  * which `makeSorted(base)` takes them. A *kind* is the key under which the store caches the results of one operation.
  */
-import { getOrCompute } from "../../../base/memo.ts";
 import { type LevelChange, type LevelTransition, NONE, type SourceExpansion, type TransitionCache } from "./changes.ts";
 import type { DiagramLevel } from "./levels.ts";
 import { type DiagramStore, EDGES, EMPTY, END, MISS } from "./store.ts";
@@ -80,7 +79,7 @@ export class KnownSteps {
     const getLabelAfter = ({ changes }: LevelTransition) =>
       findChange(changes, level)?.after ?? labels[reads.indexOf(level)]!;
     for (const label of new Set(transitions.map(getLabelAfter)))
-      getOrCompute(this.index[level.position]!, label, () => []).push(expansion);
+      this.index[level.position]!.getOrInsert(label, []).push(expansion);
   }
 
   /** Returns the steps that set only labels which occur in a set, by the position of their highest level. */
@@ -111,7 +110,7 @@ export class KnownSteps {
   }
 
   private getSteps(expansion: SourceExpansion): readonly KnownStep[] {
-    return getOrCompute(this.steps, expansion, ({ reads, labels, transitions }) =>
+    return this.steps.getOrInsertComputed(expansion, ({ reads, labels, transitions }) =>
       transitions
         .filter(({ changes }) => changes.length > 0)
         .map(({ changes }) => {

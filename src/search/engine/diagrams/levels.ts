@@ -6,7 +6,6 @@
  * it is *split* into *buckets*, one level for each sender's messages of one type. For example, the inbox of a leader
  * may become the levels "promises from acceptor 0" and "promises from acceptor 1".
  */
-import { getOrCompute } from "../../../base/memo.ts";
 import type { Inbox, InboxEnvelope } from "../../../modelling/define/network.ts";
 import { findSplitting, type InboxSplitting, type System } from "../../../modelling/define/system.ts";
 import type { Value } from "../../../modelling/values/value.ts";
@@ -121,7 +120,7 @@ export class DiagramLevels {
     const known = this.deliverable[level.id]!;
     while (known.length <= label) known.push(undefined);
     known[label] ??= this.splitting!.deliverable(level.domain.at(label) as Inbox).map((envelope) =>
-      getOrCompute(this.numbers[level.id]!, envelope, () => this.messages.push({ envelope, level }) - 1),
+      this.numbers[level.id]!.getOrInsertComputed(envelope, () => this.messages.push({ envelope, level }) - 1),
     );
     return known[label];
   }

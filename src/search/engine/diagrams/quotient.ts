@@ -13,7 +13,6 @@
  *
  * A quotient can also label an image (image.ts), which then holds only the steps that may change one of the places.
  */
-import { getOrCompute } from "../../../base/memo.ts";
 import type { Inbox } from "../../../modelling/define/network.ts";
 import { type LevelChange, NONE } from "./changes.ts";
 import type { ImageLabelling, ImageShape } from "./image.ts";
@@ -65,7 +64,9 @@ export class Quotient implements ImageLabelling {
   /** Returns the representative of a label. For a pair of labels (pairs.ts), returns the pair of representatives. */
   getRepresentative(position: number, label: number): number {
     const representatives = this.representatives[position]!;
-    return representatives.get(label) ?? getOrCompute(representatives, label, () => this.classify(position, label));
+    return (
+      representatives.get(label) ?? representatives.getOrInsertComputed(label, () => this.classify(position, label))
+    );
   }
 
   /** Computes the representative of a label that has not been seen before. */
@@ -83,7 +84,7 @@ export class Quotient implements ImageLabelling {
       // Only a filter by message type can be applied to each bucket separately. Any other place keeps all labels apart.
       level.bucket !== undefined && this.getMessageType(place) === undefined ? id : projections.projectId(place, id),
     );
-    return getOrCompute(this.classes[position]!, ids.join(), () => label);
+    return this.classes[position]!.getOrInsert(ids.join(), label);
   }
 
   /** Returns the message type that a place selects from an inbox, if it is such a place. */
@@ -100,7 +101,8 @@ export class Quotient implements ImageLabelling {
   /** Returns whether a step may change one of the places. */
   includes(step: RelationStep): boolean {
     return (
-      this.visibleSteps.get(step) ?? getOrCompute(this.visibleSteps, step, () => step.changes.some(this.isVisible))
+      this.visibleSteps.get(step) ??
+      this.visibleSteps.getOrInsertComputed(step, () => step.changes.some(this.isVisible))
     );
   }
 

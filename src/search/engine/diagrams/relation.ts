@@ -14,7 +14,6 @@
  * For example, a step reads levels 2 and 4, and changes levels 1, 4 and 6. Its top is 1 and its start is 2. Its cursor
  * yields it at level 4, with the upward chain 4 → 1 and the downward chain 6.
  */
-import { getOrCompute } from "../../../base/memo.ts";
 import { SynodError } from "../../../errors.ts";
 import { TupleTable } from "../interner.ts";
 import {
@@ -256,5 +255,5 @@ export class StepRelation {
 
 function memoiseByNumber<Result>(compute: (key: number) => Result): (key: number) => Result {
   const known = new Map<number, Result>();
-  return (key) => known.get(key) ?? getOrCompute(known, key, compute);
+  return (key) => known.get(key) ?? known.getOrInsertComputed(key, compute);
 }

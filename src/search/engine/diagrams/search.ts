@@ -374,7 +374,7 @@ export class DiagramSearch<State> {
   private fallBack(): void {
     const { fallback, decided } = this;
     if (fallback === undefined) return;
-    for (const [property, decision] of fallback.decided) if (!decided.has(property)) decided.set(property, decision);
+    for (const [property, decision] of fallback.decided) decided.getOrInsert(property, decision);
     // A `decidedAt` of 0 marks a property as decided. The audit expects all others to hold.
     for (const tracked of this.evaluator.properties) if (decided.has(tracked.property)) tracked.decidedAt = 0;
     if (fallback.checked <= this.checked) return;

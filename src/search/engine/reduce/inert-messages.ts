@@ -9,7 +9,6 @@
  * and groups of steps that belong to it (reactions.ts). Local states and inboxes are passed as their interned ids.
  */
 import { incrementCount } from "../../../base/counts.ts";
-import { getOrCompute } from "../../../base/memo.ts";
 import type { Inbox, InboxEnvelope } from "../../../modelling/define/network.ts";
 import type { Effect } from "../../../modelling/define/system.ts";
 import { GroupTable } from "../group-table.ts";
@@ -173,7 +172,7 @@ type IgnoreTest = (envelope: InboxEnvelope, local: number) => boolean;
 function createIgnoreTest(mailbox: ReducibleInbox, reactions: ReactionRecorder): IgnoreTest {
   const answers = new Map<InboxEnvelope, boolean[]>();
   return (envelope, local) => {
-    const known = getOrCompute(answers, envelope, () => []);
+    const known = answers.getOrInsert(envelope, []);
     try {
       known[local] ??= reactions.ignores(mailbox, local, envelope);
     } catch {

@@ -7,7 +7,6 @@
  * refuted, the search starts a new *round*. Properties may distinguish between the nodes, so they are evaluated on
  * every image.
  */
-import { getOrCompute } from "../../../base/memo.ts";
 import type { PropertyEvaluator } from "../evaluation/evaluator.ts";
 import type { StateSpace } from "../state-space.ts";
 import { AsymmetryError, Automorphism } from "./automorphism.ts";
@@ -234,7 +233,7 @@ export class NodeSymmetry<State> {
         this.keyComponents = permutations.uniteOrbits(places.map(({ component }) => component));
         evaluated.clear();
       }
-      const keys = getOrCompute(evaluated, category, () => new Set());
+      const keys = evaluated.getOrInsertComputed(category, () => new Set());
       if (keys.size > MAX_KEYS) keys.clear();
       if (keys.has(computeKey(ends))) return;
       // `generateImages` skips the images whose keys are in `keys`, and adds the new keys. It yields `ends` first.

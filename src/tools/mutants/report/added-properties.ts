@@ -4,7 +4,6 @@
  */
 
 import { listNames } from "../../../base/lists.ts";
-import { getOrCompute } from "../../../base/memo.ts";
 import { formatCount, pluralise } from "../../../base/numbers.ts";
 import {
   compact,
@@ -33,7 +32,7 @@ export function formatAddedProperties(
 /** Returns each distinct warning once, with the configurations in which it arose. */
 export function formatTrialWarnings(all: readonly TriedConfiguration[], { width, verbose }: TextLayout): string[] {
   const places = new Map<string, string[]>();
-  for (const { name, trial } of all) for (const each of trial.warnings) getOrCompute(places, each, () => []).push(name);
+  for (const { name, trial } of all) for (const each of trial.warnings) places.getOrInsert(each, []).push(name);
   return [...places].flatMap(([warning, names]) =>
     wrapText(toPrintable(`warning: ${warning}, in ${formatNames(names, verbose)}`, Number.POSITIVE_INFINITY), width),
   );

@@ -3,7 +3,6 @@
  * properties share the result (liveness.ts). A *transition* is one step of the model, taken from every state that has
  * the values which it reads (changes.ts). An *assumption* is the name of a fair timer or action, as reports show it.
  */
-import { getOrCompute } from "../../../../base/memo.ts";
 import {
   createEventTable,
   type EventTable,
@@ -58,7 +57,7 @@ export class FairEvents {
       const known = this.table.intern(transition.event);
       // Fairness does not distinguish an action's outcomes. `plain` is the event without its outcome, if it has one.
       const event = known.plain ?? known;
-      if (event.fairness !== undefined) getOrCompute(groups, event, () => []).push(transition);
+      if (event.fairness !== undefined) groups.getOrInsert(event, []).push(transition);
     }
     return groups;
   }
@@ -73,7 +72,7 @@ export class FairEvents {
     for (const [event, transitions] of this.groupByEvent(this.moves.transitions)) {
       // If an option may change nothing, a run can take the event forever without moving, so the event is never due.
       if (transitions.some((each) => isOption(each) && !changing.has(each))) continue;
-      const ofAssumption = getOrCompute(due, getFairnessAssumption(event), () => []);
+      const ofAssumption = due.getOrInsert(getFairnessAssumption(event), []);
       for (const transition of transitions) if (changing.has(transition)) ofAssumption.push(transition);
     }
     return due;

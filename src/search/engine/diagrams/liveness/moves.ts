@@ -6,7 +6,6 @@
  * The closure check (../closure.ts) has taken every step, so these moves include all that occur between reachable
  * states.
  */
-import { getOrCompute } from "../../../../base/memo.ts";
 import { ZoneDomain } from "../../zones.ts";
 import { type LevelChange, type LevelTransition, NONE } from "../changes.ts";
 import type { Coroutine } from "../coroutine.ts";
@@ -40,9 +39,9 @@ export class LevelMoves {
     const { level, before, after, operation, message } = change;
     this.sets.store.countWork();
     if (level.domain instanceof ZoneDomain) return;
-    const shared = getOrCompute(this.byLevel, level, () => new Map<string, SharedChange>());
+    const shared = this.byLevel.getOrInsertComputed(level, () => new Map<string, SharedChange>());
     const key = `${before} ${after} ${operation} ${message}`;
-    getOrCompute(shared, key, () => ({ change, transitions: [] })).transitions.push(transition);
+    shared.getOrInsertComputed(key, () => ({ change, transitions: [] })).transitions.push(transition);
   }
 
   /** Returns a change's moves. They are not cached, since a change that reads no label can have one for every label. */

@@ -6,7 +6,6 @@
  * unless other transitions can undo each of its changes. Discarding some transitions exposes more: first those that
  * spend a fault budget, then those that only a crash undoes, then deliveries of messages that nothing sends again.
  */
-import { getOrCompute } from "../../../../base/memo.ts";
 import type { LevelTransition } from "../changes.ts";
 import type { Coroutine } from "../coroutine.ts";
 import type { LabelMove, LevelMoves, SharedChange } from "./moves.ts";
@@ -39,8 +38,8 @@ function findStrongComponents(moves: readonly LabelMove[]): ReadonlyMap<number, 
   const successors = new Map<number, number[]>();
   const predecessors = new Map<number, number[]>();
   for (const [before, after] of moves) {
-    getOrCompute(successors, before, () => []).push(after);
-    getOrCompute(predecessors, after, () => []).push(before);
+    successors.getOrInsert(before, []).push(after);
+    predecessors.getOrInsert(after, []).push(before);
   }
   const postorder = [...findDepthFirstRoots(successors, successors.keys()).keys()];
   return findDepthFirstRoots(predecessors, postorder.reverse());
