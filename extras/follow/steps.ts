@@ -49,7 +49,7 @@ export class Steps<State> {
   constructor({ system }: Checkable<State>, definition: Pick<LogDefinition<State, never>, "isUnlogged">) {
     this.system = system.fresh("trusting", "consume");
     this.unlogged = definition.isUnlogged && unloggedBy((event) => definition.isUnlogged?.(event));
-    this.boundAtStart = [...(this.system.reported?.() ?? [])][0];
+    [this.boundAtStart] = this.system.reported?.() ?? [];
     this.budgets = system.components.flatMap(({ name, isBudget }, component) =>
       isBudget ? { component, name, isFault: system.bounds.some((each) => each.name === name && each.isFault) } : [],
     );

@@ -36,7 +36,7 @@ export function encode(what: string, whole: unknown): string {
     if (typeof value !== "object") throw createCopyError(`a ${typeof value}`);
     if (path.length > MAX_DEPTH) throw createCopyError("a cycle");
     if (Array.isArray(value)) return Array.from(value, visitPart);
-    if (types.isUint8Array(value)) return tag(Buffer.isBuffer(value) ? "buffer" : "bytes", toBase64(value));
+    if (types.isUint8Array(value)) return tag(Buffer.isBuffer(value) ? "buffer" : "bytes", value.toBase64());
     if (isPlainObject(value)) {
       const entries = Object.entries(value).map(([key, part]) => [key, visitPart(part, key)]);
       return Object.hasOwn(value, "$") ? tag("object", ...entries) : Object.fromEntries(entries);
@@ -44,7 +44,7 @@ export function encode(what: string, whole: unknown): string {
     if (types.isMap(value)) return tag("map", ...Array.from(value, visitPart));
     if (types.isSet(value)) return tag("set", ...Array.from(value, visitPart));
     if (types.isDate(value)) return tag("date", visit(value.getTime()));
-    if (types.isArrayBuffer(value)) return tag("arrayBuffer", toBase64(new Uint8Array(value)));
+    if (types.isArrayBuffer(value)) return tag("arrayBuffer", new Uint8Array(value).toBase64());
     throw createCopyError(`an instance of ${Reflect.get(value, Symbol.toStringTag) ?? value.constructor?.name}`);
   }
 
@@ -96,11 +96,8 @@ function isPlainObject(value: object): boolean {
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-const toBase64 = ({ buffer, byteOffset, byteLength }: Uint8Array): string =>
-  Buffer.from(buffer, byteOffset, byteLength).toString("base64");
-
 /**
  * Decodes bytes into memory of their own, as if they had crossed a network. A Buffer would use a shared pool, which
  * differs from run to run.
  */
-const decodeBase64 = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, "base64"));
+const decodeBase64 = (text: string): Uint8Array => Uint8Array.fromBase64(text);

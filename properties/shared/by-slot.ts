@@ -7,10 +7,6 @@ export function indexBySlot<Item extends { readonly slot?: number }>(
   items: readonly Item[],
 ): (slot: number | undefined) => readonly Item[] {
   const slots = new Map<number | undefined, Item[]>();
-  for (const item of items) {
-    const others = slots.get(item.slot);
-    if (others === undefined) slots.set(item.slot, [item]);
-    else others.push(item);
-  }
+  for (const item of items) slots.getOrInsert(item.slot, []).push(item);
   return (slot) => slots.get(slot) ?? NONE;
 }

@@ -41,7 +41,7 @@ export function buildSlotGrid(
     const log = logs.getOrInsertComputed(node, () => new GridColumn(settings));
     latest = log.add(event, step) ?? latest;
   }
-  const end = [...logs.values()].reduce((most, log) => Math.max(most, log.end), firstSlot);
+  const end = logs.values().reduce((most, log) => Math.max(most, log.end), firstSlot);
   const from = Math.max(firstSlot, Math.min(latest - MAX_SLOTS / 2, end - MAX_SLOTS));
   const nearby = Array.from({ length: Math.min(MAX_SLOTS, end - from) }, (_, at) => from + at);
   const slots = [...new Set([...nearby, ...wrongCells.flatMap(({ slot }) => slot ?? [])])].sort((a, b) => a - b);

@@ -1,5 +1,5 @@
 /** A cache of strings in the user's cache directory, which all threads and processes share. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
@@ -8,8 +8,6 @@ import { tryOrUndefined } from "./try-or-undefined.ts";
 /** A thread that finds more entries empties the cache, which is cheaper than tracking their use. */
 const MAX_ENTRIES = 4000;
 const MAX_LENGTH = 500_000;
-
-const hash = (text: string) => createHash("sha256").update(text).digest("hex");
 
 let folder: string | undefined;
 
@@ -29,10 +27,10 @@ function openFolder(): string {
 export function getOrStore(key: string, compute: () => string): string {
   folder ??= tryOrUndefined(openFolder) ?? "";
   if (folder === "") return compute();
-  const name = hash(key);
+  const name = hash("sha256", key);
   const path = join(folder, name);
   // An entry begins with a checksum, so one that is damaged, or still being written, counts as missing.
-  const seal = (text: string) => hash(name + text) + text;
+  const seal = (text: string) => hash("sha256", name + text) + text;
   const entry = tryOrUndefined(() => readFileSync(path, "utf8")) ?? "";
   const stored = entry.slice(name.length);
   if (entry === seal(stored)) return stored;

@@ -254,6 +254,6 @@ function mergeFindings(completed: CompletedStages, found: SearchFindings): Searc
     }),
     stages: before.stages,
     waited: [...(before.waited ?? []), ...(found.waited ?? [])],
-    exercised: new Set([...before.exercised, ...found.exercised]),
+    exercised: before.exercised.union(found.exercised),
   };
 }

@@ -72,12 +72,12 @@ export class Violations<State> {
 
   /** The number of steps in the longest trace. */
   get length(): number {
-    return Math.max(...[...this.accepted.values()].map(({ counterexample }) => counterexample.steps.length));
+    return Math.max(...this.accepted.values().map(({ counterexample }) => counterexample.steps.length));
   }
 
   /** Whether a trace is an infinite run, which no search could prove shortest. */
   get hasLoop(): boolean {
-    return [...this.accepted.values()].some(({ counterexample }) => counterexample.loop !== undefined);
+    return this.accepted.values().some(({ counterexample }) => counterexample.loop !== undefined);
   }
 
   /** Converts the schedule of a failing random run into a sequence of events. */

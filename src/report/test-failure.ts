@@ -3,8 +3,6 @@
  * comparison with the git revision. A child process finds both by replaying the trace, and returns them on file
  * descriptor 3.
  */
-import type * as processes from "node:child_process";
-import { createRequire } from "node:module";
 import { join } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import { PACKAGE_ROOT, type Site } from "../base/site.ts";
@@ -31,7 +29,7 @@ export function explainInChildProcess(
   seconds: number,
 ): Pick<RunPageData, "explanation" | "source"> {
   // Load lazily, since every model imports this file through `schedules`.
-  const { spawnSync }: typeof processes = createRequire(import.meta.url)("node:child_process");
+  const { spawnSync } = process.getBuiltinModule("node:child_process");
   const { output, error } = spawnSync(process.execPath, [join(PACKAGE_ROOT, "dist/comparing-for-test.js")], {
     input: serialize(failure),
     stdio: ["pipe", "ignore", "ignore", "pipe"],

@@ -1,5 +1,5 @@
 /** Decides from a node's journal and options how the node begins, and to which system it belongs. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { resolve } from "node:path";
 import { type Address, canonicalText, SynodError, type Value } from "../../internal.ts";
 import { IDENTIFIED } from "./connection.ts";
@@ -37,7 +37,7 @@ interface StartingNode extends Pick<HostOptions, "self" | "folder"> {
   readonly startsFrom: Value | undefined;
 }
 
-const hashOf = (value: Value) => createHash("sha256").update(canonicalText(value)).digest("hex").slice(0, 16);
+const hashOf = (value: Value) => hash("sha256", canonicalText(value)).slice(0, 16);
 
 export const restoredOrigin = (source: string): string => `${RESTORED}${hashOf(source)}`;
 

@@ -100,7 +100,7 @@ export class Caller {
   /** Whether a node that this process still sends to has an earlier protocol version, or is about to reveal its own. */
   get isUpgrading(): boolean {
     if (this.isUpgraded) return false;
-    return this.outdated.size > 0 || [...this.greetingDue.values()].some((due) => performance.now() < due);
+    return this.outdated.size > 0 || this.greetingDue.values().some((due) => performance.now() < due);
   }
 
   close(): void {

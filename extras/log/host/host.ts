@@ -225,7 +225,7 @@ class Host {
     if (atClose !== undefined && !this.failStop.hasFailed) this.dispatcher.fire(atClose);
     await this.outbox.syncAll();
     // Messages are flushed at the end of the current turn of the event loop.
-    await new Promise((resolve) => setImmediate(resolve));
+    await new Promise(setImmediate);
     this.disconnect();
     await this.compactor.running;
     // The folder may belong to another process by now.

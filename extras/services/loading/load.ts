@@ -166,7 +166,7 @@ class LoadedModule {
     const { instances } = loop;
     const instance = instances.getOrInsertComputed(this, () => this.evaluated(instances));
     this.before.getOrInsertComputed(loop, () => this.outside.record());
-    return instance;
+    return instance as ModuleInstance;
   }
 
   private required(specifier: string): unknown {

@@ -83,7 +83,7 @@ export const relevantStack = ({ stack = "" }: Stack): string => textOf(byRelevan
 export function withSourceStack(thrown: unknown): unknown {
   if (!(thrown instanceof Error) || thrown.stack === undefined) return thrown;
   const { stack } = thrown;
-  if ([...bundles.keys()].some((name) => stack.includes(name)))
+  if (bundles.keys().some((name) => stack.includes(name)))
     thrown.stack = `${thrown.name}: ${thrown.message}\n${textOf(framesOf(stack))}`;
   return thrown;
 }

@@ -153,7 +153,7 @@ class RequestTracker {
   /** Returns the request that a step starts, unless it starts none or several. */
   private findStartedRequest(before: StateVector, after: StateVector, node: Address): string | undefined {
     const earlier = this.listRunning(before, node);
-    const started = [...this.listRunning(after, node)].filter((request) => !earlier.has(request));
+    const started = [...this.listRunning(after, node).difference(earlier)];
     return started.length === 1 ? started[0] : undefined;
   }
 

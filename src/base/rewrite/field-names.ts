@@ -37,7 +37,7 @@ export class FieldUsage {
 
   /** Whether code outside these files may create fields too. */
   get isIncomplete(): boolean {
-    return [...this.texts.keys()].some(hasUnknownImports);
+    return this.texts.keys().some(hasUnknownImports);
   }
 
   /** Returns whether the code reads a field by its name. A key that is computed is data, and cannot be misspelt. */
@@ -67,7 +67,7 @@ export class FieldUsage {
   /** Returns whether the code may give a field a value that is not blank, or add a member to it. */
   changes(field: string): boolean {
     const addPattern = new RegExp(`\\b${field}[?!]?\\.(push|unshift|add|set)\\(`);
-    const isAddedTo = /^\w+$/.test(field) && [...this.texts.values()].some((text) => addPattern.test(text));
+    const isAddedTo = /^\w+$/.test(field) && this.texts.values().some((text) => addPattern.test(text));
     return isAddedTo || this.hasUse(field, isChange);
   }
 

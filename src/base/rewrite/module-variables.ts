@@ -53,11 +53,11 @@ export function findAssignedVariables(definedAt: LazyCallStack): AssignedVariabl
 
 function mayChangeVariables(source: string): boolean {
   if (/^(export )?(let|var)\s/m.test(source)) return true;
-  const constants = new Set([...source.matchAll(/^(?:export )?const (\w+)/gm)].map(([, name]) => name));
+  const constants = new Set(source.matchAll(/^(?:export )?const (\w+)/gm).map(([, name]) => name));
   const changes = source.matchAll(
     /(?<![.\w])(\w+)(?:\.\w+)+?(?:\s*[-+?|&]*=[^=>]|\+\+|--|(?<=delete|clear|shift|pop|splice|set)\()/g,
   );
-  return [...changes].some(([, name]) => constants.has(name));
+  return changes.some(([, name]) => constants.has(name));
 }
 
 class VariableTracer {

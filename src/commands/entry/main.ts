@@ -101,7 +101,7 @@ function expandWildcard(folder: string, word: string): readonly string[] {
   const directory = resolve(folder, dirname(word));
   if (!basename(word).includes("*") || !existsSync(directory)) return [word];
   const pieces = basename(word).split("*");
-  const pattern = new RegExp(`^${pieces.map((piece) => piece.replaceAll(/\W/g, "\\$&")).join(".*")}$`);
+  const pattern = new RegExp(`^${pieces.map(RegExp.escape).join(".*")}$`);
   const names = readdirSync(directory).filter((name) => pattern.test(name));
   return names.length === 0 ? [word] : names.sort().map((name) => join(dirname(word), name));
 }

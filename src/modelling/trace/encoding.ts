@@ -101,7 +101,7 @@ export function parseJson(text: string, createError: (reason: string) => Error):
 /** Returns the SHA-256 digest in hexadecimal. */
 export function sha256(text: string): string {
   // Import lazily, since most checks never compute a digest.
-  return process.getBuiltinModule("node:crypto").createHash("sha256").update(text).digest("hex");
+  return process.getBuiltinModule("node:crypto").hash("sha256", text);
 }
 
 export const computeShortDigest = (text: string): string => sha256(text).slice(0, 8);

@@ -52,7 +52,7 @@ function outlineValue(value: Value, levels: number): Value {
   if (showValue(value).length <= MAX_OUTLINE_LENGTH) return value;
   const parts = getPartsByKey(value);
   // A record with names such as `client 7` is a table.
-  const hasFields = isRecord(value) && [...parts.keys()].every((key) => /^\w+$/.test(key));
+  const hasFields = isRecord(value) && parts.keys().every((key) => /^\w+$/.test(key));
   if (!hasFields) return parts.size === 0 ? "…" : `(${pluralise(parts.size, "item")})`;
   return levels === 0 ? "…" : mapValues(value, (part) => outlineValue(part, levels - 1));
 }

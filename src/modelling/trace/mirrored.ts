@@ -14,7 +14,7 @@ import { sameValue, type Value, type ValueRecord } from "../values/value.ts";
 export function isMirrored(item: Value, address: string, before: Value, after: Value): boolean {
   if (!isRecord(item)) return false;
   const fields = Object.entries(item).filter(([, value]) => value !== address);
-  return [...listStoredFields(undefined, before, after)].some(([key, stored]) => {
+  return listStoredFields(undefined, before, after).some(([key, stored]) => {
     // All fields must match, except for at most one that equals the key. At least one must match.
     const others = fields.filter(([name, value]) => !sameValue(stored[name], value));
     const isKey = others.length === 1 && key !== undefined && sameValue(others[0]?.[1], key);

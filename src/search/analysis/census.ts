@@ -247,7 +247,7 @@ export class Census<State> {
     const componentFacts = this.tallies.flatMap((tally) => (tally === undefined ? [] : listComponentFacts(tally)));
     return [
       { properties: this.names, facts: [...this.otherFacts, ...componentFacts] },
-      ...[...this.views.values()].map(({ properties, tree }) => ({ properties, facts: tree.listFacts([]) })),
+      ...this.views.values().map(({ properties, tree }) => ({ properties, facts: tree.listFacts([]) })),
     ];
   }
 

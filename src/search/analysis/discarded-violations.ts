@@ -26,7 +26,7 @@ const discarded = new WeakMap<LazyCallStack, boolean>();
 
 /** Returns whether a property has created a violation that its code certainly discards. */
 export function discardsViolations({ withheld }: UnviolatedProperty): boolean {
-  return [...withheld.values()].some((sites) => discarded.getOrInsertComputed(sites, () => isDiscarded(sites())));
+  return withheld.values().some((sites) => discarded.getOrInsertComputed(sites, () => isDiscarded(sites())));
 }
 
 /** Warns about withheld violations and ineffective checks. Skips the properties that are vacuous anyway. */

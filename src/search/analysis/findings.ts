@@ -192,7 +192,7 @@ export function addReached(
   more: Record<"reached" | "exercised", ReadonlySet<string>>,
 ): SearchFindings {
   const witnesses = findings.witnesses.map((each) => (more.reached.has(each.name) ? { ...each, reached: true } : each));
-  return { ...findings, witnesses, exercised: new Set([...findings.exercised, ...more.exercised]) };
+  return { ...findings, witnesses, exercised: findings.exercised.union(more.exercised) };
 }
 
 /** The warning for a violation that a limit has left without a counterexample. */

@@ -157,7 +157,7 @@ function measureFields({ name }: Component, domain: InternedDomain): GrowthCandi
   const isString = ([first]: readonly Value[]) => typeof first === "string";
   // Collections are normally measured by their lengths. But a string with many values, such as a document, is often
   // derived from a short array with even more. Beside such a string, count their values, so that the array is blamed.
-  const hasRichString = [...fields.values()].some((parts) => isString(parts) && new Set(parts).size >= NOTABLE_VALUES);
+  const hasRichString = fields.values().some((parts) => isString(parts) && new Set(parts).size >= NOTABLE_VALUES);
   return [...fields].flatMap(([field, parts]) => {
     const isCollection = lengthOf(parts[0]) !== undefined;
     const took = isCollection && !hasRichString ? "lengths" : "values";

@@ -69,7 +69,7 @@ class IdentityComparison<State> {
     const copied = this.evaluate(property, span, (component) =>
       this.copies[component]!.getOrInsertComputed(values[component], (value) => freeze(deepCopy(value), true)),
     );
-    return copied.fails || [...copied.places].some((place) => !stored.places.has(place));
+    return copied.fails || !copied.places.isSubsetOf(stored.places);
   }
 
   private evaluate(

@@ -57,7 +57,7 @@ export function selectProtocolEdits(
     const isWanted = ({ mutator, syntax, needsVoid }: SourceEdit) => {
       if (!used.has(syntax)) return false;
       if (mutator === "durable") return listsDurableFields(syntax, durable, hasHandlers);
-      return [...walkAncestors(syntax)].some((each) => handlers.has(each)) && (!needsVoid || isVoid(syntax));
+      return walkAncestors(syntax).some((each) => handlers.has(each)) && (!needsVoid || isVoid(syntax));
     };
     return [source, edits.filter(isWanted)] as const;
   });
@@ -65,7 +65,7 @@ export function selectProtocolEdits(
 }
 
 const containsAny = (syntax: SyntaxNode, wanted: ReadonlySet<SyntaxNode>): boolean =>
-  [...walkSubtree(syntax)].some((each) => wanted.has(each));
+  walkSubtree(syntax).some((each) => wanted.has(each));
 
 function collectDurableFields({ components }: ReturnType<typeof listSystems>[number]): readonly string[] {
   return components.flatMap(({ definition }) => (definition as { durable?: readonly string[] })?.durable ?? []);
@@ -105,7 +105,7 @@ function findHandlers(
   const files = [...original.edits.keys()].map(({ root }) => [...walkSubtree(root)].filter((each) => used.has(each)));
   const functions = files.flat().filter(isFunction);
   const hasRunIn = (table: SyntaxNode, phase: "steps" | "elsewhere") =>
-    [...walkSubtree(table)].some((each) => isFunction(each) && hasRun(each, phase, all));
+    walkSubtree(table).some((each) => isFunction(each) && hasRun(each, phase, all));
   // The actions of a specification run only within a property.
   const isSpecification = (table: SyntaxNode) =>
     getKeyName(table) === "next" && hasRunIn(table, "elsewhere") && !hasRunIn(table, "steps");
@@ -119,14 +119,14 @@ function findHandlers(
   // Nor is a method of an object literal, if its name may match by accident: it ran only in the steps of a planted bug,
   // as a replacement, or its file has no handlers.
   const isUnrelatedMethod = (syntax: SyntaxNode, file: readonly SyntaxNode[]) =>
-    [...walkAncestors(syntax)].some(({ node }) => node.type === "ObjectExpression") &&
+    walkAncestors(syntax).some(({ node }) => node.type === "ObjectExpression") &&
     (hasRun(syntax, "steps", all) || !file.some((each) => handlers.has(each)));
   const helpers = files
     .flatMap((file) =>
       file.filter((each) => isFunction(each) && !containsAny(each, handlers) && !isUnrelatedMethod(each, file)),
     )
     .filter((each) => !hasRun(each, "elsewhere", all));
-  const referring = new Set([...tables, ...handlers]);
+  const referring = tables.union(handlers);
   // The set grows during iteration, so helpers of helpers are found too.
   for (const syntax of referring) {
     const names = collectIdentifiers(walkSubtree(syntax));

@@ -61,7 +61,7 @@ export function findUsedCode(
 
   for (const source of sources)
     for (const statement of source.root.children)
-      if ([...walkSubtree(statement)].some((each) => isFunction(each) && hasRun(each))) use(statement, source);
+      if (walkSubtree(statement).some((each) => isFunction(each) && hasRun(each))) use(statement, source);
   return used;
 }
 
@@ -99,5 +99,5 @@ function declares({ node, children }: SyntaxNode, name: string): boolean {
   if (/^(?:Export(?:Named|Default)|Variable)Declaration$/.test(node.type))
     return children.some((each) => declares(each, name));
   const pattern = children.find((each) => "id" in node && each.node === node.id);
-  return pattern !== undefined && [...walkSubtree(pattern)].some((each) => getLastName(each.node) === name);
+  return pattern !== undefined && walkSubtree(pattern).some((each) => getLastName(each.node) === name);
 }

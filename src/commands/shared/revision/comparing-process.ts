@@ -181,7 +181,7 @@ async function loadRevision(
   const earlier = await loadFrom(nearFolders, join(request.copy, "part"))
     .catch((failure: unknown) => {
       if (failure instanceof CannotCompareError) throw failure;
-      const hasCopiedAll = [...allFolders].every((each) => nearFolders.has(each));
+      const hasCopiedAll = allFolders.isSubsetOf(nearFolders);
       if (hasCopiedAll) throw failure;
       return loadFrom(allFolders, join(request.copy, "whole"));
     })
@@ -209,7 +209,7 @@ const SPARSE_CHECKOUT_HINT = "If it needs other directories, run: git sparse-che
 
 /** Returns the files in a directory that were loaded, and everything that they import, directly or not. */
 function collectImportedFiles(folder: string, imports: ImportGraph): ReadonlySet<string> {
-  const files = new Set([...imports.keys()].filter((path) => path.startsWith(join(folder, "/"))));
+  const files = new Set(imports.keys().filter((path) => path.startsWith(join(folder, "/"))));
   // The set grows during iteration.
   for (const file of files) for (const imported of imports.get(file) ?? []) files.add(imported);
   return files;

@@ -12,7 +12,7 @@
  */
 
 import crypto, { randomUUID as importedRandomUuid } from "node:crypto";
-import { createRequire, syncBuiltinESMExports } from "node:module";
+import { syncBuiltinESMExports } from "node:module";
 import { runningFunction } from "../../../base/thread-status.ts";
 import { forwardCall } from "../deferred/origin.ts";
 import { reportSourceCall } from "../deferred/watch.ts";
@@ -274,14 +274,11 @@ export function holdStandIns(): () => void {
   };
 }
 
-const require = createRequire(import.meta.url);
-
 /**
- * Updates named imports, such as `randomBytes` of node:crypto. In some versions of Node, `require` does that for one
- * module. Updating all modules is the last resort, since their imports then also get the stubs of a test.
+ * Updates named imports, such as `randomBytes` of node:crypto. They are left alone if they are up to date, since the
+ * imports of all modules also get the stubs of a test.
  */
 function updateNamedImports(): void {
-  for (const name of ["node:crypto", "node:os", "node:process"]) require(name);
   if (importedRandomUuid !== crypto.randomUUID) syncBuiltinESMExports();
 }
 

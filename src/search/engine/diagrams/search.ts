@@ -267,7 +267,7 @@ export class DiagramSearch<State> {
     this.sets.store.top = 0;
     const throwingProperty = thrown instanceof PropertyError ? thrown.property : undefined;
     // A decided property is no longer evaluated, so its exception no longer matters.
-    const isMoot = () => [...this.decided.keys()].some(({ name }) => name === throwingProperty);
+    const isMoot = () => this.decided.keys().some(({ name }) => name === throwingProperty);
     const allowance = this.isViolated ? this.workForShortest : Number.POSITIVE_INFINITY;
     yield* this.runWithFallback(allowance, this.searchInLayers(isMoot));
     if (this.isViolated) return false;

@@ -59,7 +59,7 @@ export function parseDismissalComments(source: ParsedSource): Dismissal[] {
     const content = parseContent([first, ...reasonComments.map(({ value }) => value)].join(" "));
     const end = comment.end ?? 0;
     // The comment covers the first node after it, provided that it is adjacent. Otherwise it covers only its own line.
-    const following = [...walkSubtree(source.root)].find(({ start, parent }) => parent && start >= end);
+    const following = walkSubtree(source.root).find(({ start, parent }) => parent && start >= end);
     const next = following && isAdjacent(source, end, following.start) ? following : undefined;
     return [{ line, ...content, from: next?.line ?? line, to: next === undefined ? line : getLastCoveredLine(next) }];
   });

@@ -201,7 +201,7 @@ function mutateCondition(syntax: SyntaxNode): SourceEdit[] {
       replacement: String(constant),
       probe: { kind: "truth", syntax },
       differsOn: isTested(syntax) ? opposite : [...opposite, sameTruthiness],
-      dropsEffects: [...walkSubtree(syntax)].some(({ node }) => EFFECTS.test(node.type)),
+      dropsEffects: walkSubtree(syntax).some(({ node }) => EFFECTS.test(node.type)),
     };
   });
 }
@@ -312,21 +312,21 @@ function hasOptionalFields(object: SyntaxNode, source: ParsedSource): boolean {
     return true;
   if (["assign", "alternative"].includes(getCalleeName(parent?.node) ?? "")) return true;
   const isReturned = isResult(object) || (parent?.node.type === "ArrayExpression" && isResult(parent));
-  return isReturned && [...walkAncestors(object)].some((each) => isFunction(each) && isNext(each, source));
+  return isReturned && walkAncestors(object).some((each) => isFunction(each) && isNext(each, source));
 }
 
 /** Returns whether a function is the `next` of an action in a transition system, directly or by its name. */
 function isNext(syntax: SyntaxNode, { root }: ParsedSource): boolean {
   const name = getDeclaredName(syntax);
   const refersToIt = (each: SyntaxNode) => getDeclaredName(each) === "next" && getLastName(each.node) === name;
-  return name === "next" || (name !== undefined && [...walkSubtree(root)].some(refersToIt));
+  return name === "next" || (name !== undefined && walkSubtree(root).some(refersToIt));
 }
 
 /** Returns the name of a handler's state, if the object literal is the new state that the handler returns. */
 function findReplacedStateName(object: SyntaxNode): string | undefined {
   const handler = findEnclosingFunction(object);
   if (handler === undefined || !isResult(object)) return undefined;
-  const table = [...walkAncestors(handler)].find(({ node }) => node.type === "ObjectExpression");
+  const table = walkAncestors(handler).find(({ node }) => node.type === "ObjectExpression");
   const isHandler = table !== undefined && (getDeclaredName(table) === "on" || getDeclaredName(handler) === "run");
   return isHandler && findEnclosingFunction(handler) === findEnclosingFunction(table)
     ? getLastName(handler.node.params[0])

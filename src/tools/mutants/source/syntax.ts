@@ -68,7 +68,7 @@ export const isFunction = (syntax: SyntaxNode): syntax is SyntaxNode<FunctionNod
   loadBabelTypes().isFunction(syntax.node);
 
 export const findEnclosingFunction = (syntax: SyntaxNode): SyntaxNode<FunctionNode> | undefined =>
-  [...walkAncestors(syntax)].find(isFunction);
+  walkAncestors(syntax).find(isFunction);
 
 /** Returns an expression together with the parentheses and type assertions around it. */
 export function includeWrappers(syntax: SyntaxNode): SyntaxNode {
