@@ -100,7 +100,7 @@ export class Caller {
   /** Whether a node that this process still sends to has an earlier protocol version, or is about to reveal its own. */
   get isUpgrading(): boolean {
     if (this.isUpgraded) return false;
-    return this.outdated.size > 0 || [...this.greetingDue.values()].some((due) => performance.now() < due);
+    return this.outdated.size > 0 || this.greetingDue.values().some((due) => performance.now() < due);
   }
 
   close(): void {
@@ -128,7 +128,7 @@ export class Caller {
     if (identity === undefined) socket.on("connect", onReached);
     const call: Call = { connection, since: undefined, isReached: false, kept };
     this.called.set(to, call);
-    if (!this.greetingDue.has(to)) this.greetingDue.set(to, performance.now() + GREETING_TIMEOUT);
+    this.greetingDue.getOrInsert(to, performance.now() + GREETING_TIMEOUT);
     socket.on("data", () => {
       call.since = undefined;
       if (connection.isOpen) this.heardAt.set(to, performance.now());

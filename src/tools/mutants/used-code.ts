@@ -4,7 +4,6 @@
  * code refers to, even through imports.
  */
 import type { Node } from "@babel/types";
-import { getOrCompute } from "../../base/memo.ts";
 import {
   getDeclaredName,
   getLastName,
@@ -45,7 +44,7 @@ export function findUsedCode(
    */
   function follow(name: string, source: ParsedSource | undefined, member = ALL): void {
     if (source === undefined) return;
-    const names = getOrCompute(followed, source, () => new Set());
+    const names = followed.getOrInsertComputed(source, () => new Set());
     if (names.has(`${name}.${member}`)) return;
     names.add(`${name}.${member}`);
     for (const statement of source.root.children) {
@@ -62,7 +61,7 @@ export function findUsedCode(
 
   for (const source of sources)
     for (const statement of source.root.children)
-      if ([...walkSubtree(statement)].some((each) => isFunction(each) && hasRun(each))) use(statement, source);
+      if (walkSubtree(statement).some((each) => isFunction(each) && hasRun(each))) use(statement, source);
   return used;
 }
 
@@ -100,5 +99,5 @@ function declares({ node, children }: SyntaxNode, name: string): boolean {
   if (/^(?:Export(?:Named|Default)|Variable)Declaration$/.test(node.type))
     return children.some((each) => declares(each, name));
   const pattern = children.find((each) => "id" in node && each.node === node.id);
-  return pattern !== undefined && [...walkSubtree(pattern)].some((each) => getLastName(each.node) === name);
+  return pattern !== undefined && walkSubtree(pattern).some((each) => getLastName(each.node) === name);
 }
