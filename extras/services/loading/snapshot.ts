@@ -20,6 +20,14 @@ export const inspectable = {
       noteGiven(this, key);
       return super.set(key, value);
     }
+    override getOrInsert(key: object, value: unknown): unknown {
+      noteGiven(this, key);
+      return super.getOrInsert(key, value);
+    }
+    override getOrInsertComputed(key: object, compute: (key: object) => unknown): unknown {
+      noteGiven(this, key);
+      return super.getOrInsertComputed(key, compute);
+    }
   },
   WeakSet: class extends WeakSet<object> {
     override add(value: object): this {

@@ -96,6 +96,8 @@ test.each<[top: string, code: string, name: string]>([
   ["const till = new (class { #sum = 0; add() { this.#sum++; } })();", "till.add()", "till"],
   ["class Till { static #sum = 0; static add() { Till.#sum++; } }", "Till.add()", "Till"],
   ["const owners = new WeakMap();", "owners.set(owners, 1)", "owners"],
+  ["const owners = new WeakMap();", "owners.getOrInsert(owners, 1)", "owners"],
+  ["const owners = new WeakMap();", "owners.getOrInsertComputed(owners, () => 1)", "owners"],
   ["const flags = Buffer.alloc(1);", "flags[0] = 1", "flags"],
   ["const { set } = new (class Till { set = (sum) => { this.sum = sum; }; })();", "set(1)", "this"],
   ["const { set } = new (class extends Object { set = (sum) => { this.sum = sum; }; })();", "set(1)", "this"],

@@ -198,10 +198,10 @@ describe("deferred-work", () => {
   });
 });
 
-test.runIf("getOrInsert" in Map.prototype)("getOrInsert cannot change a stored Map", async () => {
+test("getOrInsert cannot change a stored Map", async () => {
   const system = transitionSystem({ initial: { table: new Map() }, actions: [] });
   const inserts = always<{ table: Map<string, number> }>("inserts", ({ table }) =>
-    Reflect.get(table, "getOrInsert").call(table, "key", 1) === 1 ? undefined : violation("another value"),
+    table.getOrInsert("key", 1) === 1 ? undefined : violation("another value"),
   );
   await expect(check(modelOf(system, inserts))).rejects.toMatchObject({ code: "SYN011" });
 });
