@@ -237,7 +237,7 @@ test("rejects requests over the limit, and outstanding requests when the client 
   const one = connect(seats, { servers: await freeEndpoints(3) });
   const calls = Array.from({ length: 10_101 }, () => one.count().catch(({ message }: Error) => message));
   expect(await calls.at(-1)).toBe("too many requests are waiting: try again later");
-  one.close();
+  await one.close();
   expect(await calls[0]).toBe("the client is closed");
 });
 
@@ -407,7 +407,7 @@ test("a malformed command crashes no server, and an oversized command is rejecte
     kind: "tooLarge",
     message: "the command sell has 200015 characters, but the limit is 200000",
   });
-  one.close();
+  await one.close();
   await expect(one.count()).rejects.toThrow("the client is closed");
 });
 
