@@ -28,7 +28,9 @@ const SLOWDOWN_FACTOR = 4;
 /** Parallel scavenger threads mostly wait for each other. */
 const V8_FLAGS = ["--no-parallel-scavenge"];
 
-/** Node's options that decide how a model loads, with their values. Others, such as `--inspect`, must not be repeated. */
+/**
+ * Node's options that decide how a model loads, with their values. Others, such as `--inspect`, must not be repeated.
+ */
 const LOADING_FLAGS = process.execArgv.filter(
   (arg, at, all) =>
     /^(?:--conditions|--import|--require)=/.test(arg) ||
@@ -42,7 +44,9 @@ function forkChild(cwd: string): ChildProcess {
 
 let spare: ChildProcess | undefined;
 
-/** Starts a process for the next `ModelProcess`, before any model is known. Returns a function that ends it if unused. */
+/**
+ * Starts a process for the next `ModelProcess`, before any model is known. Returns a function that ends it if unused.
+ */
 export function startSpareProcess(): () => Promise<unknown> {
   // If it cannot be started, `ModelProcess` tries again and reports the error.
   spare = forkChild(process.cwd()).on("error", () => undefined);

@@ -135,7 +135,9 @@ export class SessionPrinter {
     else this.printErrorOutcome(outcome);
   }
 
-  /** Prints an outcome's trace if it is the first of its model. If the command ends here, its closing report does so. */
+  /**
+   * Prints an outcome's trace if it is the first of its model. If the command ends here, its closing report does so.
+   */
   printIfFirstFailure(outcome: AnyOutcome): void {
     const willContinue =
       this.progress.finished.size + 1 < this.items.length && this.failures.length < this.options.bail;
