@@ -80,7 +80,9 @@ export function consultOtherConfigurationsSync(model: Checkable, result: Simulat
   while (!next.done) {
     const [other, { runs }] = next.value;
     next = looks.next(
-      runs === undefined ? undefined : tryOrUndefined(() => simulateSync(other, { runs, seed: SEED }, NEAR_WORK.quick)),
+      runs === undefined
+        ? undefined
+        : tryOrUndefined(() => simulateSync(other, { runs, seed: SEED }, { work: NEAR_WORK.quick })),
     );
   }
   return next.value;

@@ -7,6 +7,7 @@
 import { SynodError } from "../errors.ts";
 import { includeInSearch, skipSimulateOnly } from "../modelling/define/applicability.ts";
 import type { PropertyMetadata } from "../modelling/define/evidence.ts";
+import { filterProperties } from "../modelling/define/instances.ts";
 import type { Checkable } from "../modelling/define/model.ts";
 import { suggestName } from "../modelling/define/names.ts";
 import type { ParameterValues } from "../modelling/define/parameters.ts";
@@ -76,12 +77,14 @@ function findSettingHint([first]: readonly JobItem[], property: string): string 
 
 /** Keeps the named properties, and drops the expected violation if its property is not among them. */
 export function narrowModel({ expect, ...model }: Checkable, names: readonly string[]): Checkable {
-  const properties = model.properties.filter(({ name, kind }) => names.includes(name) || kind === "sometimes");
+  const isKept = ({ name, kind }: Checkable["properties"][number]) => names.includes(name) || kind === "sometimes";
+  const properties = model.properties.filter(isKept);
   const { draws } = model;
   // Each draw builds its own instance, which may have further properties, so that must be narrowed too.
   const narrowedDraws = draws && {
     draws: {
       ...draws,
+      example: filterProperties(draws.example, isKept),
       // A simulation is vacuous unless each of these occurs in some draw.
       required: listAllProperties(model).filter(({ name }) => names.includes(name)),
       build: (values: ParameterValues) => narrowModel(draws.build(values), names),

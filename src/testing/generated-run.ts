@@ -2,13 +2,11 @@
  * Implements the values of the fast-check arbitrary `schedules` (fast-check.ts). A `Run` is what the user's predicate
  * sees. The `GeneratedRun` behind it computes the fields lazily, proposes simpler runs while fast-check shrinks, and
  * prints the run as a trace.
- *
- * A *campaign* is a guided random search that follows some runs. If it finds a violation, its run replaces the ordinary
- * one.
  */
 
 import { findByName } from "../base/lists.ts";
 import { formatCount, pluralise } from "../base/numbers.ts";
+import { tryOrUndefined } from "../base/try-or-undefined.ts";
 import { createWarning } from "../base/warning.ts";
 import { IMPURITY_HINT, SynodError, summariseError } from "../errors.ts";
 import type { Address, Event, Message } from "../modelling/define/event.ts";
@@ -19,17 +17,13 @@ import { NOTHING_THROWS } from "../modelling/trace/catching-system.ts";
 import { computeEventEffects, type StateVector } from "../modelling/trace/interpret.ts";
 import { listSentMessages } from "../modelling/trace/message-tracker.ts";
 import type { Replay } from "../modelling/trace/replay.ts";
+import { serialiseEvents } from "../modelling/trace/replay-to-violation.ts";
 import { HistoryDescriber } from "../modelling/trace/step-history.ts";
 import type { Trace } from "../modelling/trace/trace-file.ts";
 import { freeze } from "../modelling/values/purity/freeze.ts";
 import { sameValue } from "../modelling/values/value.ts";
 import { generateCandidates, listShrinkableProperties, type ShrinkCandidate } from "../random/shrink/candidates.ts";
-import {
-  generateLowerInstances,
-  type InstanceRun,
-  lowerParameters,
-  replayInInstance,
-} from "../random/shrink/lower-parameters.ts";
+import { generateLowerInstances, replayInInstance } from "../random/shrink/lower-parameters.ts";
 import type { IndependentRun } from "../random/simulate/independent-runs.ts";
 import { replaySchedule, resolveSchedule } from "../random/walk/resolve-schedule.ts";
 import { toValues, type WalkCells } from "../random/walk/step.ts";
@@ -48,6 +42,7 @@ import { requireNoDoubt } from "../verdict/doubts.ts";
 import type { Counterexample } from "../verdict/result.ts";
 import { PREDICATE, saveFollowUp } from "./follow-up.ts";
 import type { RunSource, RunSourcePool } from "./run-sources.ts";
+import { ShrinkerResults } from "./shrinker-results.ts";
 
 /** A run of a model. fast-check prints it as a readable trace. */
 export interface Run<State> {
@@ -61,7 +56,10 @@ export interface Run<State> {
   readonly states: readonly State[];
   /** What each event has sent and recorded. Reading it replays the run, which takes longer than generating it. */
   readonly outputs: readonly StepOutput[];
-  /** Whether the run satisfies all of the model's properties. A run stops at its first violation. */
+  /**
+   * Whether the run satisfies all of the model's properties. All are checked in each of its `states`, except `recovers`,
+   * which is sampled. A run stops at its first violation.
+   */
   readonly holds: boolean;
   /** The counterexample, if any, confirmed by replaying it through the reducers. */
   readonly failure: Counterexample | undefined;
@@ -79,8 +77,21 @@ interface GeneratedRunOrigin<State> {
   readonly parent?: GeneratedRun<State>;
   /** The length of the run before any shrinking. */
   readonly originalLength: number;
-  /** The ordinary run, if this is an unshrunk run whose seed calls for a campaign. */
-  readonly scheduled?: Schedule | undefined;
+  /** The properties for which the shrinker has been started on the way to this run. */
+  readonly shrunkProperties?: readonly string[];
+  /** The shrinker that has found this run, and the index of that result. */
+  readonly foundBy?: ShrinkerPosition;
+}
+
+interface ShrinkerPosition {
+  readonly results: ShrinkerResults;
+  readonly index: number;
+}
+
+/** A run in some instance of the model. Each instance has its own properties, so only their names can be compared. */
+interface ProposedRun<State> extends Omit<ShrinkCandidate<State>, "violated"> {
+  readonly instance: Checkable<State>;
+  readonly violated?: { readonly name: string } | undefined;
 }
 
 /** The hidden key under which a `Run` refers to its `GeneratedRun`. */
@@ -91,7 +102,7 @@ const GENERATED = Symbol("generated");
  * of the run, until a full garbage collection. That costs more than generating the run.
  */
 const FIELDS: Record<keyof Run<unknown>, PropertyDescriptor> = {
-  failure: createFieldGetter((generated) => generated.readFailure()),
+  failure: createFieldGetter((generated) => generated.failure),
   holds: createFieldGetter((generated) => generated.readHolds()),
   events: createFieldGetter((generated) => generated.readEvents()),
   states: createFieldGetter((generated) => generated.readStates()),
@@ -110,16 +121,14 @@ function createFieldGetter(read: (generated: GeneratedRun<unknown>) => unknown):
   };
 }
 
-/**
- * One generated or shrunk run. Its `read…` methods are the getters of `run`. They tell the pool's `demand` what the
- * predicate has read, which decides whether later runs get campaigns (campaign-demand.ts).
- */
+/** One generated or shrunk run. Its `read…` methods are the getters of `run`. */
 export class GeneratedRun<State> {
   readonly run: Run<State>;
   readonly source: RunSource<State>;
   private readonly candidate: ShrinkCandidate<State>;
   private readonly origin: GeneratedRunOrigin<State>;
-  private readonly failure: Counterexample | undefined;
+  readonly failure: Counterexample | undefined;
+  private shrinkerResults: ShrinkerResults | undefined;
   /** These are computed on first use, but must be the same objects on every read, as plain fields would be. */
   private events: readonly Event[] | undefined;
   private states: readonly State[] | undefined;
@@ -132,13 +141,9 @@ export class GeneratedRun<State> {
   private followUp: ReturnType<typeof saveFollowUp> | undefined;
 
   /** Throws SYN023 if the run's violation does not reproduce. */
-  static create<State>(
-    source: RunSource<State>,
-    { schedule, failure, hasFurtherRuns }: IndependentRun<State>,
-  ): GeneratedRun<State> {
+  static create<State>(source: RunSource<State>, { schedule, failure }: IndependentRun<State>): GeneratedRun<State> {
     const candidate = { ...(failure?.schedule ?? schedule), loop: failure?.loop, violated: failure?.property };
-    const scheduled = hasFurtherRuns ? schedule : undefined;
-    return new GeneratedRun(source, candidate, { originalLength: candidate.steps.length, scheduled });
+    return new GeneratedRun(source, candidate, { originalLength: candidate.steps.length });
   }
 
   static fromCounterexample<State>(pool: RunSourcePool<State>, found: Counterexample): GeneratedRun<State> {
@@ -164,35 +169,27 @@ export class GeneratedRun<State> {
     this.run = Object.defineProperties(printed, FIELDS) as unknown as Run<State>;
   }
 
-  readFailure(): Counterexample | undefined {
-    this.source.pool.demand.recordVerdictWanted();
-    return this.failure;
-  }
-
   readHolds(): boolean {
     const { model } = this.source;
     // Object only here, because a model needs no properties if the predicate examines the events or states.
     if (listShrinkableProperties(model).length === 0)
       requireNoDoubt([createWarning("vacuous", [], `${model.name}: ${ALWAYS_HOLDS}`)]);
-    return this.readFailure() === undefined;
+    return this.failure === undefined;
   }
 
   readEvents(): readonly Event[] {
-    this.source.pool.demand.recordStepsRead();
     this.events ??= this.candidate.steps.map(({ event }) => copyEvent(event));
     return this.events;
   }
 
   readStates(): readonly State[] {
-    const { model, runs, pool } = this.source;
-    pool.demand.recordStepsRead();
+    const { model, runs } = this.source;
     this.states ??= runs.listStates(this.candidate).map((cells) => createSnapshot(model.system, cells));
     return this.states;
   }
 
   readOutputs(): readonly StepOutput[] {
-    const { model, runs, pool } = this.source;
-    pool.demand.recordStepsRead();
+    const { model, runs } = this.source;
     this.outputs ??= collectStepOutputs(
       model.system.fresh("trusting"),
       this.candidate,
@@ -205,68 +202,87 @@ export class GeneratedRun<State> {
    * Yields simpler runs. fast-check asks for them once this run has failed, and stops at the first that fails too.
    * If none does, this is the run that gets reported, so it is confirmed. Throws if the model is impure.
    */
-  *generateSimplerRuns(): Generator<GeneratedRun<State>> {
+  *generateSimplerRuns(onPause: () => void): Generator<GeneratedRun<State>> {
     const { parent } = this.origin;
     this.hasFailed = true;
     if (parent !== undefined) parent.isSuperseded = true;
-    for (const generated of this.generateCandidateRuns()) {
+    for (const generated of this.generateCandidateRuns(onPause)) {
       yield generated;
       generated.isSuperseded = true;
     }
     if (this.failure === undefined) this.replayAudited();
   }
 
-  private *generateCandidateRuns(): Generator<GeneratedRun<State>> {
-    const { source } = this;
-    const { scheduled, originalLength } = this.origin;
-    // A failure may be found while campaigns are skipped. When fast-check later replays it from its path, the campaign
-    // is played, and may replace the run. The ordinary run is the first candidate in both cases, so the path still
-    // leads to it.
-    if (scheduled !== undefined) {
-      const origin = { parent: this, originalLength: scheduled.steps.length };
-      yield new GeneratedRun(source, { ...scheduled, violated: undefined }, origin);
+  private *generateCandidateRuns(onPause: () => void): Generator<GeneratedRun<State>> {
+    const { source, failure } = this;
+    let { originalLength, shrunkProperties = [], foundBy } = this.origin;
+    // The shrinker is started at most once for each property, when a run first violates it.
+    if (failure !== undefined && !shrunkProperties.includes(failure.property)) {
+      this.shrinkerResults ??= new ShrinkerResults(source.pool.model, failure);
+      foundBy = { results: this.shrinkerResults, index: 0 };
+      shrunkProperties = [...shrunkProperties, failure.property];
     }
-    for (const candidate of generateCandidates(source.model, this.candidate)) {
-      const generated = this.tryConfirm(candidate, { parent: this, originalLength });
-      if (generated !== undefined) yield generated;
-    }
-    for (const { instance, violated, ...run } of this.generateLowerValueRuns()) {
-      const lower = source.pool.getForValues(instance.parameters);
-      const candidate = { ...run, violated: findByName(lower.model.properties, violated?.name) };
-      const generated = this.tryConfirm(candidate, { parent: this, originalLength }, lower);
-      if (generated !== undefined) yield generated;
+    const origin = { parent: this, originalLength, shrunkProperties };
+    const isFinal = foundBy !== undefined && (yield* this.proposeShrinkerResults(foundBy, origin, onPause));
+    for (const run of isFinal ? this.generateTrimmedRuns() : this.generateEditedRuns())
+      yield* this.proposeIfConfirmed(run, origin);
+  }
+
+  /** Yields the shrinker's results from a position on. Returns whether this run is the last of them. */
+  private *proposeShrinkerResults(
+    { results, index: first }: ShrinkerPosition,
+    origin: GeneratedRunOrigin<State>,
+    onPause: () => void,
+  ): Generator<GeneratedRun<State>, boolean> {
+    const { model, pool } = this.source;
+    let isThisRun = false;
+    for (let index = first; ; index++) {
+      const result = results.get(index, onPause);
+      if (result === undefined) return isThisRun;
+      const instance = pool.getForValues(result.parameters ?? model.parameters).model;
+      // The shrinker has checked only one property, and another may be violated earlier. If this replay finds no
+      // violation, the shrinker's verdict stands: its search finds some cycles that a single run does not recognise.
+      const [checked] = replayInInstance(instance, { ...result, instance }, getCheckTarget);
+      const run = checked?.violated ? checked : { ...result, instance, violated: { name: result.property } };
+      isThisRun = instance === model && serialiseEvents(run) === serialiseEvents(this.candidate);
+      if (!isThisRun) yield* this.proposeIfConfirmed(run, { ...origin, foundBy: { results, index } });
     }
   }
 
-  /** Yields the run with lower values of the drawn parameters. */
-  private *generateLowerValueRuns(): Generator<InstanceRun<State>> {
+  /**
+   * Yields the run without its last step, and without its first. No edit of the shrinker's final run keeps its
+   * violation, so edits are worth their time only if these runs show that the predicate has a reason of its own.
+   */
+  private *generateTrimmedRuns(): Generator<ProposedRun<State>> {
+    const { model: instance } = this.source;
+    const { initial, steps } = this.candidate;
+    if (steps.length === 0) return;
+    for (const trimmed of [steps.slice(0, -1), steps.slice(1)])
+      yield* replayInInstance(instance, { initial, steps: trimmed, instance }, getCheckTarget);
+  }
+
+  /** Yields the run with small edits, and then with lower values of the drawn parameters. */
+  private *generateEditedRuns(): Generator<ProposedRun<State>> {
     const { model: instance, pool } = this.source;
-    const { initial, steps, violated } = this.candidate;
-    const from = { initial, steps, instance };
-    const getCheckTarget = (each: Checkable<State>) => ({
-      system: each.system,
-      properties: listShrinkableProperties(each),
-    });
-    // Shrinking starts again after each candidate that fails, so lowering one value at a time is slow. For a violation,
-    // first try to lower them all. `lowerParameters` returns `from` itself if it can lower none.
-    const lowest = violated === undefined ? from : lowerParameters(pool.model, from, getCheckTarget);
-    if (lowest !== from) yield lowest;
+    for (const candidate of generateCandidates(instance, this.candidate)) yield { ...candidate, instance };
     for (const name of Object.keys(pool.model.draws?.values ?? {}))
       for (const lower of generateLowerInstances(pool.model, instance.parameters, name))
-        yield* replayInInstance(lower, from, getCheckTarget);
+        yield* replayInInstance(
+          lower,
+          { initial: this.candidate.initial, steps: this.candidate.steps, instance },
+          getCheckTarget,
+        );
   }
 
-  /** Rejects a candidate that cannot be replayed, because an error here would hide the failure being shrunk. */
-  private tryConfirm(
-    candidate: ShrinkCandidate<State>,
+  /** Leaves out a candidate that cannot be replayed, because an error here would hide the failure being shrunk. */
+  private *proposeIfConfirmed(
+    { instance, violated, ...run }: ProposedRun<State>,
     origin: GeneratedRunOrigin<State>,
-    source = this.source,
-  ): GeneratedRun<State> | undefined {
-    try {
-      return new GeneratedRun(source, candidate, origin);
-    } catch {
-      return undefined;
-    }
+  ): Generator<GeneratedRun<State>> {
+    const source = this.source.pool.getForValues(instance.parameters);
+    const candidate = { ...run, violated: findByName(source.model.properties, violated?.name) };
+    const generated = tryOrUndefined(() => new GeneratedRun(source, candidate, origin));
+    if (generated !== undefined) yield generated;
   }
 
   /** Confirms the states that a predicate has seen, which came from memoised steps. Throws if the model is impure. */
@@ -334,6 +350,11 @@ export class GeneratedRun<State> {
     return { ...buildTrace(this.source.model, run), verdict: "step threw", wasFine: true };
   }
 }
+
+const getCheckTarget = <State>(model: Checkable<State>) => ({
+  system: model.system,
+  properties: listShrinkableProperties(model),
+});
 
 const REPLAY_CAVEAT = "a replay shows the steps, but only the test evaluates the predicate";
 

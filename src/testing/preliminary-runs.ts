@@ -38,6 +38,7 @@ export function makePreliminaryRuns(
   model: Checkable,
   { strict, depth, strategy }: PreliminaryOptions,
 ): PreliminaryOutcome {
+  if (isInsideChain()) return { advice: [] };
   // The test passes even if no run reaches a witness, and a predicate of one's own needs no property.
   const { expect: _, ...unplanted } = filterProperties(model, ({ kind }) => kind !== "sometimes");
   const acceptWarnings = { ...model.acceptWarnings, "no-properties": NO_PROPERTIES };
@@ -46,15 +47,17 @@ export function makePreliminaryRuns(
     concludeResult(
       consultOtherConfigurationsSync(
         subject,
-        simulateSync(subject, { seed: 1, runs: RUNS, depth, ...(strategy && { strategy }) }, work),
+        simulateSync(
+          subject,
+          { seed: 1, runs: RUNS, depth, ...(strategy && { strategy }) },
+          { work, countsHeartbeats: depth !== undefined },
+        ),
       ),
     );
   try {
     const quick = simulate(WORK.quick);
     const result = quick.verdict === "inconclusive" && quick.runs < RUNS ? simulate(WORK.thorough) : quick;
-    // A simulation does not count heartbeats towards its depth, as `schedules` does.
-    const failure = result.failures.find(({ counterexample }) => counterexample.steps.length <= (depth ?? Infinity));
-    if (result.verdict === "violated") return { advice: [], failure: failure?.counterexample };
+    if (result.verdict === "violated") return { advice: [], failure: result.failures[0]?.counterexample };
     const advice = requireNoDoubt(listLabelledWarnings(result), strict);
     if (result.asExpected && result.steps > 0) return { advice };
     if (result.asExpected) throw new SynodError("undecided", `${model.name} never takes a step`);
@@ -64,3 +67,10 @@ export function makePreliminaryRuns(
     throw thrown;
   }
 }
+
+/**
+ * Returns whether fast-check's `chain` is asking for the arbitrary, which then generates a single value. A simulation
+ * would cost far more than that value, and one of many generated models may rightly be trivial. fast-check gives no
+ * other sign than its frames on the stack. If they are not recognised, the simulation is made.
+ */
+const isInsideChain = (): boolean => /\bChainArbitrary\./.test(new Error().stack ?? "");

@@ -12,7 +12,6 @@ import { ParameterUrn } from "../random/simulate/draws/sequence.ts";
 import { IndependentRuns } from "../random/simulate/independent-runs.ts";
 import type { RunnerOptions } from "../random/simulate/runner.ts";
 import { deriveRunSeed, Random } from "../random/walk/random.ts";
-import { CampaignDemand } from "./campaign-demand.ts";
 
 /** What all runs with the same parameter values share. */
 export interface RunSource<State> {
@@ -28,18 +27,14 @@ const MAX_BYTES = 8e6;
 export class RunSourcePool<State> {
   /** The model as it was given. */
   readonly model: Checkable<State>;
-  readonly demand = new CampaignDemand();
   private readonly options: RunnerOptions;
   /** The sources by their drawn values, with the least recently used one first. */
   private readonly cache = new Map<string, RunSource<State>>();
 
   constructor(model: Checkable<State>, options: RunnerOptions) {
     this.model = model;
-    this.options = model.draws === undefined ? options : { ...options, isOfDraw: true, maxBytes: MAX_BYTES };
-  }
-
-  get recent(): readonly RunSource<State>[] {
-    return [...this.cache.values()];
+    // All draws run the same functions, which the preliminary runs have audited as `simulate` does in its first draws.
+    this.options = model.draws === undefined ? options : { ...options, audit: "sparse", maxBytes: MAX_BYTES };
   }
 
   /**

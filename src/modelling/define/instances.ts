@@ -33,13 +33,16 @@ export function instantiateDraw<State>(model: Checkable<State>, values: Paramete
     });
   // `expect` is taken from the given model below, so that it stays absent if the user has removed it.
   const { expect: _, ...built } = draws.build(extractCombination(draws, values ?? model.parameters));
+  // Whoever removes all properties of the example also means those that only other instances have.
+  const isEmptied = removedNames.length > 0 && removedNames.length === example.properties.length;
+  const kept = isEmptied ? [] : built.properties.filter(({ name }) => !removedNames.includes(name));
   const editedFields = Object.entries(fields).filter(([key, value]) => value !== example[key as keyof Checkable]);
   const addedWarnings = (model.warnings ?? []).filter((each) => !example.warnings?.includes(each));
   return finaliseProperties<State, Checkable<State>>({
     ...built,
     ...Object.fromEntries(editedFields),
     ...(model.expect && { expect: model.expect }),
-    properties: [...built.properties.filter(({ name }) => !removedNames.includes(name)), ...added],
+    properties: [...kept, ...added],
     skipped: [...(built.skipped ?? []), ...skipped.filter((each) => !example.skipped?.includes(each))],
     warnings: [...(built.warnings ?? []), ...addedWarnings],
   });
@@ -51,11 +54,10 @@ export function filterProperties(
   isKept: (property: Checkable["properties"][number]) => boolean,
 ): Checkable {
   const { properties, draws } = model;
-  return {
-    ...model,
-    properties: properties.filter(isKept),
-    ...(draws && { draws: { ...draws, build: (values) => filterProperties(draws.build(values), isKept) } }),
-  };
+  const filtered = { ...model, properties: properties.filter(isKept) };
+  if (draws === undefined) return filtered;
+  const build = (values: ParameterValues) => filterProperties(draws.build(values), isKept);
+  return { ...filtered, draws: { ...draws, example: filterProperties(draws.example, isKept), build } };
 }
 
 /** Returns the parameters that are the same in all instances. */

@@ -55,6 +55,8 @@ interface CandidateRunnerOptions {
 /** What happens to a step that is not enabled: with "exact" it is skipped, with "similar" another may replace it. */
 type StepMatching = "exact" | "similar";
 
+export const ignoreException = () => {};
+
 function rethrow(thrown: unknown): never {
   throw thrown;
 }

@@ -13,13 +13,12 @@ import type { ShrinkCoroutine } from "./shorter-run.ts";
 type CausedStepGroup = readonly CausedStep[];
 
 /**
- * Tries each group of events once, and calls `onFailingRun` with the failing runs. A brief pass tries only a few large
- * groups, and a full one is quadratic in the length of the run.
+ * Tries each group of events once. A brief pass tries only a few large groups, and a full one is quadratic in the
+ * length of the run.
  */
 export function* removeCausalChains<State>(
   runs: CandidateRunner<State>,
   original: CandidateRun<State>,
-  onFailingRun: (run: CandidateRun<State>) => void,
   effort: "brief" | "full",
 ): ShrinkCoroutine<CandidateRun<State>> {
   let best = original;
@@ -36,7 +35,6 @@ export function* removeCausalChains<State>(
       if (found === undefined || found.steps.length > best.steps.length) continue;
       steps = rest;
       best = found;
-      onFailingRun(best);
     }
   }
   return best;

@@ -21,11 +21,11 @@ import {
 import type { EventSequence } from "../../modelling/trace/replay-to-violation.ts";
 import type { Trace } from "../../modelling/trace/trace-file.ts";
 import { reproduceViolation } from "../../search/analysis/counterexample.ts";
-import { CandidateRunner, type ShrinkableProperty } from "./candidate-runner.ts";
+import { CandidateRunner, ignoreException } from "./candidate-runner.ts";
 import { listShrinkableProperties } from "./candidates.ts";
-import { shrinkWithParameters } from "./parameter-shrinker.ts";
-import type { Failure, ShrinkEffort, ShrinkOptions, Shrunk } from "./shrink.ts";
-import { ignoreException, ShrinkStages } from "./stages.ts";
+import { shrinkInTurns } from "./parameter-shrinker.ts";
+import { createCountedLimits, type Failure, type ShrinkEffort, type ShrinkOptions, type Shrunk } from "./shrink.ts";
+import { finishTurns, type Turns } from "./turns.ts";
 
 /** A run whose last step throws, or at whose end a property throws. */
 type ThrowingRun = Failure & Pick<Trace, "verdict">;
@@ -34,13 +34,24 @@ type ThrowingRun = Failure & Pick<Trace, "verdict">;
  * Returns an error like the given one, with a shrunk run. It never throws, because that would hide the exception:
  * if shrinking fails, it returns the given error.
  */
-export async function shrinkException<State>(
+export const shrinkException = <State>(...inputs: Parameters<typeof shrinkExceptionInTurns<State>>) =>
+  finishTurns(shrinkExceptionInTurns(...inputs));
+
+/** Like `shrinkException`, but synchronous. Its work is counted, so its result is always the same. */
+export function shrinkExceptionSync<State>(model: Checkable<State>, error: ModelError): ModelError {
+  const turns = shrinkExceptionInTurns(model, error, createCountedLimits());
+  let next = turns.next();
+  while (!next.done) next = turns.next();
+  return next.value;
+}
+
+function* shrinkExceptionInTurns<State>(
   model: Checkable<State>,
   error: ModelError,
   options: ShrinkOptions & ShrinkEffort,
-): Promise<ModelError> {
+): Turns<ModelError> {
   try {
-    const shrunk = await shrinkThrowing(
+    const shrunk = yield* shrinkThrowingInTurns(
       model.draws ? model : finaliseProperties(model),
       toThrowingRun(error.run),
       options,
@@ -58,37 +69,17 @@ export async function shrinkException<State>(
   }
 }
 
-/**
- * The number of stages (stages.ts) for `shrinkExceptionSync`: about half a second of work, which no caller can
- * interrupt.
- */
-const SYNC_STAGE_COUNT = 25;
-
-/** Like `shrinkException`, but synchronous and brief. Its work is counted, so its result is always the same. */
-export function shrinkExceptionSync<State>(model: Checkable<State>, error: ModelError): ModelError {
-  try {
-    const fullModel = finaliseProperties(model);
-    const { model: watched, property } = createSubjectFactory(fullModel, toThrowingRun(error.run))(fullModel);
-    const stages = ShrinkStages.create(watched, property as ShrinkableProperty<unknown>, error.run);
-    const simplest = stages?.getBestAfter(SYNC_STAGE_COUNT);
-    if (simplest === undefined) return error;
-    const { evidence } = reproduceViolation(watched.system.fresh(), property, simplest);
-    return createShrunkError(fullModel, error, new ThrownAfter(evidence.details.thrown, simplest), {
-      isShortest: false,
-    });
-  } catch {
-    return error;
-  }
-}
-
 /** Shrinks a run that ends in an exception. Returns undefined if it no longer does. */
-export function shrinkThrowing<State>(
+export const shrinkThrowing = <State>(...inputs: Parameters<typeof shrinkThrowingInTurns<State>>) =>
+  finishTurns(shrinkThrowingInTurns(...inputs));
+
+function shrinkThrowingInTurns<State>(
   model: Checkable<State>,
   run: ThrowingRun,
   options: ShrinkOptions & ShrinkEffort,
-): Promise<Shrunk | undefined> {
+): Turns<Shrunk | undefined> {
   const createSubject = createSubjectFactory(instantiateDraw(model, run.parameters), run);
-  return shrinkWithParameters(
+  return shrinkInTurns(
     model,
     run,
     { ...options, subjectOf: (instance) => createSubject(instance).model },

@@ -23,18 +23,15 @@ const ROUNDS: readonly { readonly patience: number; readonly lengthRange: Bridge
 /** A bridge that leads to the failure, but not to a shorter run, costs as much as this many others. */
 const PRUNING_COST = 10;
 
-/** Returns the shortest failing run that it finds, and calls `onFailingRun` with the failing runs on the way. */
+/** Returns the shortest failing run that it finds. */
 export function* shortenHistory<State>(
   runs: CandidateRunner<State>,
   original: CandidateRun<State>,
-  onFailingRun: (run: CandidateRun<State>) => void,
 ): ShrinkCoroutine<CandidateRun<State>> {
   if (original.steps.length <= MAX_SHORT_LENGTH || original.steps.every(isSpontaneous)) return original;
   function* prune(run: CandidateRun<State>): ShrinkCoroutine<CandidateRun<State>> {
-    const rough = yield* removeCausalChains(runs, run, onFailingRun, "brief");
-    return rough.steps.length > MAX_FULL_PASS_LENGTH
-      ? rough
-      : yield* removeCausalChains(runs, rough, onFailingRun, "full");
+    const rough = yield* removeCausalChains(runs, run, "brief");
+    return rough.steps.length > MAX_FULL_PASS_LENGTH ? rough : yield* removeCausalChains(runs, rough, "full");
   }
   const bridges = new BridgeSearch(runs);
   let best = yield* prune(original);
@@ -48,7 +45,7 @@ export function* shortenHistory<State>(
       misses = other.steps.length < best.steps.length ? 0 : misses + PRUNING_COST;
       if (other.steps.length <= best.steps.length) best = other;
     }
-    if (best.steps.length > MAX_FULL_PASS_LENGTH) best = yield* removeCausalChains(runs, best, onFailingRun, "full");
+    if (best.steps.length > MAX_FULL_PASS_LENGTH) best = yield* removeCausalChains(runs, best, "full");
   }
   return best;
 }

@@ -13,9 +13,14 @@ import type { ParameterValues } from "../../modelling/define/parameters.ts";
 import type { EventSequence } from "../../modelling/trace/replay-to-violation.ts";
 import { listAddresses } from "../walk/interned-event.ts";
 import { bisect } from "./bisection.ts";
-import { type CandidateRun, CandidateRunner, type ShrinkableProperty, STEP_WORK } from "./candidate-runner.ts";
+import {
+  type CandidateRun,
+  CandidateRunner,
+  ignoreException,
+  type ShrinkableProperty,
+  STEP_WORK,
+} from "./candidate-runner.ts";
 import { renameNodes } from "./lower-numbers.ts";
-import { ignoreException } from "./stages.ts";
 
 /** Of a parameter with more lower values than this, the lowest ones are tried, and then ever closer ones. */
 const LINEAR_TRIES = 6;

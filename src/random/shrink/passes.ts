@@ -90,8 +90,6 @@ export class ShrinkPasses<State> {
   private readonly runs: CandidateRunner<State>;
   private readonly options: PassOptions;
   private readonly maxStates: number;
-  /** The shortest failing run so far, for a caller that cannot wait for the result. */
-  best: EventSequence | undefined;
   /** The work of the exhaustive search, as of its latest checkpoint. */
   private searchWork = 0;
 
@@ -110,7 +108,7 @@ export class ShrinkPasses<State> {
   }
 
   /** The work done so far. It passes through the same values on every machine. */
-  get work(): number {
+  private get work(): number {
     const { stepsTried, objectWork } = this.runs;
     return STEP_WORK * stepsTried + objectWork + this.searchWork;
   }
@@ -128,7 +126,7 @@ export class ShrinkPasses<State> {
     const end = this.work + PREFIX_WORK;
     for (let length = 0; length < run.steps.length && this.work < end; length++) {
       const prefix = this.runs.tryCandidate(run.steps.slice(0, length), "exact");
-      if (prefix !== undefined) return this.recordIfShortest(prefix);
+      if (prefix !== undefined) return prefix;
       yield;
     }
     return run;
@@ -143,9 +141,9 @@ export class ShrinkPasses<State> {
 
     // Cut out large parts.
     let run = isUnderLoad(property) ? yield* this.findShortestPrefix(original) : original;
-    run = this.recordIfShortest(this.cutDetours(run));
+    run = this.cutDetours(run);
     const endOfHistory = this.work + HISTORY_WORK;
-    const historyPass = shortenHistory(runs, run, (shorter) => this.recordIfShortest(shorter));
+    const historyPass = shortenHistory(runs, run);
     run = yield* runUntil(() => this.work > endOfHistory, historyPass);
 
     // Delta debugging. If it uses up its share of work, the search goes first, since that may make the rest needless.
@@ -180,13 +178,6 @@ export class ShrinkPasses<State> {
     return { steps: sortCausally(this.runs, lowerNumbers(this.runs, steps, isSpent), isSpent) };
   }
 
-  /** Records a failing run from the current initial state if it is the shortest so far, and returns it. */
-  private recordIfShortest(run: CandidateRun<State>): CandidateRun<State> {
-    if (this.best === undefined || run.steps.length < this.best.steps.length)
-      this.best = { ...run, initial: this.runs.initial };
-    return run;
-  }
-
   /**
    * Removes the parts between equal states. It keeps the last step, or the final cycle of a liveness violation (which
    * starts at the index `loop`), since the violation may need them even if they lead to a known state.
@@ -210,7 +201,7 @@ export class ShrinkPasses<State> {
         const steps = applyRemoval(best.steps, removal);
         const found = steps.length < best.steps.length ? this.runs.tryCandidate(steps) : undefined;
         if (found === undefined) continue;
-        best = this.recordIfShortest(found);
+        best = found;
         isShorter = true;
       }
       if (isShorter) continue;
@@ -261,7 +252,6 @@ export class ShrinkPasses<State> {
     while (variations.hasWorkLeft) {
       if (yield) break;
       variations.tryVariation();
-      this.recordIfShortest(variations.best);
     }
     return variations.best === original ? original : yield* this.removeEvents(variations.best);
   }

@@ -23,7 +23,7 @@ import { type SimulatedRuns, sumSimulatedRuns } from "./results/result.ts";
 import { RandomRunner, type RunnerFailure, type RunnerOptions } from "./runner.ts";
 
 /** Specifies a sequence of runs. */
-export interface RandomRunPlan {
+export interface RandomRunPlan extends Pick<RunnerOptions, "countsHeartbeats"> {
   /** The runs of a check only look for failures. Those of a simulation are also audited, and keep statistics. */
   readonly purpose: "check" | "simulation";
   readonly seed: number;

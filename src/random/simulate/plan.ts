@@ -13,11 +13,10 @@
  *
  * A plan depends only on counts, so it is the same on every machine and in every thread.
  */
-import type { Random } from "../walk/random.ts";
 import type { SampledCheckLevel } from "./checking/checked-walk.ts";
 import type { GuidedEffort } from "./guided/effort.ts";
 import type { RepeatCandidateKind, Simulator, SimulatorBatch } from "./simulator/simulator.ts";
-import type { Strategy } from "./strategies.ts";
+import type { Chooser, Strategy } from "./strategies.ts";
 
 export const DEFAULT_DEPTH = 300;
 
@@ -27,8 +26,8 @@ export type RandomRunStage =
   | { readonly kind: "initial states" }
   /** One run from an initial state. */
   | { readonly kind: "paced" | "uniform" }
-  /** Continues the campaign for this many steps. If it is brief, none of its branches goes on to the end. */
-  | { readonly kind: "guided"; readonly steps: number; readonly checks?: SampledCheckLevel; readonly isBrief?: boolean }
+  /** Continues the campaign for this many steps. */
+  | { readonly kind: "guided"; readonly steps: number; readonly checks?: SampledCheckLevel }
   | ({ readonly kind: "batch" } & SimulatorBatch)
   /** Repeats a simulated run on the walk, and continues it for up to `tail` paced steps. */
   | { readonly kind: "repeat"; readonly run: RepeatCandidateKind; readonly tail: number }
@@ -48,6 +47,13 @@ export interface PlanInputs {
   readonly hasObjects: boolean;
   /** Whether the view of such an object may be incomplete. */
   readonly assumesViews: boolean;
+  /**
+   * Set if the caller examines a run (independent-runs.ts), which must then be left on the walk. It may want only that
+   * run, because no property can fail.
+   */
+  readonly shows?: "also a run" | "only a run" | undefined;
+  /** What has chosen the latest run on the walk, among the stages so far. */
+  readonly chooserOnWalk?: Chooser | undefined;
   readonly hasTriedInitialStates: boolean;
   readonly effort: Pick<GuidedEffort, "length" | "steps">;
   /** The steps on the walk and in its fault-free runs since the last batch, apart from repeated ones. */
@@ -95,14 +101,18 @@ const WITH_OBJECTS = {
  */
 const THOROUGH = { oneIn: 15, tail: 4000 };
 
+/** The plans of the runs repeat after this many. */
+export const PLAN_PERIOD = THOROUGH.oneIn * PORTFOLIO_ORDER.length;
+
 /** Returns the stages of a run, whose number is 0-based. Each may depend on what the previous ones have shown. */
 export function* planRun(run: number, inputs: PlanInputs): Generator<RandomRunStage> {
-  const { strategy, runs, simulator, hasRunProperties, hasObjects, effort } = inputs;
+  const { strategy, runs, simulator, hasRunProperties, hasObjects, effort, shows } = inputs;
   const isThorough = run % THOROUGH.oneIn === 0;
 
   // 1. The simulator's batch, if it leads.
   const simulatorLeads = simulator !== undefined && shouldUseSimulator(inputs);
-  if (simulatorLeads) yield { kind: "batch", work: BATCH_WORK, liftsDepth: isThorough };
+  // A batch with the least possible work makes one run.
+  if (simulatorLeads) yield { kind: "batch", work: shows === "only a run" ? 1 : BATCH_WORK, liftsDepth: isThorough };
 
   // 2. A run on the walk. That is slow with objects and in a large draw, so there most of it is left to the simulator.
   const isWalkSlow = simulatorLeads && (hasObjects || (runs === "drawn" && simulator.meanLength >= LARGE_DRAW_LENGTH));
@@ -118,7 +128,10 @@ export function* planRun(run: number, inputs: PlanInputs): Generator<RandomRunSt
       yield { kind: "guided", steps: CAMPAIGNS.steps, checks: "unaudited" };
   }
   if (isWalkSlow && hasObjects && strategy === "portfolio") yield* planObjectAudit(run, inputs);
-  if (simulator === undefined) return;
+  if (simulator === undefined) {
+    if (lacksShownRun(inputs)) yield { kind: "paced" };
+    return;
+  }
 
   // 3. If the simulator does not lead, the batch that the walk has earned it. `effort.length` is that of a paced run.
   if (strategy === "portfolio" && !simulatorLeads && effort.length >= EARNED_WORK.fromMeanLength)
@@ -132,8 +145,14 @@ export function* planRun(run: number, inputs: PlanInputs): Generator<RandomRunSt
   // also does once the simulator has given up looking for some failure.
   const needsRepeat = simulator.hasGivenUp || ((hasRunProperties || strategy === "simulator") && !hasUnfinished);
   if ((isThorough || needsRepeat) && simulator.hasCandidate("longest")) yield { kind: "repeat", run: "longest", tail };
-  yield { kind: "witnesses" };
+  if (lacksShownRun(inputs)) yield { kind: "repeat", run: "first", tail: DEFAULT_DEPTH };
+  // No caller that examines a run asks for witnesses.
+  if (shows === undefined) yield { kind: "witnesses" };
 }
+
+/** The branches of a campaign end anywhere, so they are shown only if the strategy has no other runs. */
+const lacksShownRun = ({ shows, strategy, chooserOnWalk }: PlanInputs): boolean =>
+  shows !== undefined && (chooserOnWalk === undefined || (chooserOnWalk === "guided" && strategy !== "guided"));
 
 /** Returns how many paced steps may follow a repeated run. Only properties of whole runs need it to reach an end. */
 function getTailLength(hasRunProperties: boolean, isThorough: boolean): number {
@@ -157,45 +176,3 @@ function* planObjectAudit(run: number, { runs, effort, assumesViews }: PlanInput
 /** Returns whether each run is to begin with a batch, if the model allows that. */
 export const shouldUseSimulator = ({ strategy, runs, hasObjects }: PlanInputs): boolean =>
   strategy === "simulator" || (strategy === "portfolio" && (runs !== "open-ended" || hasObjects));
-
-/** One independent run in this many comes from the simulator, is followed by a batch, or is followed by a campaign. */
-const INDEPENDENT = { simulated: 4, batch: 4, campaign: 16 };
-/**
- * That campaign takes `steps` steps with up to `nodes` nodes, and fewer with more, because the time of a step grows
- * roughly with the cube of their number.
- */
-const BRIEF_CAMPAIGN = { steps: 4000, nodes: 4 };
-/** An independent guided run takes this many steps, doubled a random number of times. */
-const GUIDED_ALONE = { steps: 1000, mostDoublings: 6 };
-
-/**
- * Plans a run that depends only on its own seed (independent-runs.ts). The caller gets the run that the `shown` stages
- * leave on the walk. The `further` stages only look for a failure.
- */
-export function planIndependentRun(
-  random: Random,
-  { strategy, simulator }: PlanInputs,
-  nodes: number,
-): { readonly shown: readonly RandomRunStage[]; readonly further: readonly RandomRunStage[] } {
-  if (strategy === "paced" || strategy === "uniform") return { shown: [{ kind: strategy }], further: [] };
-  if (strategy === "guided") {
-    let doublings = 0;
-    while (doublings < GUIDED_ALONE.mostDoublings && random.oneIn(2)) doublings++;
-    return { shown: [{ kind: "guided", steps: GUIDED_ALONE.steps << doublings }], further: [] };
-  }
-
-  const isSimulated = simulator !== undefined && (strategy === "simulator" || random.oneIn(INDEPENDENT.simulated));
-  // A batch with the least possible work makes one run, which is then repeated on the walk.
-  const oneSimulatedRun: RandomRunStage[] = [
-    { kind: "batch", work: 1 },
-    { kind: "repeat", run: "longest", tail: DEFAULT_DEPTH },
-  ];
-  const further: RandomRunStage[] = [];
-  if (simulator !== undefined && random.oneIn(INDEPENDENT.batch))
-    further.push({ kind: "initial states" }, { kind: "batch", work: BATCH_WORK });
-  if ((strategy === "portfolio" || simulator === undefined) && random.oneIn(INDEPENDENT.campaign)) {
-    const ratio = Math.min(1, BRIEF_CAMPAIGN.nodes / nodes);
-    further.push({ kind: "guided", steps: Math.ceil(BRIEF_CAMPAIGN.steps * ratio * ratio * ratio), isBrief: true });
-  }
-  return { shown: isSimulated ? oneSimulatedRun : [{ kind: random.pick(["uniform", "paced"] as const) }], further };
-}

@@ -88,25 +88,8 @@ test("the causal order keeps an order that the violation needs", () => {
   expect(wordOf({ steps: sortCausally(runs, steps) })).toBe("ba");
 });
 
-test("the first candidate for fast-check is the result of all passes if they take little work", () => {
-  const violated = avoiding("safe", "abc", "de");
-  const [first] = generateCandidates(twoRoutes(violated), { initial: 0, steps: stepsOf("abc"), violated });
-  expect([wordOf(first), first?.violated]).toEqual(["de", violated]);
-});
-
 test("the first candidate for a test's own predicate has no detours", () => {
   const { steps } = runOf(3, ["blink", "blink", "count"]);
   const [first] = generateCandidates(blinking(10), { initial: 0, steps, violated: undefined });
   expect(wordOf(first)).toBe("countcountcount");
-});
-
-test("long passes give fast-check their best run after each stage, and the empty run if there is no better one", () => {
-  const model = blinking(200);
-  const from = { ...runOf(200, ["blink", "blink", "blink", "count"]), violated: model.properties[0] };
-  const [first] = generateCandidates(model, from);
-  expect(first?.violated).toBe(from.violated);
-  expect(first?.steps.length).toBeGreaterThan(200);
-  expect(first?.steps.length).toBeLessThanOrEqual(400);
-  const [second, third] = generateCandidates(model, first ?? from);
-  expect([second?.steps.length, third?.steps.length]).toEqual([0, 0]);
 });

@@ -139,7 +139,7 @@ test("schedules end a simulated run sooner if its states are large, since all of
   const system = actorSystem({ nodes: { keeper: [node] }, network: bag({ noop: "consume" }) });
   const [byDefault, given] = [undefined, 1500].map((depth) => {
     const runs = new IndependentRuns({ system, properties: [] }, { strategy: "in-place", depth, audit: "none" });
-    return runs.play(1, "skipped").schedule.steps.length;
+    return runs.play(1).schedule.steps.length;
   });
   expect(byDefault).toBeLessThan(1500);
   expect(given).toBe(1500);

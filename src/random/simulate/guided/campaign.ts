@@ -52,14 +52,11 @@ const PROBES_AFTER = 64;
 const PLAYS_PER_BATCH = 24;
 
 export interface CampaignOptions extends GuidedRunLimits {
-  /** Set if no run should go on to the end, because other runs do. */
-  readonly isBrief?: boolean;
   /** A trace that some of the runs follow. */
   readonly near?: EventSequence | undefined;
 }
 
 export class Campaign<State> {
-  private readonly options: CampaignOptions;
   private readonly run: GuidedRun;
   private readonly propagation: Propagation;
   private readonly waves: Waves;
@@ -78,7 +75,6 @@ export class Campaign<State> {
   constructor(checked: CheckedWalk<State>, options: CampaignOptions) {
     const run = new GuidedRun(checked as CheckedWalk<unknown>, options);
     const comparisons = new ComparisonCache();
-    this.options = options;
     this.run = run;
     this.propagation = new Propagation(run);
     this.waves = new Waves(this.propagation);
@@ -143,8 +139,8 @@ export class Campaign<State> {
 
   /** Plays a few waves, from an initial state or from a corpus. */
   private playRun(random: Random): void {
-    const { run, waves, options } = this;
-    const isFullRun = run.number++ % FULL_RUN_ONE_IN === 0 && !options.isBrief;
+    const { run, waves } = this;
+    const isFullRun = run.number++ % FULL_RUN_ONE_IN === 0;
     const isFromInitial = isFullRun || random.chance(INITIAL_STATE_SHARE);
     const from = isFromInitial ? undefined : this.corpora.choose(random);
     if (from === undefined) run.start(random.below(run.walk.system.initial.length));

@@ -91,9 +91,9 @@ export interface SimulatorBatch {
 
 /**
  * Which simulated run to repeat with every check. The longest shows the most. But a run that got stuck is shorter, so
- * an "unfinished" one, which ended without the goal of a property, may matter more.
+ * an "unfinished" one, which ended without the goal of a property, may matter more. The first is a fair sample.
  */
-export type RepeatCandidateKind = "longest" | "unfinished";
+export type RepeatCandidateKind = "longest" | "unfinished" | "first";
 
 interface WitnessSighting {
   readonly history: SimulatorHistory;
@@ -169,7 +169,7 @@ export class Simulator<State> {
   repeat(kind: RepeatCandidateKind, hooks: HistoryReplayHooks): RandomRunEnd {
     const { totals } = this;
     const { history, end } = this.candidates[kind]!;
-    // One run may be the candidate of both kinds, and is repeated only once.
+    // One run may be both the longest and unfinished, and is repeated only once.
     for (const other of ["longest", "unfinished"] as const)
       if (this.candidates[other]?.history === history) this.candidates[other] = undefined;
     totals.extent = sumSimulatedRuns([totals.extent, { runs: 0, steps: 0, repeated: 1 }]);
@@ -208,6 +208,7 @@ export class Simulator<State> {
 
   private updateCandidates(run: SimulatedRun<State>): void {
     const { longest, unfinished } = this.candidates;
+    this.candidates.first ??= run;
     if (run.history.events.length >= (longest?.history.events.length ?? 0)) this.candidates.longest = run;
     if (run.unmetGoal === undefined) return;
     // The latest unfinished run wins, except that one whose nodes could still act never replaces one that was stuck.

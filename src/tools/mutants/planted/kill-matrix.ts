@@ -5,6 +5,7 @@
  * fails late, the model lacks a property about the earlier steps.
  */
 
+import { setImmediate } from "node:timers";
 import { findByName, listNames } from "../../../base/lists.ts";
 import { omitUndefined } from "../../../base/records.ts";
 import { checkWithin } from "../../../check/check.ts";
@@ -276,17 +277,19 @@ export async function measureRandomDetection(
   if (property === undefined || property.kind === "possible") return undefined;
   const runner = new RandomRunner({ system: model.system, properties: [property] });
   const deadline = new ShrinkDeadline(time, signal, maxMemory);
+  // An interrupt is delivered only while the event loop runs.
+  const isOver = () => new Promise(setImmediate).then(() => deadline.isOver());
   /** Maps each seed to the number of its first failing run. */
   const firstFailingRuns = new Map<number, number>();
   const lengths: number[] = [];
   let runsPerSeed = 0;
   const isMedianKnown = () => firstFailingRuns.size > Math.floor(seeds / 2);
-  while (!isMedianKnown() && runsPerSeed < maxRuns && !(await deadline.isOver())) {
+  while (!isMedianKnown() && runsPerSeed < maxRuns && !(await isOver())) {
     for (let seed = 1; seed <= seeds; seed++) {
       if (firstFailingRuns.has(seed)) continue;
       runner.reset(seed);
       for (let run = runsPerSeed; run < runsPerSeed + ROUND_LENGTH; run++) {
-        if (firstFailingRuns.has(seed) || (await deadline.isOver())) break;
+        if (firstFailingRuns.has(seed) || (await isOver())) break;
         if (runner.play(run) !== "violated") continue;
         const events = resolveSchedule(model.system.fresh(), runner.schedule);
         const shrunk = await shrink(model, { property: property.name, ...events }, { signal });

@@ -1,0 +1,25 @@
+/**
+ * Drives the shrinker. It is a coroutine, because commands must stay responsive while it works, and fast-check cannot
+ * wait for a Promise.
+ */
+
+import { performance } from "node:perf_hooks";
+import { setImmediate } from "node:timers";
+
+/** Work that pauses often. Where it pauses may depend on the clock, but its result does not depend on the pauses. */
+export type Turns<Result> = Generator<void, Result, void>;
+
+/** How many milliseconds to work before yielding to the event loop, so that interrupts can be delivered. */
+const SLICE_MS = 30;
+
+/** Does all the work, and lets the event loop run now and then. */
+export async function finishTurns<Result>(turns: Turns<Result>): Promise<Result> {
+  let lastYieldAt = performance.now();
+  for (;;) {
+    const next = turns.next();
+    if (next.done) return next.value;
+    if (performance.now() - lastYieldAt <= SLICE_MS) continue;
+    await new Promise(setImmediate);
+    lastYieldAt = performance.now();
+  }
+}
