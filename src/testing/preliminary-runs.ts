@@ -18,8 +18,10 @@ import { concludeResult } from "../verdict/verdict.ts";
 
 /** fast-check's default number of values. */
 const RUNS = 100;
-/** The thorough runs are made only if the quick ones give no verdict, since those may have missed a rare step. */
-const WORK = { quick: SECOND / 4, thorough: 20 * SECOND };
+/** A single draw seldom has every step of a model, so there must be time for a few. */
+const FIRST_WORK = { usually: SECOND / 4, withDraws: SECOND };
+/** Longer attempts follow for as long as there is no verdict, since the runs may have missed a rare step. */
+const FURTHER_WORK = [3 * SECOND, 20 * SECOND];
 
 interface PreliminaryOptions {
   readonly strict?: boolean;
@@ -55,8 +57,8 @@ export function makePreliminaryRuns(
       ),
     );
   try {
-    const quick = simulate(WORK.quick);
-    const result = quick.verdict === "inconclusive" && quick.runs < RUNS ? simulate(WORK.thorough) : quick;
+    let result = simulate(model.draws === undefined ? FIRST_WORK.usually : FIRST_WORK.withDraws);
+    for (const work of FURTHER_WORK) if (result.verdict === "inconclusive" && result.runs < RUNS) result = simulate(work);
     if (result.verdict === "violated") return { advice: [], failure: result.failures[0]?.counterexample };
     const advice = requireNoDoubt(listLabelledWarnings(result), strict);
     if (result.asExpected && result.steps > 0) return { advice };

@@ -83,6 +83,8 @@ const LARGE_DRAW_LENGTH = 50;
  * make each campaign too short to find anything.
  */
 const CAMPAIGNS = { oneIn: 4, steps: 1500 };
+/** The same holds for an independent run of any size, whose campaign no later run continues. */
+const LONE_CAMPAIGNS = { oneIn: 12, steps: 4000 };
 
 /**
  * With objects, a campaign takes as long as several batches, so the other choosers get only one run in this many. They
@@ -123,15 +125,16 @@ export function* planRun(run: number, inputs: PlanInputs): Generator<RandomRunSt
   if (chooser === "paced" || chooser === "uniform") {
     if (!isWalkSlow || hasRunProperties) yield { kind: chooser };
   } else if (chooser === "guided") {
-    if (!isWalkSlow) yield { kind: "guided", steps: effort.steps };
+    if (!isWalkSlow && shows === undefined) yield { kind: "guided", steps: effort.steps };
+    else if (!isWalkSlow) {
+      if (strategy === "guided" || (run + 1) % LONE_CAMPAIGNS.oneIn === 0) yield { kind: "guided", steps: LONE_CAMPAIGNS.steps, checks: "reduced" };
+    }
     else if (!hasObjects && (run + 1) % CAMPAIGNS.oneIn === 0)
       yield { kind: "guided", steps: CAMPAIGNS.steps, checks: "unaudited" };
   }
   if (isWalkSlow && hasObjects && strategy === "portfolio") yield* planObjectAudit(run, inputs);
-  if (simulator === undefined) {
-    if (lacksShownRun(inputs)) yield { kind: "paced" };
-    return;
-  }
+  if (simulator === undefined && lacksShownRun(inputs)) yield { kind: "paced" };
+  if (simulator === undefined) return;
 
   // 3. If the simulator does not lead, the batch that the walk has earned it. `effort.length` is that of a paced run.
   if (strategy === "portfolio" && !simulatorLeads && effort.length >= EARNED_WORK.fromMeanLength)
