@@ -76,4 +76,4 @@ export function makePreliminaryRuns(
  * would cost far more than that value, and one of many generated models may rightly be trivial. fast-check gives no
  * other sign than its frames on the stack. If they are not recognised, the simulation is made.
  */
-const isInsideChain = (): boolean => /\bChainArbitrary\./.test(new Error().stack ?? "");
+const isInsideChain = (): boolean => /\bChain(Until)?Arbitrary\./.test(new Error().stack ?? "");

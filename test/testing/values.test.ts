@@ -47,7 +47,7 @@ test("`holds` is true of the states, even for a lemma that fast runs only sample
   const model = modelOf(createCounter(60), avoid("bounded", 61), lemma);
   // With `runSeed` there are no preliminary runs, which would find the violation for all values.
   for (const runSeed of seeds(12)) {
-    const [run] = await fc.sample(schedules(model, { runSeed }), 1);
+    const [run] = await fc.sample(schedules(model, { runSeed }), { numRuns: 1 });
     expect(run).toMatchObject({ holds: false, failure: { property: "lemma" }, states: { length: 59 } });
   }
 });
@@ -89,6 +89,7 @@ describe("inside `chain`", () => {
 describe("a property that only some draws have", () => {
   const drawn = defineModel({
     name: "counter",
+    about: "a counter with a limit",
     parameters: { limit: integer({ default: 2, min: 1, max: 9, about: "the highest count" }) },
     configurations: [{ name: "drawn", about: "any limit", draw: { limit: [2, 5] }, runs: 10 }],
     build: ({ limit }) => ({

@@ -125,12 +125,12 @@ export function* planRun(run: number, inputs: PlanInputs): Generator<RandomRunSt
   if (chooser === "paced" || chooser === "uniform") {
     if (!isWalkSlow || hasRunProperties) yield { kind: chooser };
   } else if (chooser === "guided") {
-    if (!isWalkSlow && shows === undefined) yield { kind: "guided", steps: effort.steps };
-    else if (!isWalkSlow) {
-      if (strategy === "guided" || (run + 1) % LONE_CAMPAIGNS.oneIn === 0)
-        yield { kind: "guided", steps: LONE_CAMPAIGNS.steps, checks: "reduced" };
-    } else if (!hasObjects && (run + 1) % CAMPAIGNS.oneIn === 0)
-      yield { kind: "guided", steps: CAMPAIGNS.steps, checks: "unaudited" };
+    if (isWalkSlow) {
+      if (!hasObjects && (run + 1) % CAMPAIGNS.oneIn === 0)
+        yield { kind: "guided", steps: CAMPAIGNS.steps, checks: "unaudited" };
+    } else if (shows === undefined) yield { kind: "guided", steps: effort.steps };
+    else if (strategy === "guided" || (run + 1) % LONE_CAMPAIGNS.oneIn === 0)
+      yield { kind: "guided", steps: LONE_CAMPAIGNS.steps, checks: "reduced" };
   }
   if (isWalkSlow && hasObjects && strategy === "portfolio") yield* planObjectAudit(run, inputs);
   if (simulator === undefined && lacksShownRun(inputs)) yield { kind: "paced" };
