@@ -57,8 +57,8 @@ export interface Run<State> {
   /** What each event has sent and recorded. Reading it replays the run, which takes longer than generating it. */
   readonly outputs: readonly StepOutput[];
   /**
-   * Whether the run satisfies all of the model's properties. All are checked in each of its `states`, except `recovers`,
-   * which is sampled. A run stops at its first violation.
+   * Whether the run satisfies all of the model's properties. All are checked in each of its `states`, except
+   * `recovers`, which is sampled. A run stops at its first violation.
    */
   readonly holds: boolean;
   /** The counterexample, if any, confirmed by replaying it through the reducers. */
