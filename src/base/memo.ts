@@ -1,14 +1,9 @@
-/** Lazily computed values, and lazily populated maps. */
+/** Lazily computed values. */
 
 /** The methods that a Map, a WeakMap and a `SingleEntryCache` have in common. */
 export interface Cache<Key, Value> {
   get(key: Key): Value | undefined;
   getOrInsertComputed(key: Key, compute: (key: Key) => NoInfer<Value>): Value;
-}
-
-/** Looks up a key in a cache, computing and storing the value on first use. */
-export function getOrCompute<Key, Value>(map: Cache<Key, Value>, key: Key, compute: (key: Key) => Value): Value {
-  return map.getOrInsertComputed(key, compute);
 }
 
 /** Returns a function that computes an object on its first call. */

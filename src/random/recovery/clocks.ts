@@ -9,7 +9,6 @@
  * its interned timeout event.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
 import type { AnyNodeDefinition } from "../../modelling/actors/actors.ts";
 import { getMaxRemainingTime, toTimerClock, type Zone } from "../../modelling/define/clocks.ts";
@@ -297,8 +296,8 @@ export class Clocks {
 
   private listEnabledTimers(group: LiveGroup, cells: WalkCells): readonly FairTimer[] {
     const node = group.reads[0]!;
-    const cache = getOrCompute(enabledTimers, group, () => new Map());
-    return getOrCompute(cache, cells[node]!, () => this.computeEnabledTimers(group, cells));
+    const cache = enabledTimers.getOrInsertComputed(group, () => new Map());
+    return cache.getOrInsertComputed(cells[node]!, () => this.computeEnabledTimers(group, cells));
   }
 
   /** Calls `enabled` and `after` of each fair timer in a group, with the state of the group's node. */

@@ -7,7 +7,6 @@
  * (run-state.ts). A *group* is a set of steps that read the same components, such as the deliveries to one node.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
 import type { Address, Event } from "../../modelling/define/event.ts";
 import { listComponentOwners, type System } from "../../modelling/define/system.ts";
@@ -78,7 +77,7 @@ export class Cluster<State = unknown> {
    * Returns the part of the cluster that runs without the stopped nodes. Throws SYN006 if one of them does not exist.
    */
   getSurvivors(stopped: readonly Address[]): Survivors {
-    return getOrCompute(this.survivors, stopped.join(), () => {
+    return this.survivors.getOrInsertComputed(stopped.join(), () => {
       const { nodes } = this;
       const unknown = stopped.findIndex((each) => each === undefined || !nodes.includes(each));
       if (unknown >= 0) throw new SynodError("badDefinition", `the stopped node ${stopped[unknown]} does not exist`);
@@ -95,7 +94,7 @@ export class Cluster<State = unknown> {
 
   /** Returns the groups of all nodes that may have steps of a kind. */
   getGroups(kind: FaultFreeStepKind): readonly LiveGroup[] {
-    return getOrCompute(this.groupsByKind, kind, () => this.collectGroups(kind));
+    return this.groupsByKind.getOrInsertComputed(kind, () => this.collectGroups(kind));
   }
 
   private collectGroups(kind: FaultFreeStepKind): LiveGroup[] {

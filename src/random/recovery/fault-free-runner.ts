@@ -8,7 +8,6 @@
  */
 
 import { createLoopPoller, LoopAbandoned } from "../../base/long-work.ts";
-import { getOrCompute } from "../../base/memo.ts";
 import { isErrorOfKind, SynodError } from "../../errors.ts";
 import { getStateOrigin } from "../../modelling/actors/actors.ts";
 import type { Zone } from "../../modelling/define/clocks.ts";
@@ -110,7 +109,7 @@ export class FaultFreeRunner<State> {
     const value = start === "empty" ? [] : this.readSource(start);
     const intern = () => tables.toCell(component, value);
     return typeof value === "object" && value !== null
-      ? getOrCompute(this.cellCaches[component]!, value, intern)
+      ? this.cellCaches[component]!.getOrInsertComputed(value, intern)
       : intern();
   }
 
@@ -190,10 +189,12 @@ export class FaultFreeRunner<State> {
   /** Returns the outcome of the rest of the run, which is memoised on a run state and the observers that it reads. */
   getOrComputeOutcome(runState: RunState, run: () => RecoveryOutcome): RecoveryOutcome {
     const { tables } = this.cluster;
-    const tree = getOrCompute(this.outcomes, this.survivors, () => new StateMap()).getOrCreate(runState.cells, () => {
-      tables.bytes += BYTES_PER_CELL * runState.cells.length;
-      return new ReadTree();
-    });
+    const tree = this.outcomes
+      .getOrInsertComputed(this.survivors, () => new StateMap())
+      .getOrCreate(runState.cells, () => {
+        tables.bytes += BYTES_PER_CELL * runState.cells.length;
+        return new ReadTree();
+      });
     const valueAt = (component: number) => this.readObserver(runState, component);
     const cached = tree.find({ valueAt });
     if (cached !== undefined) return cached;
@@ -217,7 +218,7 @@ export function createRunLauncher<State>(createSetup: (source: System<unknown>) 
   return <Result>(from: State, stopped: readonly Address[], run: (runner: FaultFreeRunner<State>) => Result) => {
     const { system, read } = getStateOrigin(from);
     if (runners.get(system)?.cluster.isFull) runners.delete(system);
-    const runner = getOrCompute(runners, system, () => new FaultFreeRunner<State>(createSetup(system)));
+    const runner = runners.getOrInsertComputed(system, () => new FaultFreeRunner<State>(createSetup(system)));
     const workBefore = runner.cluster.work;
     // If nodes are hosted objects, a state holds only their views. This lets the run's system find the objects.
     takeStatesFrom(runner.cluster.system, system);

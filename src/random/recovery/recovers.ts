@@ -7,7 +7,6 @@
  * explains a miss. Statistics and warnings reach the engine through the current *tally* (fault-free-tally.ts).
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { captureCallers, isInBundledModel, type LazyCallStack } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
@@ -228,7 +227,7 @@ function createOutlook<State>(
       requireKind(`property ${name}: the result of down`, down, "a list");
       return [down];
     }
-    const sets = getOrCompute(knownSets, getStateOrigin(state).system, (system) =>
+    const sets = knownSets.getOrInsertComputed(getStateOrigin(state).system, (system) =>
       listDownSets(name, downRule, system),
     );
     if ("minorityOf" in downRule && sets.length === 1) getCurrentTally().warnings.add(createEmptyMinorityWarning(name));

@@ -3,7 +3,6 @@
  * loaded-attempt.ts makes the runs, in which extra clients keep sending requests. This file memoises their outcome, and
  * builds the message and the sections of the report.
  */
-import { getOrCompute } from "../../base/memo.ts";
 import { pluralise } from "../../base/numbers.ts";
 import { createWarning } from "../../base/warning.ts";
 import type { Evidence, EvidenceSection } from "../../modelling/define/evidence.ts";
@@ -36,7 +35,7 @@ export function findMissUnderLoad<State>(
   const { cluster } = runner;
   const task = {
     ...baseTask,
-    clients: getOrCompute(clientsByCluster, cluster, () => new LoadClients(baseTask.load, cluster)),
+    clients: clientsByCluster.getOrInsertComputed(cluster, () => new LoadClients(baseTask.load, cluster)),
   };
   // First the messages in flight are delivered, with all extra clients stopped. Many states settle into the same one,
   // and so share its memoised outcome.

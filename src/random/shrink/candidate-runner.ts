@@ -7,7 +7,6 @@
  * machine-independent estimate of time, by which the shrinker limits itself.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import type { Event } from "../../modelling/define/event.ts";
 import { hasObjects } from "../../modelling/define/host.ts";
 import { type EvaluableProperty, isEvaluable, isRecovery, isUnderLoad } from "../../modelling/define/property.ts";
@@ -236,7 +235,7 @@ export class CandidateRunner<State> {
     return steps.map((step) => {
       this.take(step);
       const caused = { ...step, cause: senders.get(walk.last!)?.shift() };
-      for (const delivery of walk.sent) getOrCompute(senders, delivery, () => []).push(caused);
+      for (const delivery of walk.sent) senders.getOrInsert(delivery, []).push(caused);
       return caused;
     });
   }
@@ -248,7 +247,7 @@ export class CandidateRunner<State> {
 
   private toCanonicalStep({ event, choice }: EnabledWalkStep): ShrinkStep {
     // Equal steps must be one object. The causal order, and thus a saved failure's name, relies on it.
-    const steps = getOrCompute(this.canonicalSteps, event, () => []);
+    const steps = this.canonicalSteps.getOrInsert(event, []);
     steps[choice] ??= { event, choice };
     return steps[choice];
   }

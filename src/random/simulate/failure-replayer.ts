@@ -4,7 +4,6 @@
  * that the violation is real.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { instantiateDraw, pickParameterFields } from "../../modelling/define/instances.ts";
 import { type Checkable, requireProperty } from "../../modelling/define/model.ts";
 import type { System } from "../../modelling/define/system.ts";
@@ -48,7 +47,7 @@ export class FailureReplayer<State> {
     const instance = createRunInstance(this.model, this.seed, run);
     const audit = () => replayIn(instance.system.fresh(), schedule);
     const key = `${JSON.stringify(instance.parameters)} ${serialiseEvents(schedule)}`;
-    return this.buildFailure(instance, getOrCompute(this.auditedReplays, key, audit), failure);
+    return this.buildFailure(instance, this.auditedReplays.getOrInsertComputed(key, audit), failure);
   }
 
   private buildFailure(

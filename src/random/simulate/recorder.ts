@@ -6,7 +6,6 @@
 
 import { threadId } from "node:worker_threads";
 import { incrementCount } from "../../base/counts.ts";
-import { getOrCompute } from "../../base/memo.ts";
 import { sum } from "../../base/numbers.ts";
 import type { DrawsResult } from "../../modelling/define/draws.ts";
 import type { ParameterAssignment } from "../../modelling/define/parameters.ts";
@@ -135,7 +134,7 @@ export class SimulationRecorder<State> implements ChunkRecorder<State> {
   private recordUndecidedRuns(run: number): void {
     const { checked } = this.runner;
     for (const [property, schedule] of checked.undecided)
-      getOrCompute(this.undecidedRuns, property.name, () => {
+      this.undecidedRuns.getOrInsertComputed(property.name, () => {
         const system = checked.walk.system.fresh();
         return {
           ...reproduceViolation(system, ignoreCutOffs(property), resolveSchedule(system, schedule)),
@@ -162,14 +161,14 @@ export class SimulationRecorder<State> implements ChunkRecorder<State> {
   private recordReachedWitnesses(run: number): void {
     for (const { property, isDecided } of this.runner.checked.evaluator.properties) {
       if (property.kind !== "sometimes" || !isDecided) continue;
-      getOrCompute(this.reached, property.name, () => run + 1);
+      this.reached.getOrInsertComputed(property.name, () => run + 1);
       incrementCount(this.timesReached, property.name);
     }
   }
 
   endChunk({ nth, round }: ChunkPosition): ChunkStatistics {
     const { checked } = this.runner;
-    for (const action of checked.walk.exercised) getOrCompute(this.enabled, action, () => round);
+    for (const action of checked.walk.exercised) this.enabled.getOrInsertComputed(action, () => round);
     const { part, census } = this;
     for (const status of checked.evaluator.properties) census.recordEvaluations(status);
     if (checked.audit?.hasSampled) census.recordMessages(checked.audit.listSeenValues);

@@ -6,7 +6,6 @@
  * trace names them. Only a question about all outcomes, such as a fairness check, runs the handler for every one.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { findImpureFunction } from "../../modelling/actors/impure-function.ts";
 import { drawOptionIndex, type OutcomeSelection } from "../../modelling/define/outcome-selection.ts";
 import { areSameEffects } from "../../modelling/define/same-effects.ts";
@@ -111,7 +110,7 @@ export class ChoosingStep implements WalkStep {
     // have one that does not, as modelling/trace/catching-system.ts does if an option throws.
     if (chose === undefined) return source.tables.wiring === undefined ? this.outcomes : NOTHING;
     this.outcomesByMove ??= new Map();
-    return getOrCompute(this.outcomesByMove, wanted, () => computeOutcomes(source, { wanted: { chose } }));
+    return this.outcomesByMove.getOrInsertComputed(wanted, () => computeOutcomes(source, { wanted: { chose } }));
   }
 
   private getOutcomesForSeed(seed: number): readonly WalkStep[] {

@@ -9,7 +9,6 @@
  */
 
 import { countOccurrences } from "../../base/counts.ts";
-import { getOrCompute } from "../../base/memo.ts";
 import type { Event } from "../../modelling/define/event.ts";
 import { areSameEffects } from "../../modelling/define/same-effects.ts";
 import { createEventFilter, type EventFilter } from "../../modelling/define/system.ts";
@@ -124,7 +123,7 @@ export class CrashSteps implements GroupSteps, ReadTreeSource<number> {
 
   /** Returns the memoised outcomes of a crash within the step of `cause`, or between two steps if that is undefined. */
   private getWeightedOutcomes(cells: WalkCells, cause: InternedEvent | undefined): WeightedCrashOutcomes {
-    const tree = getOrCompute(this.outcomesByCause, cause, () => new ReadTree<number, WeightedCrashOutcomes>());
+    const tree = this.outcomesByCause.getOrInsertComputed(cause, () => new ReadTree<number, WeightedCrashOutcomes>());
     this.cells = cells;
     const known = tree.find(this);
     if (known !== undefined) return known;

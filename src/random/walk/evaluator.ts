@@ -12,7 +12,6 @@
  * violate it.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import {
   ALL_MEMBERS,
   createPropertyTally,
@@ -334,6 +333,6 @@ export class WalkEvaluator<State> implements ReadTreeSource<PlaceAtStepEnd<State
     for (const isAfter of [false, true])
       ends.push({ watched, isAfter, cell: undefined, other: undefined, interned: undefined, lastEvaluation: 0 });
     this.places[component]!.push(watched);
-    return getOrCompute(this.byProjection[component]!, projection, () => watched);
+    return this.byProjection[component]!.getOrInsertComputed(projection, () => watched);
   }
 }

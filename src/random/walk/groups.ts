@@ -7,7 +7,6 @@
  * that counts how often a fault or a timeout may still happen.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { type ClockName, canRunOut, type Zone } from "../../modelling/define/clocks.ts";
 import type { Event } from "../../modelling/define/event.ts";
 import { EVENT_KINDS, type MessageFault } from "../../modelling/define/event-kinds.ts";
@@ -175,7 +174,7 @@ class MessageFaultSteps implements GroupSteps {
   private createFaultMove(arrival: InternedEvent): InternedEvent {
     const delivery = arrival.event as Extract<Event, { kind: "deliver" }>;
     const event: Event = { ...delivery, kind: this.faults.kind };
-    return getOrCompute(this.moves, arrival, () => this.tables.moves.intern(event));
+    return this.moves.getOrInsertComputed(arrival, () => this.tables.moves.intern(event));
   }
 }
 

@@ -3,7 +3,6 @@
  * event is called a *move*. It also caches the attributes by which strategies choose among events.
  */
 import { combineHash, hashText } from "../../base/hash.ts";
-import { getOrCompute } from "../../base/memo.ts";
 import { type Address, type Event, type Message, roleOf, stripOutcome } from "../../modelling/define/event.ts";
 import { EVENT_KINDS, type EventKindTraits } from "../../modelling/define/event-kinds.ts";
 import type { Fairness } from "../../modelling/define/liveness.ts";
@@ -144,7 +143,7 @@ export class EventInterner {
 
   /** Returns the index of a node. Any other actor gets the next free number when it is first seen. */
   getActorNumber(actor: string): number {
-    return this.actors.get(actor) ?? getOrCompute(this.actors, actor, () => this.actors.size);
+    return this.actors.get(actor) ?? this.actors.getOrInsertComputed(actor, () => this.actors.size);
   }
 }
 

@@ -6,7 +6,6 @@
  * to any inbox and any budget. An audit (audit.ts) computes a sample of the steps again and compares the results.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { findImpureFunction } from "../../modelling/actors/impure-function.ts";
 import type { Event } from "../../modelling/define/event.ts";
 import type { Effect } from "../../modelling/define/system.ts";
@@ -97,7 +96,7 @@ export class ReactionCache implements ReadTreeSource<number> {
       throw createAuditMismatchError(findImpureFunction(tables.system, group, [values[0]], move.event));
     const reads: unknown[] = [];
     for (const component of this.keys) reads.push(component, this.valueAt(component));
-    getOrCompute(this.trees, move, () => new ReadTree()).add(reads, step, tables);
+    this.trees.getOrInsertComputed(move, () => new ReadTree()).add(reads, step, tables);
     return step;
   }
 

@@ -3,7 +3,6 @@
  * has edited a run, and a replay after the user has edited the model.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { sendHeartbeat } from "../../base/thread-status.ts";
 import type { Event } from "../../modelling/define/event.ts";
 import type { TraceStep } from "../../modelling/trace/replay.ts";
@@ -65,7 +64,7 @@ export class StepMatcher {
   }
 
   private getKey(event: Event): string {
-    return getOrCompute(this.keys, event, getSimilarityKey);
+    return this.keys.getOrInsertComputed(event, getSimilarityKey);
   }
 }
 

@@ -5,7 +5,6 @@
  */
 
 import { hashText } from "../../base/hash.ts";
-import { getOrCompute } from "../../base/memo.ts";
 import { isBytes, toBytesSnapshot, toCanonicalBytesText } from "../../modelling/values/bytes.ts";
 import {
   createRootPath,
@@ -118,7 +117,7 @@ export class ValueInterner {
   }
 
   private internBytes(bytes: Uint8Array): InternedValue {
-    return getOrCompute(this.bytesByText, toCanonicalBytesText(bytes), (text) => {
+    return this.bytesByText.getOrInsertComputed(toCanonicalBytesText(bytes), (text) => {
       // The snapshot has the bytes once, and its canonical string has two digits for each.
       this.bytes += 2 * VALUE_BYTES + 3 * bytes.length;
       return new InternedValue(this.number, LEAF, hashText(text), NONE, NONE, undefined, toBytesSnapshot(bytes));
@@ -185,7 +184,7 @@ export class ValueInterner {
     const names: string[] = [];
     for (let each = last; each.parent !== undefined; each = each.parent) names.unshift(each.name);
     const sorted = names.map((name) => this.intern(name)).sort(compareKeys);
-    const keys = getOrCompute(this.keysByText, JSON.stringify(names.toSorted()), () => sorted);
+    const keys = this.keysByText.getOrInsertComputed(JSON.stringify(names.toSorted()), () => sorted);
     const placeByName = new Map(keys.map(({ value }, place) => [value as string, place]));
     this.bytes += NAME_BYTES * names.length;
     return { names, keys, placeByName, places: names.map((name) => placeByName.get(name)!) };

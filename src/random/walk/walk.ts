@@ -17,7 +17,6 @@
  * fields would avoid that, but no object would then have the order that its author wrote.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { IMPURITY_HINT, SynodError } from "../../errors.ts";
 import { restoreBuild } from "../../modelling/define/builds.ts";
 import type { Event } from "../../modelling/define/event.ts";
@@ -155,7 +154,7 @@ export class RandomWalk<State> implements WalkPosition {
     this.resume({ cells: NOTHING, initial: 0, trail: undefined, depth: 0 });
     this.lastIgnoredRun = [];
     const migrated = new Map<WalkCell, WalkCell>();
-    return (cell, component) => getOrCompute(migrated, cell, () => tables.toCell(component, cell.value));
+    return (cell, component) => migrated.getOrInsertComputed(cell, () => tables.toCell(component, cell.value));
   }
 
   getInitialCells(initial: number): WalkCells {

@@ -5,7 +5,6 @@
 
 import { incrementCount } from "../../base/counts.ts";
 import { exclude } from "../../base/lists.ts";
-import { getOrCompute } from "../../base/memo.ts";
 import { formatCount, pluralise } from "../../base/numbers.ts";
 import { actsOn, EVENT_KINDS, type EventKind, NODE_FAULTS } from "../../modelling/define/event-kinds.ts";
 import { isRecord } from "../../modelling/define/views.ts";
@@ -84,7 +83,7 @@ export class ConformanceCoverage {
   }
 
   private getHandlerCounts(type: string) {
-    return getOrCompute(this.handlers, type, () => ({ handled: 0, ignored: 0 }));
+    return this.handlers.getOrInsertComputed(type, () => ({ handled: 0, ignored: 0 }));
   }
 
   /** Returns the steps of the role that no run has taken, although a check of the model would require them. */

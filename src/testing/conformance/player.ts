@@ -4,7 +4,6 @@
  * array of *cells*, one interned value for each component.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { SynodError, summariseError } from "../../errors.ts";
 import { handlesAtOnce, MAX_INLINE_MESSAGES } from "../../modelling/actors/reaction.ts";
 import type { Address, Event } from "../../modelling/define/event.ts";
@@ -221,7 +220,7 @@ export class ConformancePlayer {
         "badDefinition",
         `the implementation has a \`view\`, but ${node.address} reports no \`state\``,
       );
-    const state = hasState ? getOrCompute(this.views, after, () => this.computeView(after)) : undefined;
+    const state = hasState ? this.views.getOrInsertComputed(after, () => this.computeView(after)) : undefined;
     coverage.recordComparison(expectation, state);
     try {
       return [

@@ -4,7 +4,6 @@
  * given to an implementation one by one.
  */
 
-import { getOrCompute } from "../../base/memo.ts";
 import { SynodError } from "../../errors.ts";
 import type { AnyNodeDefinition } from "../../modelling/actors/actors.ts";
 import { type Address, type Event, isSameEvent, roleOf } from "../../modelling/define/event.ts";
@@ -97,8 +96,8 @@ export class RoleUnderTest {
 
   /** Returns what a node does in a step from a state. Throws SYN006 if that depends on its clock. */
   getExpectedStep(node: RoleNode, event: Event, before: WalkCells): ExpectedStep {
-    const cache = getOrCompute(this.expectations, before[node.local] as WalkCell, () => new Map());
-    return getOrCompute(cache, event, () => this.computeExpectedStep(node, event, before));
+    const cache = this.expectations.getOrInsertComputed(before[node.local] as WalkCell, () => new Map());
+    return cache.getOrInsertComputed(event, () => this.computeExpectedStep(node, event, before));
   }
 
   private computeExpectedStep({ local }: RoleNode, event: Event, before: WalkCells): ExpectedStep {

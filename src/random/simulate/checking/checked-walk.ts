@@ -10,7 +10,6 @@
 
 import { performance } from "node:perf_hooks";
 import { LoopAbandoned, runWithPolling } from "../../../base/long-work.ts";
-import { getOrCompute } from "../../../base/memo.ts";
 import { createWarning } from "../../../base/warning.ts";
 import { listDeferredWork } from "../../../modelling/define/deferred-reports.ts";
 import { ALL_MEMBERS } from "../../../modelling/define/evaluate.ts";
@@ -178,7 +177,7 @@ export class CheckedWalk<State> {
       const stepsBefore = tally.steps;
       tally.pick = hasSeveralDownSets(property) ? pick : undefined;
       const fails = this.failsToRecover(status);
-      if (tally.undecided !== undefined) getOrCompute(this.undecided, property, () => toSchedule(this.walk));
+      if (tally.undecided !== undefined) this.undecided.getOrInsertComputed(property, () => toSchedule(this.walk));
       sampler.charge(tally.steps - stepsBefore);
       if (!fails) continue;
       this.violated = [...this.violated, property];

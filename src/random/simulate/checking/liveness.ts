@@ -9,7 +9,6 @@
  * so far.
  */
 
-import { getOrCompute } from "../../../base/memo.ts";
 import { type Ending, type Eventual, type Fairness, findStarvedEvent } from "../../../modelling/define/liveness.ts";
 import { isEnding, isLiveness, type Property } from "../../../modelling/define/property.ts";
 import { listCutOffs } from "../../../modelling/define/system.ts";
@@ -200,7 +199,7 @@ export class RunLivenessChecker<State> {
     if (!walk.canChange(isFair) && this.getFairMoves(states[depth]!).size === 0) return { property, loop: depth };
     // Otherwise a violation needs a cycle back to an earlier visit. Fingerprints can collide, so compare the states
     // too.
-    const loop = getOrCompute(visits, walk.fingerprint, () => depth);
+    const loop = visits.getOrInsertComputed(walk.fingerprint, () => depth);
     if (loop === depth || !isSameState(states[loop]!.cells, cells)) return undefined;
     // The cycle is a violation only if it is fair, so that it starves no event.
     const cycle = states.slice(loop, depth);

@@ -4,7 +4,6 @@
  * in a run, and keeps the maximum count. The counts are not part of the state, where they would cost a search more
  * states.
  */
-import { getOrCompute } from "../../../base/memo.ts";
 import type { Component, Update } from "../../../modelling/define/system.ts";
 import type { Value } from "../../../modelling/values/value.ts";
 import { UpdateChange, type WalkStep } from "../../walk/step.ts";
@@ -76,7 +75,7 @@ export class ObserverMeter {
   }
 
   private getMembers(name: string): Set<string> {
-    return getOrCompute(this.members, name, () => new Set());
+    return this.members.getOrInsertComputed(name, () => new Set());
   }
 
   private recordMaximum(name: string, value: number): void {

@@ -15,7 +15,6 @@
  * What a campaign does depends only on its random numbers (docs/decisions/0023-guided-runs.md).
  */
 
-import { getOrCompute } from "../../../base/memo.ts";
 import type { EventSequence } from "../../../modelling/trace/replay-to-violation.ts";
 import type { Random } from "../../walk/random.ts";
 import type { CellMigration } from "../../walk/walk.ts";
@@ -114,7 +113,7 @@ export class Campaign<State> {
   migrateStates(migrate: CellMigration): void {
     const migrated = new Map<GuidedCheckpoint, GuidedCheckpoint>();
     const replace = (saved: GuidedCheckpoint) =>
-      getOrCompute(migrated, saved, () => ({ ...saved, cells: saved.cells.map(migrate) }));
+      migrated.getOrInsertComputed(saved, () => ({ ...saved, cells: saved.cells.map(migrate) }));
     for (const holder of [this.corpora, this.inversions, this.focus]) holder.replaceAll(replace);
     this.forgottenStates.migrateStates(migrate);
   }

@@ -4,7 +4,6 @@
  * hash, and cached by the hashes of the two values. A collision merely misleads the search.
  */
 import { combineHash } from "../../../base/hash.ts";
-import { getOrCompute } from "../../../base/memo.ts";
 import { type InternedValue, LEAF, RECORD } from "../../walk/interned-value.ts";
 import { extendPath, FactCollector, type FactComparisonMode } from "./facts.ts";
 import type { ComparedField } from "./fields.ts";
@@ -44,7 +43,7 @@ export class ComparisonCache {
     this.facts.compare(left, right, 0);
     let mask = 0;
     for (const fact of this.facts.takeSignature().facts) {
-      const bit = getOrCompute(bits, fact, () => RESERVED_BITS + (bits.size % (31 - RESERVED_BITS)));
+      const bit = bits.getOrInsertComputed(fact, () => RESERVED_BITS + (bits.size % (31 - RESERVED_BITS)));
       mask |= 1 << bit;
     }
     return this.store(slot, mask);

@@ -5,7 +5,6 @@
  * majority. "Its log is longer than some, but not than most" is a rank. Each rank is reported as a hash.
  */
 import { combineHash } from "../../../base/hash.ts";
-import { getOrCompute } from "../../../base/memo.ts";
 import { type InternedValue, RECORD } from "../../walk/interned-value.ts";
 import type { WalkCells } from "../../walk/step.ts";
 import type { RandomWalk } from "../../walk/walk.ts";
@@ -47,7 +46,7 @@ export class Ranks {
       [...participants.keys()].filter((each) => participants[each]!.role === role),
     );
     this.rootFields = participants.map((participant) =>
-      getOrCompute(rootFields, participant.role, () => createRootFields(participant)),
+      rootFields.getOrInsertComputed(participant.role, () => createRootFields(participant)),
     );
     this.comparisons = comparisons;
     this.onRank = onRank;

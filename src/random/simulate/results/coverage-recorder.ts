@@ -3,7 +3,6 @@
  * each *phase*. A node's phase is its role together with the `phase` field of its state, if it has one. States are
  * identified by fingerprint, which all threads agree on.
  */
-import { getOrCompute } from "../../../base/memo.ts";
 import { roleOf } from "../../../modelling/define/event.ts";
 import { findZoneComponent, indexLocalComponents, type System } from "../../../modelling/define/system.ts";
 import { findPhase, formatPhase } from "../../../search/engine/event-attributes.ts";
@@ -40,7 +39,7 @@ export class CoverageRecorder<State> {
     const { event } = last;
     // The action of a transition system belongs to no node, and is counted under a phase without a name.
     const counts = event.kind === "action" ? this.getPhaseCounts("") : this.getNodeCounts(event.node, walk.cellsBefore);
-    const counter = counts.get(last.eventType) ?? getOrCompute(counts, last.eventType, () => ({ count: 0 }));
+    const counter = counts.get(last.eventType) ?? counts.getOrInsertComputed(last.eventType, () => ({ count: 0 }));
     counter.count++;
   }
 
@@ -52,12 +51,12 @@ export class CoverageRecorder<State> {
     const known = this.countsByNode.get(node)?.get(phase);
     if (known !== undefined) return known;
     const counts = this.getPhaseCounts(formatPhase(roleOf(node), phase));
-    getOrCompute(this.countsByNode, node, () => new Map()).set(phase, counts);
+    this.countsByNode.getOrInsertComputed(node, () => new Map()).set(phase, counts);
     return counts;
   }
 
   private getPhaseCounts(phase: string): StepTypeCounts {
-    return getOrCompute(this.countsByPhase, phase, () => new Map());
+    return this.countsByPhase.getOrInsertComputed(phase, () => new Map());
   }
 
   /** Finishes the current run. Abandoned runs are discarded. */

@@ -3,7 +3,6 @@
  * stands until a step changes something that it has read. Most steps record no fact, and so change no guarantee.
  */
 
-import { getOrCompute } from "../../../base/memo.ts";
 import type { EvaluableProperty } from "../../../modelling/define/property.ts";
 import type { ReadComponent } from "../../../modelling/define/system.ts";
 import type { StateVector } from "../../../modelling/trace/interpret.ts";
@@ -61,7 +60,7 @@ export class ChangeTracker<State> {
       hasAny(reads, this.changed) ||
       (property.kind === "step" && hasAny(reads, this.changedEarlier));
     if (!isAffected) return false;
-    this.reads = reads ?? getOrCompute(this.readsByProperty, property, () => new Set());
+    this.reads = reads ?? this.readsByProperty.getOrInsertComputed(property, () => new Set());
     return true;
   }
 

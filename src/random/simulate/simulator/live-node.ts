@@ -8,7 +8,6 @@
  * agree with it on a correct model.
  */
 
-import { getOrCompute } from "../../../base/memo.ts";
 import type { AnyNodeDefinition } from "../../../modelling/actors/actors.ts";
 import { toOptionArray } from "../../../modelling/actors/choice-options.ts";
 import {
@@ -170,7 +169,7 @@ export class LiveNode {
 
   getRoute(sender: LiveNode, type: string): HandlerRoute {
     const routes = this.routes[sender.number]!;
-    return routes.get(type) ?? getOrCompute(routes, type, () => this.createRoute(sender.address, type));
+    return routes.get(type) ?? routes.getOrInsertComputed(type, () => this.createRoute(sender.address, type));
   }
 
   /** Runs the handlers of one step. */

@@ -9,7 +9,6 @@
  */
 
 import { LoopAbandoned } from "../../../base/long-work.ts";
-import { getOrCompute } from "../../../base/memo.ts";
 import { runTracked } from "../../../base/thread-status.ts";
 import {
   ALL_MEMBERS,
@@ -363,5 +362,5 @@ const assumptionsCache = new WeakMap<RecoveryDefinition<unknown>, RecoveryAssump
 
 /** Returns the goal of a `recovers` property, and its assumptions about the fault-free run. */
 function getAssumptions<State>({ recovery }: Always<State>): RecoveryAssumptions<State> {
-  return getOrCompute(assumptionsCache, recovery!, (each) => each.outlookOf(each));
+  return assumptionsCache.getOrInsertComputed(recovery!, (each) => each.outlookOf(each));
 }

@@ -9,7 +9,6 @@
  */
 
 import { incrementCount } from "../../../base/counts.ts";
-import { getOrCompute } from "../../../base/memo.ts";
 import { createWarning } from "../../../base/warning.ts";
 import { hasObjects } from "../../../modelling/define/host.ts";
 import {
@@ -248,7 +247,7 @@ export class Simulator<State> {
   /** Credits begin in debt, so that runs must earn the cost of setting up before the first sample. */
   private getCredit(property: Always<State>): Record<RecoveryAttemptReason, number> {
     const debt = isUnderLoad(property) ? LOAD_SETUP_STEPS : 0;
-    return getOrCompute(this.credits, property, () => ({ sample: -RECOVERY_SETUP_STEPS - debt, miss: -debt }));
+    return this.credits.getOrInsertComputed(property, () => ({ sample: -RECOVERY_SETUP_STEPS - debt, miss: -debt }));
   }
 
   /** The number of careful steps for the next run. It is 0 while such steps exceed their share of all steps. */

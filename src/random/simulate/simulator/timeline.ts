@@ -10,7 +10,6 @@
  * missing is lost if the budget allows that, and otherwise stays in flight.
  */
 
-import { getOrCompute } from "../../../base/memo.ts";
 import type { Address } from "../../../modelling/define/event.ts";
 import type { NodeFault } from "../../../modelling/define/event-kinds.ts";
 import type { Random } from "../../walk/random.ts";
@@ -240,7 +239,7 @@ export class SimulatorTimeline {
   private getTreatment({ event }: Packet): MessageTreatment {
     const { type } = event.message;
     const { treatments, random, conditions } = this;
-    return treatments.get(type) ?? getOrCompute(treatments, type, () => drawTreatment(random, conditions));
+    return treatments.get(type) ?? treatments.getOrInsertComputed(type, () => drawTreatment(random, conditions));
   }
 
   /** Handles a packet whose time has come. It may wait, be lost, be duplicated or be delivered. */
