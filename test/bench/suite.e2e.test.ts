@@ -1,6 +1,6 @@
 // Validates the benchmark rows: each must name an existing model, valid parameters, and peers that have the model.
 import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { basename, isAbsolute, join } from "node:path";
 import type { Model } from "synod";
 import { expect, test } from "vitest";
 import { PEERS } from "../../bench/lib/root.ts";
@@ -9,8 +9,9 @@ import { models } from "../../models/index.ts";
 
 const sources = { spin: "pml", rumur: "m" } as const;
 
-test.each(ROWS)("$name is a valid instance of a Synod model", ({ model, size, smallest }) => {
-  const known = models.find(({ modelName }) => modelName === model) as Model | undefined;
+test.each(ROWS)("$name is a valid instance of a Synod model", async ({ model, size, smallest }) => {
+  const all = isAbsolute(model) ? Object.values(await import(model)) : models;
+  const known = (all as Model[]).find(({ modelName }) => modelName === basename(model, ".ts"));
   expect(known).toBeDefined();
   expect(() => known?.configured("", size)).not.toThrow();
   expect(() => known?.configured("", smallest)).not.toThrow();

@@ -192,7 +192,7 @@ test("leaves no files behind if one cannot be written", async () => {
 const gitignore = () => readFileSync(join(folder, ".gitignore"), "latin1");
 
 test("creates a .gitignore for the reports and the dependencies, and does not repeat itself", async () => {
-  expect((await init()).stdout).toMatch(/^\.gitignore +ignores node_modules\/ and reports\/$/m);
+  expect((await init()).stdout).toMatch(/^\.gitignore +ignores node_modules\/, \.vitest\/ and reports\/$/m);
   expect((await init("--services")).stdout).not.toContain(".gitignore");
   expect(gitignore()).toBe("node_modules/\n.vitest/\nreports/\n");
 });

@@ -31,6 +31,7 @@ async function shards(of: number, args: readonly string[], out = `of-${of}`): Pr
 function plain(text: string, out: string): string {
   return settled(text, temp)
     .replaceAll(`${out}/`, "reports/")
+    .replaceAll(/^ *the check goes on; .*\n/gm, "")
     .replaceAll(/ {4}HTML report:[ \n][^\n]*\n/g, "")
     .replaceAll(/, (more than )?[\d,]+ states?, [\d,]+ local states?|, states are counted per shard/g, "");
 }

@@ -35,6 +35,7 @@ function leftIn(out: string): Record<string, string> {
 function plain(text: string, out: string): string {
   return settled(text, temp)
     .replaceAll(`${out}/`, "reports/")
+    .replaceAll(/^ *the check goes on; .*\n/gm, "")
     .replaceAll(/ {4}HTML report:[ \n][^\n]*\n/g, "")
     .replaceAll(/ {3}[\d,]+ states, [^\n]*/g, "");
 }

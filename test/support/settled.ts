@@ -13,6 +13,7 @@ const PROGRESS = [
   // Searches and random runs.
   /^\S+ {2}.* [\d,]+ MB {2}.*\n/gm,
   /^\S+ {2}.* of [\d,]+ mutants {2}.*\n/gm,
+  /^\S+ {2}fastest growing part of the state: .*\n/gm,
   /^\S+ {2}shrinking a failure {2}.*\n/gm,
   // Source mutants.
   /^(?:checking the unchanged model|trying the commands of proven holes|survives|proven) {2}.*\n/gm,

@@ -16,12 +16,13 @@ export interface GitignoreChange {
 const REPORTS_RULE = /^\ufeff?!?(?:\*\*\/|\/)?reports(?:\/\*{0,2})? *$/m;
 
 /** Returns the change that adds `rule`, unless the file already has a rule for the reports. Throws SYN024. */
-export function planGitignoreChange(path: string, rule: string): GitignoreChange | undefined {
+export function planGitignoreChange(path: string, rule: string, hasVitest: boolean): GitignoreChange | undefined {
   const stats = lstatSync(path, { throwIfNoEntry: false });
+  const generated = hasVitest ? ["node_modules/", ".vitest/"] : ["node_modules/"];
   if (stats === undefined)
     return {
-      about: `ignores node_modules/, .vitest/ and ${rule}`,
-      write: () => appendAtomically(path, `node_modules/\n.vitest/\n${rule}\n`),
+      about: `ignores ${generated.join(", ")} and ${rule}`,
+      write: () => appendAtomically(path, `${generated.join("\n")}\n${rule}\n`),
       undo: () => rmSync(path, { force: true }),
     };
   // Git does not follow a symlink here, and does not read UTF-16.

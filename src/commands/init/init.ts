@@ -75,7 +75,8 @@ export async function initCommand(terminal: Terminal, options: CommandOptions): 
   const scripts = { check: "synod check", ...(quick && { quick }), test: DEFAULT_TEST_SCRIPTS[runner.name], verify };
   const manifest = completeManifest(project, { scripts, models, tools });
   // Without the slash, the rule would also hide existing code in a directory such as src/reports.
-  const gitignore = planGitignoreChange(join(folder, GITIGNORE), project.hasCode ? "/reports/" : "reports/");
+  const reports = project.hasCode ? "/reports/" : "reports/";
+  const gitignore = planGitignoreChange(join(folder, GITIGNORE), reports, runner.name === "Vitest");
   writeAll(folder, files, gitignore, () => {
     if (manifest.text !== text) writeAtomically(join(folder, "package.json"), manifest.text);
   });

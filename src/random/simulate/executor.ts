@@ -86,8 +86,8 @@ export interface RunChunk extends ChunkPosition {
 
 /**
  * Returns the number of chunks, and the function with which a thread begins one. A run is abandoned when `isOver`
- * returns true. Without drawn parameters, the chunks of a simulation share one runner and its memoised results, so a
- * thread must take them in ascending order.
+ * returns true. Without drawn parameters, the chunks of a simulation share one runner and its memoised results, which
+ * needs them in ascending order. A thread goes back only to take over from a lost worker, and then starts afresh.
  */
 export function prepareChunks<State>(
   subject: WalkSubject<State> | Checkable<State>,
@@ -96,11 +96,14 @@ export function prepareChunks<State>(
 ) {
   const options = { ...plan, isOver: throttleCheck(isOver), mustStop: isOver, since: performance.now() };
   const chunks = new ChunkSequence("draws" in subject ? subject.draws : undefined, plan.limit, plan.shard);
-  const recording = createRecorder(subject, options);
-  return {
-    count: chunks.count,
-    begin: (nth: number, work?: number) => new ChunkExecutor(chunks.at(nth), recording, work),
-  };
+  let recorder = createRecorder(subject, options);
+  let previous = -1;
+  function begin(nth: number, work?: number): ChunkExecutor<State> {
+    if (nth <= previous) recorder = createRecorder(subject, options);
+    previous = nth;
+    return new ChunkExecutor(chunks.at(nth), recorder, work);
+  }
+  return { count: chunks.count, begin };
 }
 
 function createRecorder<State>(

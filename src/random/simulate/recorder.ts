@@ -29,6 +29,12 @@ import type { ThreadFindings, UndecidedRun } from "./results/findings.ts";
 import { needsSearch, type SimulationInventory } from "./results/inventory.ts";
 import { RandomRunner, type RunnerOptions } from "./runner.ts";
 
+/** A thread's id, and a number that is unique within that thread. */
+type RecorderId = readonly [thread: number, serial: number];
+
+let recorderCount = 0;
+export const createRecorderId = (): RecorderId => [threadId, recorderCount++];
+
 /** What a thread reports at the end of a chunk. */
 export interface ChunkStatistics {
   readonly coverage: RoundCoverage;
@@ -36,8 +42,8 @@ export interface ChunkStatistics {
   readonly warnings: readonly LikelyMistake[];
   /** Facts about the visited states, which can settle tentative warnings. */
   readonly seen: readonly SeenFacts[];
-  /** The thread id, and that thread's findings over all its rounds so far. */
-  readonly thread: number;
+  /** The recorder, and its findings over all its rounds so far. */
+  readonly recorder: RecorderId;
   readonly part: ThreadFindings;
   /**
    * With drawn parameters: the values that were drawn, the properties and actions of that instance of the model, and
@@ -58,6 +64,7 @@ export interface ChunkRecorder<State> {
 }
 
 export class SimulationRecorder<State> implements ChunkRecorder<State> {
+  private readonly id = createRecorderId();
   /** The runner whose runs are recorded. */
   readonly runner: RandomRunner<State>;
   private readonly coverage: CoverageRecorder<unknown>;
@@ -175,7 +182,7 @@ export class SimulationRecorder<State> implements ChunkRecorder<State> {
     // Warnings guard against a false pass, and would delay a failure. Only a model with a planted bug has `until`.
     const hasFailed = this.runner.failures.length > 0 && this.runner.options.until === undefined;
     const warnings = nth === 0 && !hasFailed ? [...checked.collectWarnings(), ...checked.listUnexercised()] : [];
-    return { coverage: this.coverage.take(), warnings, seen: census.seen, thread: threadId, part };
+    return { coverage: this.coverage.take(), warnings, seen: census.seen, recorder: this.id, part };
   }
 
   private getExamination(property: Property<State>): PropertyExamination {

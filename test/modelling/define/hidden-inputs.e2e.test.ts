@@ -86,6 +86,17 @@ async function listWarnings(name: string, checking: ReturnType<typeof check> | R
 describe("clock-or-random", () => {
   const listCalls = (model: Model) => listWarnings("clock-or-random", check(model));
 
+  test("is not raised for a clock that the application reads while it formats a stack", async () => {
+    const { prepareStackTrace } = Error;
+    Error.prepareStackTrace = (error, frames) => Date.now() && prepareStackTrace(error, frames);
+    try {
+      const warnings = await listCalls(createCalling("handler", () => Math.random()));
+      expect(warnings).toMatchObject([{ message: expect.stringContaining("calls Math.random") }]);
+    } finally {
+      Error.prepareStackTrace = prepareStackTrace;
+    }
+  });
+
   describe.each<Place>(["build", "initial", "guard", "handler", "observer", "property"])("in the %s", (place) => {
     const create = () => createCalling(place, () => randomUUID());
     const message = /calls crypto\.randomUUID at \S+hidden-inputs\.e2e\.test\.ts:\d+, .*; use `choose`/;

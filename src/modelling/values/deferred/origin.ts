@@ -6,10 +6,12 @@
  * hashes of source text instead of line numbers, so it survives edits elsewhere in the file, but never moves to another
  * call.
  */
+
 import { basename, sep } from "node:path";
 import { hashText } from "../../../base/hash.ts";
 import { readTextFile } from "../../../base/read-text.ts";
 import { formatSite, isSynodFile, isUserCode, parseSites, type Site, toFilePath } from "../../../base/site.ts";
+import { runningFunction } from "../../../base/thread-status.ts";
 import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
 
 export interface DeferredWorkOrigin {
@@ -63,11 +65,21 @@ export function findOrigin(innermost: StackBoundary): DeferredWorkOrigin | undef
   if (key === undefined) return UNKNOWN;
   if (key === "") return undefined;
   if (origins.size >= MAX_STACKS) origins.clear();
-  // The key comes from raw frames, which are cheap. The description needs the application's own stack format, since a
-  // test runner applies its source maps there.
-  return origins.getOrInsertComputed(key, () =>
-    describeOrigin(parseSites(captureStack(boundary, MAX_FRAMES, Error.prepareStackTrace))),
-  );
+  return origins.getOrInsertComputed(key, () => describeCallers(boundary));
+}
+
+/**
+ * Unlike the key of a stack, its description needs the application's own format, in which a test runner applies its
+ * source maps. If that code reads a clock, the model is not to blame.
+ */
+function describeCallers(boundary: StackBoundary): DeferredWorkOrigin {
+  const { what } = runningFunction;
+  runningFunction.what = "";
+  try {
+    return describeOrigin(parseSites(captureStack(boundary, MAX_FRAMES, Error.prepareStackTrace)));
+  } finally {
+    runningFunction.what = what;
+  }
 }
 
 const keepFrames = (_: Error, frames: NodeJS.CallSite[]) => frames;
