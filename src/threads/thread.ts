@@ -21,7 +21,7 @@ interface ThreadStartData {
 const READY = "ready";
 
 /** The size limit of V8's young generation. In a small one, the data of a run survives and has to be copied. */
-const YOUNG_GENERATION_MB = 96;
+const YOUNG_GENERATION_MB = 48;
 
 export class Thread<Message = never> extends Worker {
   state: "loading" | "ready" | "over" = "loading";

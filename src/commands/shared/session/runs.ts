@@ -31,7 +31,7 @@ export function createWorkerOptions(
   return { members: countThreads(options.workers) - 1, entry: resolveThreadFile("worker"), data };
 }
 
-const LARGE_PROCESS_BYTES = 512 * 2 ** 20;
+const LARGE_PROCESS_BYTES = 400 * 2 ** 20;
 const MEMORY_POLL_MS = 200;
 
 /**
