@@ -101,7 +101,12 @@ const hasAnswer = (findings: SearchFindings | undefined) =>
 /** Runs the side search for some work or, if it finds a failure, to its end. */
 function attemptSideSearch(searches: RecoverySearches, work: number, context: CheckContext): Promise<SearchFindings> {
   const allowance = new WorkAllowance();
-  return searches.searchOthers({ ...context, allowance, afterTurn: limitAttempt(work, () => allowance.withdraw()) });
+  const limit = limitAttempt(work, () => allowance.withdraw());
+  const afterTurn = async (turn: TurnReport) => {
+    await limit(turn);
+    await context.afterTurn?.(turn);
+  };
+  return searches.searchOthers({ ...context, allowance, afterTurn });
 }
 
 /** Estimates from the turns of the main search what the rest of it will cost. */

@@ -40,7 +40,6 @@ export function makePreliminaryRuns(
   model: Checkable,
   { strict, depth, strategy }: PreliminaryOptions,
 ): PreliminaryOutcome {
-  if (isInsideChain()) return { advice: [] };
   // The test passes even if no run reaches a witness, and a predicate of one's own needs no property.
   const { expect: _, ...unplanted } = filterProperties(model, ({ kind }) => kind !== "sometimes");
   const acceptWarnings = { ...model.acceptWarnings, "no-properties": NO_PROPERTIES };
@@ -76,4 +75,4 @@ export function makePreliminaryRuns(
  * would cost far more than that value, and one of many generated models may rightly be trivial. fast-check gives no
  * other sign than its frames on the stack. If they are not recognised, the simulation is made.
  */
-const isInsideChain = (): boolean => /\bChain(Until)?Arbitrary\./.test(new Error().stack ?? "");
+export const isInsideChain = (): boolean => /\bChain(Until)?Arbitrary\./.test(new Error().stack ?? "");

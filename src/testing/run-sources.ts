@@ -33,8 +33,7 @@ export class RunSourcePool<State> {
 
   constructor(model: Checkable<State>, options: RunnerOptions) {
     this.model = model;
-    // All draws run the same functions, which the preliminary runs have audited as `simulate` does in its first draws.
-    this.options = model.draws === undefined ? options : { ...options, audit: "sparse", maxBytes: MAX_BYTES };
+    this.options = model.draws === undefined ? options : { ...options, maxBytes: MAX_BYTES };
   }
 
   /**

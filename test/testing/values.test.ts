@@ -104,6 +104,11 @@ describe("a property that only some draws have", () => {
     expect(Math.max(...runs.map(({ events }) => events.length))).toBe(5);
   });
 
+  test("stays if the others are replaced", async () => {
+    const replaced = { ...drawn, properties: [avoid("mine", 9)] };
+    expect((await simulate(replaced, { seed: 1 })).verdict).toBe("violated");
+  });
+
   test("is checked by default, and if it is the only one named", async () => {
     expect((await simulate(drawn, { seed: 1 })).verdict).toBe("violated");
     await expect(expect(drawn).toHold("low")).rejects.toThrow("a bad count");

@@ -33,8 +33,8 @@ export function instantiateDraw<State>(model: Checkable<State>, values: Paramete
     });
   // `expect` is taken from the given model below, so that it stays absent if the user has removed it.
   const { expect: _, ...built } = draws.build(extractCombination(draws, values ?? model.parameters));
-  // Whoever removes all properties of the example also means those that only other instances have.
-  const isEmptied = removedNames.length > 0 && removedNames.length === example.properties.length;
+  // Whoever leaves no property at all also means those that only other instances have.
+  const isEmptied = removedNames.length > 0 && properties.length === 0;
   const kept = isEmptied ? [] : built.properties.filter(({ name }) => !removedNames.includes(name));
   const editedFields = Object.entries(fields).filter(([key, value]) => value !== example[key as keyof Checkable]);
   const addedWarnings = (model.warnings ?? []).filter((each) => !example.warnings?.includes(each));

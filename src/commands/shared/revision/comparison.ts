@@ -146,7 +146,7 @@ export class RevisionComparison {
     const attempt = await this.attemptBaseline(subject);
     const { baseline } = attempt;
     const usesBaseline = baseline !== undefined && !isPlantedBug;
-    // Covering comes first, because the code of the revision may hang or exit.
+    // Covering comes before comparing, because the revision's handlers may hang or exit.
     const isCovered = (namesCode || usesBaseline) && showsCode(subject.model, baseline);
     const covering = isCovered ? await this.cover(subject, trace, original) : {};
     // Without a baseline, `compare` only says why there is none.

@@ -6,7 +6,6 @@
  */
 
 import { type ChildProcess, fork } from "node:child_process";
-import { once } from "node:events";
 import { mkdtempSync, realpathSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -42,18 +41,6 @@ function forkChild(cwd: string): ChildProcess {
   return fork(resolveThreadFile("comparing-process"), [], { ...settings, execArgv: [...LOADING_FLAGS, ...V8_FLAGS] });
 }
 
-let spare: ChildProcess | undefined;
-
-/**
- * Starts a process for the next `ModelProcess`, before any model is known. Returns a function that ends it if unused.
- */
-export function startSpareProcess(): () => Promise<unknown> {
-  // If it cannot be started, `ModelProcess` tries again and reports the error.
-  spare = forkChild(process.cwd()).on("error", () => undefined);
-  // Only this thread can wait for the process, which would otherwise stay a zombie for as long as `--watch` runs.
-  return async () => spare?.kill("SIGKILL") && (await once(spare, "exit"));
-}
-
 export class ModelProcess {
   /** An ignored file that the revision has loaded. It comes from the working tree, so it may have today's bug. */
   ignoredFile: string | undefined;
@@ -76,8 +63,7 @@ export class ModelProcess {
   constructor(model: ModelRequest, signal: AbortSignal) {
     this.model = model;
     this.signal = signal;
-    this.child = spare?.connected ? spare : forkChild(model.folder);
-    spare = undefined;
+    this.child = forkChild(model.folder);
     this.exited = new Promise((resolve) => {
       this.child.on("exit", (_code, signalName) => {
         this.problem ??=
