@@ -40,6 +40,22 @@ const PROJECTS: Readonly<Record<string, Files>> = {
     "tsconfig.lib.json": configure({ target: "es2020" }, { include: ["limit.ts"] }),
     "limit.ts": FIELD,
   },
+  "a file that its nearest tsconfig leaves out": {
+    "tsconfig.json": configure({ target: "es2020" }),
+    "limit.ts": reexport("./lib/field.js"),
+    "lib/tsconfig.json": configure({ target: "es2022" }, { include: ["test"] }),
+    "lib/field.ts": FIELD,
+  },
+  "a tsconfig with a byte order mark, comments and a trailing comma": {
+    "tsconfig.json":
+      '\ufeff// Options\r\n{ "extends": "./empty.json", "compilerOptions": { "target": "es2020", /**/ } }',
+    "empty.json": "// Nothing yet.",
+    "limit.ts": FIELD,
+  },
+  "strict mode in CommonJS": {
+    "package.json": COMMONJS,
+    "limit.ts": "export const limit = (function (this: unknown) { return this; })() === undefined ? 2 : 0;",
+  },
   "decorators on parameters": {
     "tsconfig.json": configure({ experimentalDecorators: true }),
     "limit.ts": `let most = 0;
@@ -114,6 +130,13 @@ describe("check and mutants load", () => {
     project.link("node_modules/engine", "../engine");
     await expectBothToLoad(project, "model.ts", { NODE_OPTIONS: "--conditions=source" });
   });
+});
+
+test("a tsconfig with a merge conflict is refused", async () => {
+  const files = { "tsconfig.json": '{ "extends": "./base.json" }', "base.json": '{\n<<<<<<< HEAD\n"files": [] }' };
+  const { synod, folder } = gitProject({ "model.ts": MODEL, "limit.ts": TWO, ...files });
+  const stderr = expect.stringContaining(`${join(folder, "base.json")}:2`);
+  expect(await synod(["check", "model.ts"])).toMatchObject({ code: 2, stderr });
 });
 
 test("a syntax error names its file and line", async () => {

@@ -57,7 +57,8 @@ const aliasTo = (file: string) => JSON.stringify({ compilerOptions: { paths: { "
 
 test.each(["module", "commonjs"])("follows subpath imports and tsconfig paths in a %s project", async (type) => {
   const { write, nextRound } = watchProject(type, "ts", {
-    "tsconfig.json": aliasTo("./most.ts"),
+    "tsconfig.json": '{ "extends": "./base.json" }',
+    "base.json": aliasTo("./most.ts"),
     "models.ts": ["alias", "other", "relative", "subpath"].map((name) => `export * from "./${name}.ts";`).join("\n"),
     "relative.ts": importing("relative", "./most.ts"),
     "subpath.ts": importing("subpath", "#most"),
@@ -72,8 +73,10 @@ test.each(["module", "commonjs"])("follows subpath imports and tsconfig paths in
   expect(second).toContain("3 failed: alias, relative, subpath");
   // In CommonJS the requiring file is among the callers of a definition, so all its imports count.
   if (type === "module") expect(second).not.toContain("✓ other ");
-  write("tsconfig.json", aliasTo("./other-most.ts"));
+  write("base.json", aliasTo("./other-most.ts"));
   expect(await nextRound()).toContain("2 failed: relative, subpath");
+  write("tsconfig.json", aliasTo("./most.ts"));
+  expect(await nextRound()).toContain("3 failed: alias, relative, subpath");
 });
 
 test.each(["module", "commonjs"])("notices the creation of a missing import in a %s project", async (type) => {

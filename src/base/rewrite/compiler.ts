@@ -18,7 +18,8 @@ export function getCompilerOptions(file: string): TransformOptions {
     target: `node${process.versions.node}`,
     // A source map has URLs, relative to the compiled file.
     sourcefile: encodeURIComponent(basename(file)),
-    tsconfigRaw: JSON.stringify({ compilerOptions }),
+    // A module is in strict mode, even if it is compiled to CommonJS.
+    tsconfigRaw: JSON.stringify({ compilerOptions: { ...compilerOptions, alwaysStrict: true } }),
   };
 }
 

@@ -92,5 +92,6 @@ function listConfigFiles(path: string): string[] {
   const [manifest] = findFilesAbove(dirname(path), "package.json");
   const [nearest] = findFilesAbove(dirname(path), "tsconfig.json");
   // JavaScript loads even if its tsconfig is broken.
-  return [manifest, nearest, tryOrUndefined(() => findTsconfig(path))?.path].filter((each) => each !== undefined);
+  const { files = [] } = tryOrUndefined(() => findTsconfig(path)) ?? {};
+  return [manifest, nearest, ...files].filter((each) => each !== undefined);
 }
