@@ -192,7 +192,7 @@ describe("the cache of compiled files", () => {
     const { cache, check } = await createCachedProject();
     for (let at = 0; at < 4000; at++) writeFileSync(join(cache, String(at)), "");
     expect(await check()).toBe(0);
-    expect(readdirSync(cache)).toHaveLength(2);
+    expect(readdirSync(cache)).toHaveLength(3);
   });
 
   test.skipIf(process.platform === "win32")("is private, and is not used if others can write to it", async () => {
