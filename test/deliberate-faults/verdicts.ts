@@ -128,7 +128,7 @@ export const verdictFaults: readonly CaughtByTest[] = [
   {
     what: "schedules passed a property that cannot fail, with fewer than 100 runs",
     file: "src/testing/fast-check.ts",
-    right: "runSeed === undefined ? makePreliminaryRuns",
+    right: "hasPreliminaryRuns ? makePreliminaryRuns",
     wrong: "false ? makePreliminaryRuns",
     test: "test/testing/schedules.test.ts",
     name: "however few the runs",
