@@ -59,6 +59,9 @@ function tracesIn(out: string): Record<string, string> {
   );
 }
 
+/** The first failure of a model is printed as soon as it is known, except in a merge, where it comes at the end. */
+const sortLines = (text: string) => text.split("\n").filter(Boolean).sort();
+
 /** The unsharded simulation. */
 let whole: Ran | undefined;
 
@@ -71,7 +74,7 @@ test.each([1, 4])(
     const merged = await run(temp, ["merge", ...files.toReversed(), "--reporter", "text,json", "--out", out]);
     expect(merged.code).toBe(whole.code);
     expect(plain(merged.stderr, out)).toBe(plain(whole.stderr, "whole"));
-    expect(plain(merged.stdout, out)).toBe(plain(whole.stdout, "whole"));
+    expect(sortLines(plain(merged.stdout, out))).toEqual(sortLines(plain(whole.stdout, "whole")));
     expect(documentIn(out)).toEqual(documentIn("whole"));
     expect(tracesIn(out)).toEqual(tracesIn("whole"));
     expect(Object.keys(tracesIn(out)).length).toBeGreaterThanOrEqual(3);

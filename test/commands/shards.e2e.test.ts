@@ -46,6 +46,9 @@ async function shards(of: number, args: readonly string[], out = `of-${of}`): Pr
   return parts.map((part) => `${out}/shard-${part}-of-${of}.json`);
 }
 
+/** The first failure of a model is printed as soon as it is known, except in a merge, where it comes at the end. */
+const sortLines = (text: string) => text.split("\n").filter(Boolean).sort();
+
 /** The unsharded check. */
 let whole: Ran | undefined;
 
@@ -55,7 +58,7 @@ test.each([1, 2, 4, 30])(
     whole ??= await run(temp, ["check", ...MODELS, ...REPORTERS, "--out", "whole"]);
     const merged = await run(temp, ["merge", ...(await shards(of, MODELS)), ...REPORTERS, "--out", `merged-${of}`]);
     expect(merged.code).toBe(whole.code);
-    expect(plain(merged.stdout, `merged-${of}`)).toBe(plain(whole.stdout, "whole"));
+    expect(sortLines(plain(merged.stdout, `merged-${of}`))).toEqual(sortLines(plain(whole.stdout, "whole")));
     expect(plain(merged.stderr, `merged-${of}`)).toBe(plain(whole.stderr, "whole"));
     expect(leftIn(`merged-${of}`)).toEqual(leftIn("whole"));
     expect(Object.keys(leftIn("whole")).length).toBeGreaterThanOrEqual(8);

@@ -138,7 +138,7 @@ export class SessionPrinter {
   /**
    * Prints an outcome's trace if it is the first of its model. If the command ends here, its closing report does so.
    */
-  printIfFirstFailure(outcome: AnyOutcome, isMerged: boolean): void {
+  printIfFirstFailure(outcome: AnyOutcome): void {
     const willContinue =
       this.progress.finished.size + 1 < this.items.length && this.failures.length < this.options.bail;
     const isFirst = this.groupFailures(this.failures).some(([first]) => first === outcome);
@@ -148,7 +148,7 @@ export class SessionPrinter {
     this.setLatestFailure([outcome]);
     this.printBlocks(this.formatFailures([outcome]));
     this.markAsPrinted(outcome);
-    if (!isMerged) this.status.addNote("the check goes on; --bail stops at the first failure");
+    this.status.addNote("the check goes on; --bail stops at the first failure");
   }
 
   private markAsPrinted({ name }: AnyOutcome): void {
