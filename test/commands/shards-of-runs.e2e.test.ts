@@ -60,7 +60,7 @@ function tracesIn(out: string): Record<string, string> {
 }
 
 /** The first failure of a model is printed as soon as it is known, except in a merge, where it comes at the end. */
-const sortLines = (text: string) => text.split("\n").filter(Boolean).sort();
+const sortParagraphs = (text: string) => text.trim().split("\n\n").sort();
 
 /** The unsharded simulation. */
 let whole: Ran | undefined;
@@ -74,7 +74,7 @@ test.each([1, 4])(
     const merged = await run(temp, ["merge", ...files.toReversed(), "--reporter", "text,json", "--out", out]);
     expect(merged.code).toBe(whole.code);
     expect(plain(merged.stderr, out)).toBe(plain(whole.stderr, "whole"));
-    expect(sortLines(plain(merged.stdout, out))).toEqual(sortLines(plain(whole.stdout, "whole")));
+    expect(sortParagraphs(plain(merged.stdout, out))).toEqual(sortParagraphs(plain(whole.stdout, "whole")));
     expect(documentIn(out)).toEqual(documentIn("whole"));
     expect(tracesIn(out)).toEqual(tracesIn("whole"));
     expect(Object.keys(tracesIn(out)).length).toBeGreaterThanOrEqual(3);

@@ -46,8 +46,14 @@ async function shards(of: number, args: readonly string[], out = `of-${of}`): Pr
   return parts.map((part) => `${out}/shard-${part}-of-${of}.json`);
 }
 
-/** The first failure of a model is printed as soon as it is known, except in a merge, where it comes at the end. */
-const sortLines = (text: string) => text.split("\n").filter(Boolean).sort();
+/**
+ * The first failure of a model is printed as soon as it is known, except in a merge, where it comes at the end. So the
+ * one-line summaries of the models are compared in their order, and the rest of the text in its order.
+ */
+function separateSummaries(text: string) {
+  const isSummary = (line: string) => /^[✓✗?] \S+ +(?:no violation|\d+ )/.test(line);
+  return Object.groupBy(text.split("\n").filter(Boolean), (line) => (isSummary(line) ? "summaries" : "rest"));
+}
 
 /** The unsharded check. */
 let whole: Ran | undefined;
@@ -58,7 +64,9 @@ test.each([1, 2, 4, 30])(
     whole ??= await run(temp, ["check", ...MODELS, ...REPORTERS, "--out", "whole"]);
     const merged = await run(temp, ["merge", ...(await shards(of, MODELS)), ...REPORTERS, "--out", `merged-${of}`]);
     expect(merged.code).toBe(whole.code);
-    expect(sortLines(plain(merged.stdout, `merged-${of}`))).toEqual(sortLines(plain(whole.stdout, "whole")));
+    expect(separateSummaries(plain(merged.stdout, `merged-${of}`))).toEqual(
+      separateSummaries(plain(whole.stdout, "whole")),
+    );
     expect(plain(merged.stderr, `merged-${of}`)).toBe(plain(whole.stderr, "whole"));
     expect(leftIn(`merged-${of}`)).toEqual(leftIn("whole"));
     expect(Object.keys(leftIn("whole")).length).toBeGreaterThanOrEqual(8);
