@@ -9,6 +9,7 @@
 import { dedupe, dedupeBy, findByName } from "../../base/lists.ts";
 import {
   ACCEPTABLE_WARNINGS,
+  createWarning,
   formatWarningLabel,
   type NamedWarning,
   parseWarning,
@@ -40,9 +41,12 @@ export type NamedWarnings = Pick<ResultWarnings, "namedWarnings">;
 
 const isAcceptable = (name: string): boolean => ACCEPTABLE_WARNINGS.includes(name);
 
-/** Throws SYN006 unless every entry names a warning that can be accepted, and gives a reason. */
-export function requireAcceptances(model: string, given: unknown): void {
-  if (given === undefined || given === null || given === false) return;
+/**
+ * Throws SYN006 if an entry is misspelled, names a warning that cannot be accepted, or gives no reason. Returns advice
+ * about any other unknown name: it accepts nothing, and may belong to another version of Synod.
+ */
+export function validateAcceptances(model: string, given: unknown): string[] {
+  if (given === undefined || given === null || given === false) return [];
   const createError = (problem: string, hint: string) =>
     new SynodError("badDefinition", `${model}: acceptWarnings ${problem}`, { hint });
   if (typeof given !== "object" || Symbol.iterator in given)
@@ -50,19 +54,21 @@ export function requireAcceptances(model: string, given: unknown): void {
       `is ${describeKind(given)}`,
       'Write it as in: acceptWarnings: { "early-reply": "every run ends" }',
     );
+  const advice: string[] = [];
   for (const [label, reason] of Object.entries(given)) {
     const [name = ""] = label.split(": ");
     if (WARNING_NAMES.includes(name) && !isAcceptable(name))
       throw createError(`names ${name}, which cannot be accepted`, "Correct what the warning describes.");
     if (!isAcceptable(name)) {
       const suggestion = findNearestName(name, ACCEPTABLE_WARNINGS);
-      const hint =
-        suggestion === undefined ? "Copy the text in brackets after the warning." : `Did you mean ${suggestion}?`;
-      throw createError(`names ${name}, which is not the name of a warning`, hint);
+      const problem = `names ${name}, which is not the name of a warning`;
+      if (suggestion !== undefined) throw createError(problem, `Did you mean ${suggestion}?`);
+      advice.push(createWarning("ignored-option", [name], `acceptWarnings ${problem}; remove that entry`));
     }
     if (typeof reason !== "string" || reason.trim() === "")
       throw createError(`gives no reason for ${label}`, "Write a string that explains why the warning is harmless.");
   }
+  return advice;
 }
 
 /** Separates the warnings that a model accepts from the others. */

@@ -114,6 +114,15 @@ test.each([
   await expect(check(build())).rejects.toMatchObject(error);
 });
 
+test("a name that no warning resembles accepts nothing, and gets advice", async () => {
+  const accepting = (more: object) =>
+    defineModel({ name: "older", about: "", build: () => withUnhandledMessages({ "no-faults": "a reason", ...more }) });
+  expect(await check(accepting({})())).toMatchObject({ verdict: "inconclusive" });
+  const model = accepting({ "unhandled-message": "it is optional" })();
+  expect(await check(model)).toMatchObject({ verdict: "held", warnings: [expect.stringContaining("names no-faults")] });
+  await expect(check(model, STRICT)).rejects.toMatchObject({ code: "SYN007" });
+});
+
 /** Turns the lists of base/warning.ts into the tables of the manual. */
 function renderWarningTables() {
   const source = readFileSync(new URL("../../../src/base/warning.ts", import.meta.url), "utf8");
