@@ -7,8 +7,8 @@ export const simulatorFaults: readonly CaughtByTest[] = [
   {
     what: "in the simulator, a handler changed a constant that it had stored",
     file: "src/random/simulate/simulator/live-node.ts",
-    right: "this.state = deepCopy(before);",
-    wrong: "this.state = Object.isFrozen(before) ? deepCopy(before) : { ...before };",
+    right: "this.assign(this.working.open(before, reducer));",
+    wrong: "this.assign(Object.isFrozen(before) ? deepCopy(before) : { ...before });",
     test,
     name: "a constant that a handler stores",
   },

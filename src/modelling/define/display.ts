@@ -80,6 +80,9 @@ interface DraftState {
 
 const getDraftState = (draft: unknown) => (draft as { readonly [STATE]?: DraftState } | null | undefined)?.[STATE];
 
+/** Returns how many objects a reducer has read through its draft, including the root. */
+export const countDrafts = (draft: object): number => getDraftState(draft)?.scope_?.drafts_?.length ?? 0;
+
 /**
  * Makes a reducer's draft and its nested drafts print as their current values. Immer has no option for this, but it
  * pushes the state of every draft onto an internal array, so we override that array's `push`. This adds about a

@@ -34,9 +34,30 @@ export const RECOVERY_PRICE = { step: 5, reaction: 40, update: 35 };
  * The prices in the simulator, which calls handlers directly. A step includes its share of the sampled property checks,
  * and a crash is computed on a draft.
  */
-export const SIMULATOR_PRICE = { run: 100, step: 10, crash: 150 };
+const SIMULATOR_PRICE = { run: 100, step: 10, crash: 150 };
 /**
  * The simulator's prices if nodes wrap real objects. A step then also runs a library and takes a view of the object,
  * and a run creates the objects.
  */
-export const SIMULATOR_PRICE_WITH_OBJECTS = { run: 800, step: 80, crash: 1200 };
+const SIMULATOR_PRICE_WITH_OBJECTS = { run: 800, step: 80, crash: 1200 };
+
+export const getSimulatorPrice = (system: System<unknown>) =>
+  hasObjects(system) ? SIMULATOR_PRICE_WITH_OBJECTS : SIMULATOR_PRICE;
+
+/** The prices of copying and drafting a state in the simulator. They are charged only if the state is large. */
+export const COPY_PRICE = {
+  object: 0.04,
+  /** An item of an array. */
+  item: 0.004,
+  field: 0.01,
+  /** An object with more fields is a hash table, in which each costs `key`. */
+  mostFields: 100,
+  key: 0.15,
+  /** An entry of a Map or a Set. */
+  entry: 0.04,
+  bytes: 0.3,
+  byte: 0.0002,
+  draftedStep: 4,
+  /** Each object that a handler reads through a draft. */
+  draft: 1.2,
+};

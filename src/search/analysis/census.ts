@@ -50,6 +50,8 @@ class FieldTree {
   private readonly children = new Map<string, FieldTree>();
   /** In the root, the number of paths below it. */
   private paths = 0;
+  /** The items of the last array whose paths were all added. Successive states share most of theirs. */
+  private addedItems: readonly unknown[] = [];
 
   /** Adds the paths of a value. Returns whether one is new, or leads to a collection that had always been empty. */
   add(value: unknown, traversal: Traversal = { root: this, ancestors: [], partsLeft: LIMITS.parts }): boolean {
@@ -68,13 +70,19 @@ class FieldTree {
 
   private addParts(value: object, traversal: Traversal): boolean {
     let isNew = false;
-    if (Array.isArray(value)) {
-      for (let at = 0; at < value.length; at++) isNew = this.addField(EACH, value, at, traversal) || isNew;
-      return this.markFilled(value.length) || isNew;
-    }
+    if (Array.isArray(value)) return this.addItems([...value], traversal);
     // Instances of classes are not entered, except at the root, since a state has a prototype of its own.
     if (traversal.root === this || isPlain(value))
       for (const key in value) isNew = this.addField(key, value, key, traversal) || isNew;
+    return isNew;
+  }
+
+  private addItems(items: readonly unknown[], traversal: Traversal): boolean {
+    const { addedItems } = this;
+    let isNew = this.markFilled(items.length);
+    for (let at = 0; at < items.length; at++)
+      if (items[at] !== addedItems[at]) isNew = this.addField(EACH, items, at, traversal) || isNew;
+    if (traversal.partsLeft > 0) this.addedItems = items;
     return isNew;
   }
 

@@ -1,13 +1,14 @@
 /**
  * One node in the simulator (simulator.ts), which calls handlers directly for speed. The node is *live* in that its
- * state is a plain mutable object, and not an interned value. Each handler changes a fresh copy of that state. Without
- * the copy, it could change a constant of the model that an earlier step has stored, and no later replay could undo
- * that.
+ * state is a plain mutable object, and not an interned value. Each handler changes a fresh copy or draft of that state
+ * (working-state.ts). Otherwise it could change a constant of the model that an earlier step has stored, and no later
+ * replay could undo that.
  *
  * modelling/actors/reaction.ts is the definition of a step, and reports all mistakes in a model. This file only has to
  * agree with it on a correct model.
  */
 
+import { isDraft } from "immer";
 import type { AnyNodeDefinition } from "../../../modelling/actors/actors.ts";
 import { toOptionArray } from "../../../modelling/actors/choice-options.ts";
 import {
@@ -22,10 +23,11 @@ import { computeStateAfterCrash, isOtherVariant } from "../../../modelling/actor
 import type { Address, Message } from "../../../modelling/define/event.ts";
 import type { Duration, Timer } from "../../../modelling/define/node.ts";
 import { areBytesInUse } from "../../../modelling/values/bytes.ts";
-import { resolveNextState } from "../../../modelling/values/purity/return-values.ts";
+import { detached, type ReturnedObject, resolveNextState } from "../../../modelling/values/purity/return-values.ts";
 import { sameValue, type Value } from "../../../modelling/values/value.ts";
 import type { Random } from "../../walk/random.ts";
 import { deepCopy } from "./copy.ts";
+import { WorkingState } from "./working-state.ts";
 
 type LiveNodeState = Record<string, Value>;
 
@@ -35,6 +37,8 @@ export interface LiveReducer {
   readonly id: number;
   /** Whether any of its calls, in any run, has done something. */
   hasHadEffect: boolean;
+  /** See working-state.ts. */
+  draftDebt: number;
 }
 
 /** How a node reacts to one type of message from one sender, or to one of its timers or actions. */
@@ -121,6 +125,7 @@ export class LiveNode {
   readonly plainRestart: HandlerRoute | undefined;
   /** The node's state. Each step replaces it with a new object. */
   state: LiveNodeState = {};
+  readonly working = new WorkingState();
   /** `LiveSystem.start` sets this and `currentRun` for each run. */
   random!: Random;
   /** An object whose identity stands for the current run. */
@@ -208,34 +213,42 @@ export class LiveNode {
     route.reducer.hasHadEffect ||= activity.outputs > outputs || !sameValue(state, this.state);
   }
 
-  private run({ label, call }: HandlerRoute, message: Message | undefined): void {
+  private run({ label, reducer, call }: HandlerRoute, message: Message | undefined): void {
     const before = this.state;
-    this.state = deepCopy(before);
+    this.assign(this.working.open(before, reducer));
     this.receivedMessage = message;
     this.runningLabel = label;
     // A faulty handler must not change the history, which the walk has to repeat.
     const returned = this.steps.shared.deferred.during(label, () => call(this.state, deepCopy(message)));
-    if (this.mayBeState(returned)) this.assign(this.resolveReturnedState(returned, before));
-    // The handler may reuse a buffer that it has stored.
-    if (areBytesInUse()) this.state = deepCopy(this.state);
+    const returnedObject = this.mayBeState(returned) ? this.capture(returned) : undefined;
+    const wasDraft = isDraft(this.state);
+    this.assign(this.working.close(this.state, reducer));
+    if (returnedObject !== undefined) this.assign(this.resolveReturnedState(returnedObject, before));
+    // The handler may reuse a buffer that it has stored. The changes of a draft have been copied already.
+    if (areBytesInUse() && !wasDraft) this.state = deepCopy(this.state);
+  }
+
+  /** A returned object may contain parts of a draft, which end with the step. */
+  private capture(itself: object): ReturnedObject {
+    return { itself, copy: isDraft(this.state) ? detached(itself) : itself };
   }
 
   /** Returns whether a handler's result may be a new state. Concise arrow functions return other things by accident. */
   private mayBeState(returned: unknown): returned is object {
     const { state } = this;
-    if (typeof returned !== "object" || returned === null || returned === state) return false;
+    if (typeof returned !== "object" || returned === null || returned === state || isDraft(returned)) return false;
     const names = Object.keys(state);
     return returned.constructor === Object && (names.length === 0 || names.some((name) => name in returned));
   }
 
   /** A handler may mutate its state (the draft) or return a new one. Returns the one that it meant, or throws. */
-  private resolveReturnedState(returned: object, before: LiveNodeState): object {
+  private resolveReturnedState(returned: ReturnedObject, before: LiveNodeState): object {
     const drafted = sameValue(this.state, before) ? before : this.state;
     const nextState = resolveNextState(
       this.address,
       before,
       { drafted, exchanged: this.effects.listExchanged() },
-      { itself: returned, copy: returned },
+      returned,
       (state, hasMutated) => isOtherVariant(before, state, this.definition, hasMutated),
     );
     return nextState === before ? this.state : nextState;
@@ -300,7 +313,8 @@ export class LiveNode {
         const { durable = [], unsynced } = this.definition;
         if (!unsynced) throw new Error("the node has no disk to sync");
         const synced: LiveNodeState = {};
-        if (this.steps.disk !== undefined) for (const name of durable) synced[name] = deepCopy(this.state[name]);
+        if (this.steps.disk !== undefined)
+          for (const name of durable) synced[name] = this.working.copyField(this.state, name);
         this.activity.synced = synced;
       },
       resetTimer: (name) => {

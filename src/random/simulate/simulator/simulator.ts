@@ -10,7 +10,6 @@
 
 import { incrementCount } from "../../../base/counts.ts";
 import { createWarning } from "../../../base/warning.ts";
-import { hasObjects } from "../../../modelling/define/host.ts";
 import {
   type Always,
   type EvaluableProperty,
@@ -20,7 +19,7 @@ import {
 } from "../../../modelling/define/property.ts";
 import { getInitialValues } from "../../../modelling/trace/interpret.ts";
 import { sameValue } from "../../../modelling/values/value.ts";
-import { SIMULATOR_PRICE, SIMULATOR_PRICE_WITH_OBJECTS } from "../../walk/prices.ts";
+import { getSimulatorPrice } from "../../walk/prices.ts";
 import { type Random, SEED_LIMIT } from "../../walk/random.ts";
 import { CheckedWalk, type RandomRunEnd } from "../checking/checked-walk.ts";
 import { type SimulatedRuns, sumSimulatedRuns } from "../results/result.ts";
@@ -189,11 +188,11 @@ export class Simulator<State> {
 
   private playRun(random: Random): void {
     const { checked, live } = this;
-    const crashesBefore = live.crashes;
+    const extraBefore = live.extraWork;
     const settings = this.drawSettings(random);
     const run = this.execute(settings);
     this.stepCounts = run.stepCounts;
-    this.recordRun(run, live.crashes - crashesBefore);
+    this.recordRun(run, live.extraWork - extraBefore);
     // "left" means that a time or memory limit has been reached.
     if (run.end === "left") checked.end = "left";
     else if (run.suspicion !== undefined) this.confirm(run, settings);
@@ -262,11 +261,11 @@ export class Simulator<State> {
   }
 
   /** Charges a run's work, updates the credits for `recovers`, and adds the run to the totals. */
-  private recordRun({ settings, history, end, attempts, faultFreeTally }: SimulatedRun<State>, crashes: number): void {
+  private recordRun({ settings, history, end, attempts, faultFreeTally }: SimulatedRun<State>, extra: number): void {
     const { totals, options } = this;
     const steps = history.events.length;
-    const price = hasObjects(this.checked.walk.system) ? SIMULATOR_PRICE_WITH_OBJECTS : SIMULATOR_PRICE;
-    const work = price.run + price.step * steps * (1 + steps / LONG_RUN) + price.crash * crashes;
+    const price = getSimulatorPrice(this.checked.walk.system);
+    const work = price.run + price.step * steps * (1 + steps / LONG_RUN) + extra;
     this.workLeft -= work;
     totals.work += work + faultFreeTally.work;
     for (const property of this.recoveries)

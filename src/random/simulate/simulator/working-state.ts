@@ -1,0 +1,103 @@
+/**
+ * Gives each handler in the simulator a `self` that it may change. A small state is simply copied. A large one gets an
+ * Immer draft, which costs only what the handler touches. Both give the same steps, so the choice affects only the
+ * speed and the counted work.
+ *
+ * A draft costs many times more for each object that is read. So a handler that scans a large state runs up a *debt*,
+ * and gets copies until it has paid that off.
+ */
+
+import { current, Immer, isDraft } from "immer";
+import { countDrafts, makeDraftPrintable } from "../../../modelling/define/display.ts";
+import type { Value, ValueRecord } from "../../../modelling/values/value.ts";
+import { COPY_PRICE } from "../../walk/prices.ts";
+import { Copier } from "./copy.ts";
+
+const immer = new Immer({ autoFreeze: false });
+
+/** A state is large if a copy costs this much work. */
+const LARGE_STATE_WORK = 20;
+/** Each copy pays off this share of its work, which therefore limits what a handler can lose by trying drafts. */
+const REPAID_SHARE = 1 / 16;
+
+interface Debtor {
+  /** By how much work its drafts have cost more than copies would have. */
+  draftDebt: number;
+}
+
+/** A state in stored form, and the work of copying it when it was last measured. */
+interface MeasuredState {
+  readonly state: object;
+  readonly work: number;
+  /** Bytes cannot be drafted, so a handler would change them in the earlier states too. */
+  readonly hasBytes: boolean;
+}
+
+/** Serves one node. Call `open` before each handler, and `close` after it. */
+export class WorkingState {
+  /** The counted work of the steps on large states. The price of a step covers the copy of a small one. */
+  work = 0;
+  private readonly copier = new Copier();
+  /** What the latest step was given, or what its draft has become. */
+  private latest: MeasuredState = { state: {}, work: 0, hasBytes: false };
+  /** The state that `latest.state` stands for. */
+  private source: object | undefined;
+  /** The large initial states, so that no run has to begin with a copy. */
+  private readonly initials = new WeakMap<object, MeasuredState>();
+
+  /** Returns a mutable value that equals `state`. */
+  open(state: object, handler: Debtor): object {
+    if (!isWorthDrafting(this.latest)) return this.copy(state);
+    if (handler.draftDebt > 0) {
+      handler.draftDebt -= REPAID_SHARE * this.latest.work;
+      return this.copy(state);
+    }
+    // A draft needs a state in stored form, which a handler that has changed a copy may not have left.
+    if (state !== this.source) {
+      const measure = () => this.measure(state);
+      this.latest = Object.isFrozen(state) ? this.initials.getOrInsertComputed(state, measure) : measure();
+      this.source = state;
+      if (!isWorthDrafting(this.latest)) return this.copy(state);
+    }
+    this.copier.reset();
+    return makeDraftPrintable(immer.createDraft(this.latest.state));
+  }
+
+  /** Returns the state into which a handler has changed the result of `open`. */
+  close(self: object, handler: Debtor): object {
+    if (!isDraft(self)) return self;
+    const { copier, latest } = this;
+    const draftWork = COPY_PRICE.draftedStep + COPY_PRICE.draft * countDrafts(self);
+    const state = copier.copy(immer.finishDraft(self), latest.state);
+    const work = draftWork + copier.work;
+    this.work += work;
+    handler.draftDebt = Math.max(0, work - latest.work);
+    this.latest = { state, work: latest.work, hasBytes: copier.hasBytes };
+    this.source = state;
+    return state;
+  }
+
+  /** Returns the value that a field has in the middle of a handler. */
+  copyField(self: ValueRecord, name: string): Value {
+    const field = self[name];
+    if (!isDraft(field)) return this.copier.copy(field);
+    return this.copier.copy(current(field), Reflect.get(this.latest.state, name));
+  }
+
+  private copy(state: object): object {
+    this.latest = this.measure(state);
+    this.source = undefined;
+    return this.latest.state;
+  }
+
+  private measure(original: object): MeasuredState {
+    const { copier } = this;
+    copier.reset();
+    const state = copier.copy(original);
+    const { work, hasBytes } = copier;
+    if (work >= LARGE_STATE_WORK) this.work += work;
+    return { state, work, hasBytes };
+  }
+}
+
+const isWorthDrafting = ({ work, hasBytes }: MeasuredState): boolean => work >= LARGE_STATE_WORK && !hasBytes;
