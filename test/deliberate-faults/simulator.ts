@@ -7,7 +7,7 @@ export const simulatorFaults: readonly CaughtByTest[] = [
   {
     what: "in the simulator, a handler changed a constant that it had stored",
     file: "src/random/simulate/simulator/live-node.ts",
-    right: "this.assign(this.working.open(before, reducer));",
+    right: "this.assign(working.open(before, reducer));",
     wrong: "this.assign(Object.isFrozen(before) ? deepCopy(before) : { ...before });",
     test,
     name: "a constant that a handler stores",

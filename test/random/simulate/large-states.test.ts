@@ -9,7 +9,7 @@ import { modelOf } from "../../support/model-of.ts";
 
 type Row = { id: number; note?: string | undefined };
 type Store = { rows: Row[]; byId: Map<number, Row>; bytes?: Uint8Array; writes: number };
-type Write = { type: "write"; row: Row };
+type Write = { type: "write"; row: Row; byId?: Store["byId"] };
 type Handler = (self: Store, row: Row, sync: () => void) => Store | undefined;
 
 const createRows = (count: number): Row[] => Array.from({ length: count }, (_, id) => ({ id }));
@@ -20,7 +20,11 @@ function stores(size: number, write: Handler, more = {}) {
     initial: () => ({ rows: createRows(size), byId: new Map([[0, { id: 0 }]]), writes: 0 }),
     durable: ["rows", "writes"],
     timers: {
-      tell: { run: (self, { broadcast }) => broadcast("store", { type: "write", row: self.rows.at(-1) ?? { id: 0 } }) },
+      tell: {
+        run({ rows, byId }, { broadcast, choose }) {
+          broadcast("store", { type: "write", row: rows.at(-1) as Row, byId: choose([byId, new Map()]) });
+        },
+      },
     },
     on: { write: (self, { row }, { sync }) => write(self, row, sync) },
     ...more,

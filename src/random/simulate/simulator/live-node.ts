@@ -23,7 +23,7 @@ import { computeStateAfterCrash, isOtherVariant } from "../../../modelling/actor
 import type { Address, Message } from "../../../modelling/define/event.ts";
 import type { Duration, Timer } from "../../../modelling/define/node.ts";
 import { areBytesInUse } from "../../../modelling/values/bytes.ts";
-import { detached, type ReturnedObject, resolveNextState } from "../../../modelling/values/purity/return-values.ts";
+import { type ReturnedObject, resolveNextState } from "../../../modelling/values/purity/return-values.ts";
 import { sameValue, type Value } from "../../../modelling/values/value.ts";
 import type { Random } from "../../walk/random.ts";
 import { deepCopy } from "./copy.ts";
@@ -214,23 +214,17 @@ export class LiveNode {
   }
 
   private run({ label, reducer, call }: HandlerRoute, message: Message | undefined): void {
-    const before = this.state;
-    this.assign(this.working.open(before, reducer));
+    const { state: before, working } = this;
+    this.assign(working.open(before, reducer));
     this.receivedMessage = message;
     this.runningLabel = label;
     // A faulty handler must not change the history, which the walk has to repeat.
     const returned = this.steps.shared.deferred.during(label, () => call(this.state, deepCopy(message)));
-    const returnedObject = this.mayBeState(returned) ? this.capture(returned) : undefined;
-    const wasDraft = isDraft(this.state);
-    this.assign(this.working.close(this.state, reducer));
+    const returnedObject = this.mayBeState(returned) ? { itself: returned, copy: working.detach(returned) } : undefined;
+    this.assign(working.close(this.state, reducer));
     if (returnedObject !== undefined) this.assign(this.resolveReturnedState(returnedObject, before));
     // The handler may reuse a buffer that it has stored. The changes of a draft have been copied already.
-    if (areBytesInUse() && !wasDraft) this.state = deepCopy(this.state);
-  }
-
-  /** A returned object may contain parts of a draft, which end with the step. */
-  private capture(itself: object): ReturnedObject {
-    return { itself, copy: isDraft(this.state) ? detached(itself) : itself };
+    if (areBytesInUse() && !working.isDrafting) this.state = deepCopy(this.state);
   }
 
   /** Returns whether a handler's result may be a new state. Concise arrow functions return other things by accident. */
@@ -281,7 +275,8 @@ export class LiveNode {
 
   private recordChoice<Option>(option: Option): Option {
     this.activity.chose ??= [];
-    if (this.activity.chose.push(deepCopy(option)) > MAX_CHOICES) throw new Error("too many choices");
+    if (this.activity.chose.push(deepCopy(this.working.detach(option))) > MAX_CHOICES)
+      throw new Error("too many choices");
     return option;
   }
 
@@ -289,7 +284,7 @@ export class LiveNode {
   private readonly effects: HandlerEffects = {
     currentRun: () => this.currentRun,
     describeStep: () => this.address,
-    toStored: deepCopy,
+    toStored: (value) => deepCopy(this.working.detach(value)),
     send: (to, message, written) => {
       const { activity } = this;
       // An audit needs the message as it was written, before its undefined fields were dropped.

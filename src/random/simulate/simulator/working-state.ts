@@ -7,8 +7,9 @@
  * and gets copies until it has paid that off.
  */
 
-import { current, Immer, isDraft } from "immer";
+import { Immer } from "immer";
 import { countDrafts, makeDraftPrintable } from "../../../modelling/define/display.ts";
+import { detached } from "../../../modelling/values/purity/return-values.ts";
 import type { Value, ValueRecord } from "../../../modelling/values/value.ts";
 import { COPY_PRICE } from "../../walk/prices.ts";
 import { Copier } from "./copy.ts";
@@ -40,7 +41,7 @@ export class WorkingState {
   private readonly copier = new Copier();
   /** What the latest step was given, or what its draft has become. */
   private latest: MeasuredState = { state: {}, work: 0, hasBytes: false };
-  /** The state that `latest.state` stands for. */
+  /** The state that `latest.state` stands for, unless a handler was given the latter to change. */
   private source: object | undefined;
   /** The large initial states, so that no run has to begin with a copy. */
   private readonly initials = new WeakMap<object, MeasuredState>();
@@ -65,7 +66,7 @@ export class WorkingState {
 
   /** Returns the state into which a handler has changed the result of `open`. */
   close(self: object, handler: Debtor): object {
-    if (!isDraft(self)) return self;
+    if (!this.isDrafting) return self;
     const { copier, latest } = this;
     const draftWork = COPY_PRICE.draftedStep + COPY_PRICE.draft * countDrafts(self);
     const state = copier.copy(immer.finishDraft(self), latest.state);
@@ -77,11 +78,20 @@ export class WorkingState {
     return state;
   }
 
+  /** Whether the latest handler has got a draft. */
+  get isDrafting(): boolean {
+    return this.source !== undefined;
+  }
+
+  /** Returns a value of a running handler without any parts of its draft, which end with the step. */
+  detach<T extends Value>(value: T): T {
+    return this.isDrafting ? detached(value) : value;
+  }
+
   /** Returns the value that a field has in the middle of a handler. */
   copyField(self: ValueRecord, name: string): Value {
-    const field = self[name];
-    if (!isDraft(field)) return this.copier.copy(field);
-    return this.copier.copy(current(field), Reflect.get(this.latest.state, name));
+    const old = this.isDrafting ? Reflect.get(this.latest.state, name) : undefined;
+    return this.copier.copy(this.detach(self[name]), old);
   }
 
   private copy(state: object): object {
