@@ -29,7 +29,7 @@ function stores(size: number, write: Handler, more = {}) {
     on: { write: (self, { row }, { sync }) => write(self, row, sync) },
     ...more,
   });
-  const faults = { timeout: 12, restart: 1 };
+  const faults = { timeout: 12, restart: 3 };
   return actorSystem({ nodes: { store: [store, store] }, network: fifo(), faults });
 }
 
@@ -71,7 +71,7 @@ test("a sync keeps the rows as they were when it was called", () => {
     sync();
     (self.rows.at(-1) as Row).note = "late";
   };
-  const seen = compareSimulated(modelOf(stores(400, write, { unsynced: "prefix" })), 1, { runs: 12 });
+  const seen = compareSimulated(modelOf(stores(400, write, { unsynced: "prefix" })), 1, { runs: 30 });
   expect(seen).toContain("lost");
 });
 
