@@ -3,7 +3,7 @@
  * a certificate from the same authority, and a peer may send as a node only if its certificate names that node's host.
  */
 import { X509Certificate } from "node:crypto";
-import { connect, createServer, type Server, type Socket } from "node:net";
+import { connect, createServer, isIP, type Server, type Socket } from "node:net";
 import * as tls from "node:tls";
 import { type Address, SynodError, summariseError } from "../../internal.ts";
 
@@ -97,11 +97,14 @@ export class Network {
       if (reason !== undefined) this.refuse(socket, `its certificate is not accepted (${reason})`);
     });
     await new Promise<void>((resolve, reject) => {
-      // Listen on all interfaces, because the host name may resolve differently here than on other machines.
-      server.on("error", reject).listen({ port, backlog: CONNECTIONS, ...(host === LOOPBACK && { host }) }, resolve);
-    }).catch((failure) => {
+      // A host name means all interfaces, because it may resolve differently here than on other machines.
+      server.on("error", reject).listen({ port, backlog: CONNECTIONS, ...(isIP(host) !== 0 && { host }) }, resolve);
+    }).catch((failure: NodeJS.ErrnoException) => {
       throw new SynodError("alreadyThere", `${self} cannot listen on ${host}:${port}: ${summariseError(failure)}`, {
-        hint: "Stop the process that is using the port, or choose another port.",
+        hint:
+          failure.code === "EADDRNOTAVAIL"
+            ? "Use an address of this machine. Behind NAT, use a host name, which listens on all interfaces."
+            : "Stop the process that is using the port, or choose another port.",
       });
     });
     return server;
