@@ -58,7 +58,11 @@ export {
 } from "../src/modelling/trace/interpret.ts";
 export { type Replay, replay, type TraceStep } from "../src/modelling/trace/replay.ts";
 export { toSafeFileName, writeAtomically } from "../src/modelling/trace/trace-file.ts";
-export { runWithShiftedClocks } from "../src/modelling/values/purity/ambient.ts";
+export {
+  interceptWhileLoading,
+  runWithoutSources,
+  runWithShiftedClocks,
+} from "../src/modelling/values/purity/ambient.ts";
 export { callUserCode } from "../src/modelling/values/purity/call.ts";
 export { freeze, MUTATORS } from "../src/modelling/values/purity/freeze.ts";
 export { detached } from "../src/modelling/values/purity/return-values.ts";

@@ -122,7 +122,7 @@ function commandsBefore({ chosen, executed }: Server): string[] {
   return [...new Map(values.flatMap((value) => (value === NOOP ? [] : [[value.client, value.command]]))).values()];
 }
 
-const FAULTS = new Set<unknown>(["notAValue", "mutation", "badReturn"]);
+const FAULTS = new Set<unknown>(["notAValue", "mutation", "badReturn", "impure"]);
 
 /** Makes a program throw when it refuses a faulty command. The refusal would otherwise count as an answer. */
 const strict = ({ initial, apply }: Program): Program => ({

@@ -7,9 +7,11 @@ import { Caller, type Letter, type NetworkOptions } from "synod/host";
 import type { Message } from "../../models/paxos/messages.ts";
 import { CLOSE, type Closed, OPEN } from "../../models/replicated-log/extensions/sessions.ts";
 import type { Refused } from "../../models/replicated-log/served/refusals.ts";
+import type { Signature } from "./host/signature.ts";
 import {
   type Commands,
   commandText,
+  computeSignature,
   endpointsOf,
   errorIn,
   MEMBERS,
@@ -71,18 +73,20 @@ export interface ConnectOptions extends SystemOptions {
 /**
  * Returns a client for the given servers. Throws SYN004 if `timeout` is out of range.
  *
+ * If most servers belong to another log, every call fails with SYN004.
+ *
  * The client keeps its process alive until it is closed. Its first request takes two rounds, because the log has to
  * open a session. It retransmits each request until it gets a reply, and the servers execute the request once.
  */
 export function connect<State, All extends Commands<State>>(
-  { commands }: ReplicatedLog<State, All>,
+  log: ReplicatedLog<State, All>,
   { servers, timeout, ...options }: ConnectOptions,
 ): Client<All> {
   if (timeout !== undefined && !(timeout > 0 && timeout <= LONGEST_TIMEOUT))
     throw new SynodError("badParameter", `\`timeout\` must be from 1 to ${LONGEST_TIMEOUT} ms, not ${timeout}`);
-  const requests = new Requests({ ...options, endpoints: endpointsOf(servers) });
+  const requests = new Requests({ ...options, endpoints: endpointsOf(servers) }, computeSignature(log));
   const call = (command: string) => inTime(requests.add(command), timeout);
-  const calls = Object.keys(commands).map((name) => [
+  const calls = Object.keys(log.commands).map((name) => [
     name,
     async (...args: unknown[]) => call(commandText(name, args)),
   ]);
@@ -129,6 +133,13 @@ const busy = () => new SynodError("busy", "too many requests are waiting: try ag
 const closed = (message: string) =>
   new SynodError("closed", message, { hint: "Unanswered commands may or may not have been executed." });
 
+function createForeignError(mismatch: string | undefined): SynodError {
+  if (mismatch === undefined) return closed("the servers now belong to another log; connect again");
+  return new SynodError("badParameter", `the servers belong to ${mismatch}`, {
+    hint: "Check `servers`. If this is a new version of the same log, upgrade the servers first, or give it a `name`.",
+  });
+}
+
 function refusal({ reason }: Refused, { command, copies }: Request): SynodError {
   if (reason === "busy") return busy();
   return new SynodError("unknownOption", `the servers have no command ${nameIn(command)}`, {
@@ -157,11 +168,12 @@ class Requests {
   private end: SynodError | undefined;
   private closing: Promise<void> | undefined;
 
-  constructor(options: NetworkOptions) {
+  constructor(options: NetworkOptions, signature: Signature) {
     this.servers = Object.keys(options.endpoints) as Address[];
     this.caller = new Caller(options, (letter) => this.receive(letter), {
       onLost: (server) => server === this.leader && this.findNextLeader(),
-      onForeign: () => this.abandon("the servers now belong to another log; connect again"),
+      onForeign: (_, mismatch) => this.abandon(createForeignError(mismatch)),
+      signature,
     });
   }
 
@@ -173,8 +185,8 @@ class Requests {
     this.sendMore();
   }
 
-  private abandon(reason: string): void {
-    this.rejectAll(closed(reason));
+  private abandon(reason: SynodError): void {
+    this.rejectAll(reason);
     this.caller.close();
   }
 
@@ -288,7 +300,7 @@ class Requests {
     if (request === undefined || (message.type === "refused" && message.reason === "busy" && request.copies > 1))
       return;
     if (message.type === "closed")
-      return this.abandon("the servers closed this session because too many were open; connect again");
+      return this.abandon(closed("the servers closed this session because too many were open; connect again"));
     // Only a reply to the oldest request stops the timer, since that request may have been lost.
     if (message.number === this.waiting.keys().next().value) {
       clearTimeout(this.timer);

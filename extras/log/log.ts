@@ -15,13 +15,16 @@ import {
   servedSizes,
 } from "../../models/replicated-log/extensions/assembly.ts";
 import { CLOSE, OPEN } from "../../models/replicated-log/extensions/sessions.ts";
-import { marked, markedForAll, programByMark, replyIn, uncheckedProgramOf } from "./program.ts";
+import { tryOrUndefined, type Value } from "../internal.ts";
+import { hashOf } from "./host/beginning.ts";
+import type { Signature } from "./host/signature.ts";
+import { marked, markForVersion, programByMark, replyIn, uncheckedProgramOf } from "./program.ts";
 
-export { commandText, errorIn, isOfCurrentRules, measureData, programOf, replyIn } from "./program.ts";
+export { commandText, errorIn, findVersionFor, measureData, programOf, replyIn } from "./program.ts";
 
 /**
  * A pure function that returns the next state and a reply. Every server executes it, so it must depend only on its
- * arguments.
+ * arguments. It is refused if it reads a clock or draws random numbers.
  */
 // biome-ignore lint/suspicious/noExplicitAny: each command declares its own argument types
 export type Command<State> = (state: State, ...args: any[]) => { readonly state?: State; readonly reply?: unknown };
@@ -31,6 +34,11 @@ export type Commands<State> = Readonly<Record<string, Command<State>>>;
 
 /** The definition of a replicated state machine. */
 export interface ReplicatedLog<State, All extends Commands<State>> {
+  /**
+   * Tells this log from others with similar definitions. If a client and a server both have a name, it alone decides
+   * whether they belong together. You can add a name later, but not change it.
+   */
+  readonly name?: string | undefined;
   readonly initial: State;
   readonly commands: All;
 }
@@ -85,6 +93,15 @@ export function replicatedLog<
   const All extends Commands<State> & { readonly close?: never; readonly members?: never },
 >(definition: ReplicatedLog<State, All> & { readonly commands: NoInfer<WellNamed<All>> }): ReplicatedLog<State, All> {
   return definition;
+}
+
+/** Returns what a client or a new server compares with the servers. Throws SYN006 if the name is not a string. */
+export function computeSignature<State>({ name, initial, commands }: ReplicatedLog<State, Commands<State>>): Signature {
+  if (name !== undefined && typeof name !== "string")
+    throw new SynodError("badDefinition", "the `name` of a log must be a string");
+  const digests = Object.entries(commands).map(([each, command]) => [each, hashOf(String(command))]);
+  // A client has no other use for the initial state, which therefore need not be valid.
+  return { name, initial: tryOrUndefined(() => hashOf(initial as Value)), commands: Object.fromEntries(digests) };
 }
 
 /** Options that must be the same for servers and clients. */
@@ -175,10 +192,10 @@ const marking = (node: ServerNode): ServerNode => ({
  * Chooses the rules for a client's request before it is journaled, so that replaying the journal makes the same choice.
  * A forwarded request keeps them, because journal validation requires that it arrives as it was sent.
  */
-export const withRules: NonNullable<HostOptions["prepared"]> = (message, isUpgrading) => {
+export const withRules: NonNullable<HostOptions["prepared"]> = (message, version) => {
   if (message.type !== "request") return message;
   const { command } = message as { readonly command?: unknown };
-  return { ...message, command: markedForAll(String(command), isUpgrading) };
+  return { ...message, command: markForVersion(String(command), version) };
 };
 
 /** The name of the command that changes the membership. */

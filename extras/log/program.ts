@@ -1,10 +1,14 @@
-/** Executes commands, and refuses those whose arguments, reply or next state could not be stored and read back. */
+/**
+ * Executes commands. It refuses those that read a clock or draw random numbers, and those whose arguments, reply or
+ * next state could not be stored and read back.
+ */
 import { types } from "node:util";
 import { SynodError } from "synod";
 import { asKept, detached, freeze, fromJson, toJson } from "synod/host";
 import type { Membered } from "../../models/replicated-log/extensions/members.ts";
 import { CLOSE, OPEN } from "../../models/replicated-log/extensions/sessions.ts";
 import type { Program, Server } from "../../models/replicated-log/server.ts";
+import { runWithoutSources } from "../internal.ts";
 import { type AnyCommands, type Call, type Result, resultIn, returnedBy, unknownFieldIn } from "./results.ts";
 import { packed, type Shared, type Sharing, sharingIn, TAG, unpacked } from "./sharing.ts";
 import { DEEPEST, isFlat, type Measured, measured, type Size } from "./values.ts";
@@ -79,7 +83,7 @@ export function programOf({ initial, commands }: Machine): CheckingProgram {
   measured(initial, { what: "the initial state", limit: { bytes: LARGEST, depth: DEEPEST } });
   // The first command freezes the state in place, which must not affect the caller's object.
   const first = packed({ state: detached(initial), sharing: sharingIn(initial, new Views()) });
-  return { initial: first, apply: checking((before, sharing, text) => execute(commands, before, sharing, text)) };
+  return { initial: first, apply: checking((before, sharing, text) => executePurely(commands, before, sharing, text)) };
 }
 
 type Executed = Shared & { readonly reply: string };
@@ -121,6 +125,26 @@ function adopted(state: unknown): Measured {
     const [reloaded] = fromJson(toJson(new Set([state]))) as Set<unknown>;
     return measured(reloaded, rules);
   }
+}
+
+/**
+ * Like `execute`, but refuses a command that calls a clock or a generator. The first call throws, so the command has
+ * done the same on every server until then. Whatever it does after catching that error is discarded.
+ */
+function executePurely(commands: AnyCommands, before: Measured, sharing: Sharing | undefined, text: string): Executed {
+  let refusal: SynodError | undefined;
+  const refuse = (kind: "clock" | "random"): never => {
+    const [does, value] = kind === "clock" ? ["reads a clock", "the time"] : ["draws random numbers", "them"];
+    refusal ??= new SynodError("impure", `${callIn(text)[0]} ${does}; pass ${value} as an argument instead`);
+    throw refusal;
+  };
+  try {
+    const executed = runWithoutSources(refuse, () => execute(commands, before, sharing, text));
+    if (refusal === undefined) return executed;
+  } catch (thrown) {
+    if (refusal === undefined) throw thrown;
+  }
+  throw refusal;
 }
 
 /** Throws if the command is refused. An error from the command itself becomes the reply. */
@@ -221,10 +245,14 @@ export function measureData({ state, sessions }: Pick<Server, "state" | "session
 const MARKS = {
   /** The values are validated, but the command receives the stored objects, and unknown fields are ignored. */
   validated: " ",
-  current: "\t ",
+  /** The command receives views, but may call clocks and generators. Servers know it from protocol version 4 on. */
+  viewed: "\t ",
+  /** Servers know it from protocol version 5 on. Refusing a further clock or generator takes another mark. */
+  current: "\t\t ",
 };
 
-const markOf = (command: string) => [MARKS.current, MARKS.validated].find((mark) => command.endsWith(mark)) ?? "";
+const markOf = (command: string) =>
+  [MARKS.current, MARKS.viewed, MARKS.validated].find((mark) => command.endsWith(mark)) ?? "";
 
 const isAboutSession = (command: string) => command === OPEN || command === CLOSE;
 
@@ -232,13 +260,18 @@ const isAboutSession = (command: string) => command === OPEN || command === CLOS
 export const marked = (command: string): string =>
   isAboutSession(command) || markOf(command) !== "" ? command : command + MARKS.validated;
 
-/** Marks a command for the rules that all servers know. Servers with different rules could reach different states. */
-export const markedForAll = (command: string, isUpgrading: boolean): string =>
-  isAboutSession(command) ? command : command.trimEnd() + (isUpgrading ? MARKS.validated : MARKS.current);
+/** Marks a command for the rules of a protocol version. Servers with different rules could reach different states. */
+export function markForVersion(command: string, version: number): string {
+  if (isAboutSession(command)) return command;
+  return command.trimEnd() + (version >= 5 ? MARKS.current : version === 4 ? MARKS.viewed : MARKS.validated);
+}
 
-/** Returns whether JSON contains a command or state that servers of journal format 3 or earlier would misread. */
-export const isOfCurrentRules = (json: string): boolean =>
-  json.includes(JSON.stringify(MARKS.current).slice(1)) || json.includes(`"${TAG}"`);
+/** Returns the earliest protocol version whose servers would not misread the commands and states in some JSON. */
+export function findVersionFor(json: string): number {
+  const has = (mark: string) => json.includes(JSON.stringify(mark).slice(1));
+  if (has(`]${MARKS.current}`)) return 5;
+  return has(MARKS.viewed) || json.includes(`"${TAG}"`) ? 4 : 1;
+}
 
 /**
  * Returns a program that executes each command under the rules of its mark. Before journal format 4, the first state
@@ -246,6 +279,7 @@ export const isOfCurrentRules = (json: string): boolean =>
  */
 export function programByMark(machine: Machine, recordsSharing = true): CheckingProgram {
   const current = programOf(machine);
+  const viewing = checking((before, sharing, text) => execute(machine.commands, before, sharing, text));
   const validating = validatingApply(machine.commands);
   const unchecked = uncheckedProgramOf(machine);
   return {
@@ -253,7 +287,8 @@ export function programByMark(machine: Machine, recordsSharing = true): Checking
     apply(state, text, sessions) {
       const mark = markOf(text);
       if (mark === "") return unchecked.apply(unpacked(state).state, text);
-      return (mark === MARKS.current ? current.apply : validating)(state, text, sessions);
+      if (mark === MARKS.current) return current.apply(state, text, sessions);
+      return (mark === MARKS.viewed ? viewing : validating)(state, text, sessions);
     },
   };
 }

@@ -14,8 +14,9 @@ import { LogGate } from "./admission.ts";
 import { firstStateOf, isComplete } from "./first-state.ts";
 import {
   type Commands,
+  computeSignature,
   endpointsOf,
-  isOfCurrentRules,
+  findVersionFor,
   measureData,
   type ReplicatedLog,
   type SystemOptions,
@@ -50,8 +51,9 @@ export interface ServeOptions extends SystemOptions {
    * the line `it belongs to the log …`, and a server whose directory belongs to another log stops once it has met a
    * majority of the listed servers.
    *
-   * Never set this after a disk loss, because the server would skip its recovery. Only server 0 is refused in that
-   * case, and not with `restoreFrom`.
+   * The others confirm a first start before the server participates. A new log needs the first majority of its members,
+   * such as servers 0 and 1 of three. Any other server needs a majority of the others. If one of them knows an earlier
+   * disk of this server, the option is ignored, and the server recovers as it would without it.
    *
    * If you forget it when creating the log, all servers wait for each other. In that case only, stop them, delete all
    * their directories, and start them again with the option set.
@@ -78,8 +80,8 @@ export interface ServeOptions extends SystemOptions {
    * A backup, or the folder of a surviving server, from which a new log takes its first state. Every server of the new
    * log needs a copy of the same one, together with `isFirstStart` and an empty folder.
    *
-   * Each restore gets a new identity once a majority of its servers has met, so a directory from another restore is
-   * refused, as is a server with another backup.
+   * Each restore gets a new identity, so a directory from another restore is refused, as is a server with another
+   * backup. The new log does not start while a server of an earlier restore of the same backup is running.
    *
    * From a folder, the new log gets every command that this server executed, and the later ones that it voted for, up
    * to the first gap, which a warning names. A truncated journal is accepted if you name the file instead of its
@@ -204,8 +206,10 @@ export function serveWith<State, All extends Commands<State>>(
     fromOthers: ["request"],
     gate: new LogGate(log.commands),
     prepared: withRules,
-    endsUpgrade: isOfCurrentRules,
+    versionFor: findVersionFor,
     hasIdentity: true,
+    signature: computeSignature(log),
+    listMembers: ({ state }: Server) => (state as Membered).members,
     firstState: (kind) => firstStateOf(node, self, kind),
     salvage: decisionsIn,
     isComplete,

@@ -5,10 +5,11 @@
 import { performance } from "node:perf_hooks";
 import { setTimeout } from "node:timers";
 import { type Address, isObject, type Message, toJson } from "../../internal.ts";
-import { Connection, NEWEST, type Party, SILENCE_TIMEOUT } from "./connection.ts";
+import { Connection, NEWEST, OLDEST, type Party, SILENCE_TIMEOUT } from "./connection.ts";
 import { type Credentials, Identity } from "./identity.ts";
 import { fromJson } from "./json.ts";
 import { Network, type NetworkOptions } from "./network.ts";
+import type { Signature } from "./signature.ts";
 
 /** The maximum number of messages buffered for a node that is down. */
 const MAX_BUFFERED = 100;
@@ -32,9 +33,11 @@ export interface CallerEvents {
   readonly onLost?: (node: Address) => void;
   /**
    * With this listener, the caller learns the identity of the nodes and sends nothing to a node that has another one.
-   * It is called if most nodes change their identity later.
+   * It is called if most nodes change their identity later, or with a `mismatch` if they do not fit the `signature`.
    */
-  readonly onForeign?: (theirs: string) => void;
+  readonly onForeign?: (theirs: string, mismatch?: string) => void;
+  /** Describes the caller's application. It requires `onForeign`. */
+  readonly signature?: Signature;
 }
 
 interface Call {
@@ -55,20 +58,24 @@ export class Caller {
   protected readonly heardAt = new Map<Address, number>();
   /** The nodes that are called again even if no message is waiting for them. */
   protected readonly watched = new Set<Address>();
-  /** The nodes that had an earlier protocol version when they were last reached. */
-  private readonly outdated = new Set<Address>();
+  /** The protocol version that each node had when it was last reached. */
+  private readonly versions = new Map<Address, number>();
   /** For each node, the time until which its first greeting is awaited. */
   private readonly greetingDue = new Map<Address, number>();
   private readonly called = new Map<Address, Call>();
+  /** For each node that is down, the function that ends the pause before the next call. */
+  private readonly paused = new Map<Address, () => void>();
   private readonly events: CallerEvents;
   private isClosed = false;
 
   constructor(options: NetworkOptions | Network, receive: (letter: Letter) => void, events: CallerEvents = {}) {
     const network = options instanceof Network ? options : new Network(options);
-    const { onForeign } = events;
+    const { onForeign, signature } = events;
     this.network = network;
-    const report = ({ identity = "" }: Credentials) => onForeign?.(identity);
-    this.party = { network, identity: onForeign && new Identity({ nodes: network.addresses, onForeign: report }) };
+    const report = (theirs: Credentials) =>
+      onForeign?.(theirs.identity ?? "", this.party.identity?.findMismatchWith(theirs));
+    const about = { nodes: network.addresses, signatures: signature && [signature], onForeign: report };
+    this.party = { network, identity: onForeign && new Identity(about) };
     this.receive = receive;
     this.events = events;
   }
@@ -88,24 +95,34 @@ export class Caller {
   }
 
   /** Stops sending to nodes with an earlier protocol version, for as long as they have it. */
-  endUpgrade(): void {
-    this.party = { ...this.party, isUpgraded: true };
+  requireVersion(neededVersion: number): void {
+    if (neededVersion <= this.neededVersion) return;
+    this.party = { ...this.party, neededVersion };
     for (const { connection } of this.called.values()) connection.refuseIfOutdated(this.party);
   }
 
-  get isUpgraded(): boolean {
-    return this.party.isUpgraded === true;
+  get neededVersion(): number {
+    return this.party.neededVersion ?? OLDEST;
   }
 
-  /** Whether a node that this process still sends to has an earlier protocol version, or is about to reveal its own. */
-  get isUpgrading(): boolean {
-    if (this.isUpgraded) return false;
-    return this.outdated.size > 0 || this.greetingDue.values().some((due) => performance.now() < due);
+  /** The latest protocol version of this process and all nodes that it has reached and still sends to. */
+  get commonVersion(): number {
+    return Math.min(NEWEST, ...this.versions.values().filter((each) => each >= this.neededVersion));
+  }
+
+  /** Whether the first attempt to reach some node may still succeed. */
+  get awaitsGreeting(): boolean {
+    return this.greetingDue.values().some((due) => performance.now() < due);
   }
 
   close(): void {
     this.isClosed = true;
     for (const { connection } of this.called.values()) connection.socket.destroy();
+  }
+
+  /** Ends the pause before the next call of each node that has never been reached. */
+  protected callUnreached(): void {
+    for (const [node, callAgain] of [...this.paused]) if (!this.versions.has(node)) callAgain();
   }
 
   private call(to: Address, kept: string[] = []): Call {
@@ -116,8 +133,12 @@ export class Caller {
       call.isReached = true;
       for (const letter of call.kept.splice(0)) connection.write(letter);
     };
-    const connection = new Connection(socket, this.party, {
-      onIdentity: (theirs) => identity?.observe(to, theirs),
+    const connection: Connection = new Connection(socket, this.party, {
+      onIdentity: (theirs) => {
+        this.greetingDue.set(to, 0);
+        this.versions.set(to, connection.version);
+        identity?.observe(to, theirs);
+      },
       onOpen: onReached,
       onLine: (line) => {
         const letter = letterIn(line);
@@ -132,19 +153,18 @@ export class Caller {
     socket.on("data", () => {
       call.since = undefined;
       if (connection.isOpen) this.heardAt.set(to, performance.now());
-      if (connection.version === 0) return;
-      this.greetingDue.set(to, 0);
-      if (connection.version < NEWEST) this.outdated.add(to);
-      else this.outdated.delete(to);
     });
     const callAgain = () => {
+      if (this.paused.get(to) !== callAgain) return;
+      this.paused.delete(to);
       this.called.delete(to);
       if ((call.kept.length > 0 || this.watched.has(to)) && !this.isClosed) this.call(to, call.kept);
     };
     socket.on("close", () => {
       call.isReached = false;
       this.greetingDue.set(to, 0);
-      identity?.lose(to);
+      identity?.lose();
+      this.paused.set(to, callAgain);
       setTimeout(callAgain, PAUSE).unref();
       if (connection.isOpen && !this.isClosed) this.events.onLost?.(to);
     });

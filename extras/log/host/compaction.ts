@@ -59,6 +59,13 @@ export class Compactor {
     if (this.running === undefined && policy.isDue(journal.size)) void this.compact();
   }
 
+  /** Compacts once the compaction in progress has ended. `append` must append all lines. */
+  compactNext(append: () => void): void {
+    if (this.running !== undefined) return void this.running.then(() => this.compactNext(append));
+    append();
+    if (this.running === undefined && this.parts.journal.isOpen) void this.compact();
+  }
+
   compact(): Promise<void> {
     const { journal, policy, failStop, snapshot } = this.parts;
     const run = async () => policy.adaptTo(await journal.compact(snapshot()));

@@ -1,6 +1,8 @@
 /** One connection between two processes: the greeting, and then lines of text in both directions. */
 import type { Socket } from "node:net";
+import { setTimeout } from "node:timers";
 import { TLSSocket } from "node:tls";
+import { isObject, tryOrUndefined } from "../../internal.ts";
 import { type Credentials, type Identity, originOf } from "./identity.ts";
 import type { Network } from "./network.ts";
 
@@ -9,10 +11,12 @@ import type { Network } from "./network.ts";
  * nodes shipped with this package, must increment `NEWEST` and keep supporting the previous version, so that rolling
  * upgrades remain possible.
  */
-const OLDEST = 1;
-export const NEWEST = 4;
+export const OLDEST = 1;
+export const NEWEST = 5;
 /** The protocol version and journal format that introduced identities and the transfer of large messages. */
 export const IDENTIFIED = 3;
+/** The protocol version that introduced the line `about`. Earlier releases stop reading at such a line. */
+const DESCRIBED = 5;
 
 /** The maximum line length in characters, and the maximum number of bytes buffered for a slow receiver. */
 const LONGEST = 1 << 28;
@@ -25,11 +29,13 @@ const UNKNOWN = "unknown";
 export interface Party {
   readonly network: Network;
   readonly identity: Identity | undefined;
-  /** Whether the process no longer calls nodes with an earlier protocol version. */
-  readonly isUpgraded?: boolean;
+  /** The process no longer calls nodes with an earlier protocol version than this. */
+  readonly neededVersion?: number;
 }
 
 interface Listeners {
+  /** Whether this process has accepted the connection. It then tells the caller more about itself. */
+  readonly isAccepted?: boolean;
   /** Called for each identity that the peer presents, even an unknown one. */
   readonly onIdentity?: (theirs: Credentials) => void;
   /** Called once the peer is known not to belong to another system. No line is passed on before that. */
@@ -46,8 +52,9 @@ export class Connection {
   private readonly listeners: Listeners;
   /** The peer's identity. It is undefined until the greeting is complete. */
   private theirs: Credentials | undefined;
-  /** The words of the peer's last `origin` line. */
-  private originWords: readonly string[] = [];
+  /** The contents of the peer's last `origin` and `about` lines. */
+  private claimedOrigin: string | undefined;
+  private about: Pick<Credentials, "disks" | "signatures"> = {};
   private rest = "";
   /** The lines that arrived before this process knew its own identity. */
   private held: string[] = [];
@@ -58,10 +65,11 @@ export class Connection {
     this.listeners = listeners;
     socket.setNoDelay(true).setKeepAlive(true, SILENCE_TIMEOUT).setEncoding("utf8");
     const onAdopted = () => {
-      socket.write(linesAbout(party.identity));
+      this.introduce();
       this.compareIdentities();
     };
-    socket.write(`synod ${OLDEST} ${NEWEST}\n${linesAbout(party.identity)}`);
+    socket.write(`synod ${OLDEST} ${NEWEST}\n`);
+    this.introduce();
     party.identity?.listeners.add(onAdopted);
     socket.on("close", () => party.identity?.listeners.delete(onAdopted));
     socket.on("data", (text: string) => this.read(text));
@@ -79,8 +87,8 @@ export class Connection {
   }
 
   /** Closes a connection that this process has opened, if it must not send to the peer. Returns whether it did. */
-  refuseIfOutdated({ isUpgraded }: Party): boolean {
-    if (!isUpgraded || !this.isOpen || this.version >= NEWEST) return false;
+  refuseIfOutdated({ neededVersion = OLDEST }: Party): boolean {
+    if (!this.isOpen || this.version >= neededVersion) return false;
     this.refuse("it must be upgraded, because the others already use the rules of a later release", "version");
     return true;
   }
@@ -96,12 +104,32 @@ export class Connection {
       if (this.socket.destroyed) return;
       if (this.version === 0) this.readGreeting(line);
       else if (line.startsWith("log ")) this.readIdentity(line.slice("log ".length));
-      else if (line.startsWith("origin ")) this.originWords = line.split(" ").slice(1);
+      else if (line.startsWith("origin ")) this.claimedOrigin = line.split(" ")[1];
+      else if (line.startsWith("about ")) this.readAbout(line.slice("about ".length));
       else if (this.isOpen) this.listeners.onLine(line);
       // An acknowledgement must not pause the socket, because the peer's identity may still follow.
       else if (line !== "") this.held.push(line);
     }
-    if (this.held.length > 0) this.socket.pause();
+    if (this.held.length === 0) return;
+    this.socket.pause();
+    // A paused socket does not notice that the peer has given up.
+    setTimeout(() => this.isOpen || this.socket.destroy(), SILENCE_TIMEOUT).unref();
+  }
+
+  /** Presents this process, at first and after each change. The line `log` comes last, and completes the greeting. */
+  private introduce(): void {
+    const { value = UNKNOWN, origin, disks, signatures } = this.party.identity ?? {};
+    const { isAccepted } = this.listeners;
+    if (isAccepted && this.version === 0) return;
+    const about = isAccepted && this.version >= DESCRIBED ? `about ${JSON.stringify({ disks, signatures })}\n` : "";
+    this.socket.write(`${about}${origin === undefined ? "" : `origin ${origin}\n`}log ${value}\n`);
+  }
+
+  private readAbout(text: string): void {
+    if (this.listeners.isAccepted) return;
+    const about = tryOrUndefined(() => JSON.parse(text));
+    if (!isObject(about)) return this.refuse();
+    this.about = about;
   }
 
   private readGreeting(line: string): void {
@@ -109,15 +137,16 @@ export class Connection {
     if (!(Number(oldest) <= NEWEST && Number(newest) >= OLDEST))
       return this.refuse(newest && `it uses protocol version ${newest}, but this program uses ${NEWEST}`);
     this.version = Number(newest);
+    if (this.listeners.isAccepted) this.introduce();
     if (this.version < IDENTIFIED) this.readIdentity(UNKNOWN);
   }
 
   private readIdentity(name: string): void {
-    const [claimed, ...tickets] = this.originWords;
+    const claimed = this.claimedOrigin;
     if (![name, claimed ?? UNKNOWN].every((each) => /^[\w-]{1,64}$/.test(each))) return this.refuse();
     const identity = name === UNKNOWN ? undefined : name;
     const origin = identity === undefined ? claimed : originOf(identity);
-    this.theirs = { identity, origin, tickets };
+    this.theirs = { ...this.about, identity, origin };
     this.listeners.onIdentity?.(this.theirs);
     this.compareIdentities();
   }
@@ -138,13 +167,6 @@ export class Connection {
   private refuse(reason = "it is not a node of Synod, or rejects this certificate", about?: string): void {
     this.party.network.refuse(this.socket, reason, about);
   }
-}
-
-/** The origin and identity have lines of their own, which earlier releases ignore. They are repeated on a change. */
-function linesAbout(identity: Identity | undefined): string {
-  const last = `log ${identity?.value ?? UNKNOWN}\n`;
-  if (identity?.origin === undefined) return last;
-  return `origin ${[identity.origin, ...identity.tickets].join(" ")}\n${last}`;
 }
 
 /** Output buffered per socket during this turn of the event loop, because one write is faster than many. */

@@ -2,11 +2,13 @@
 import { performance } from "node:perf_hooks";
 import { setImmediate } from "node:timers";
 import { type AnyNodeDefinition, type Message, roleOf } from "../../internal.ts";
+import type { Beginning } from "./beginning.ts";
 import type { Letter } from "./caller.ts";
 import type { CompactionPolicy } from "./compaction.ts";
 import type { FailStop } from "./fail-stop.ts";
 import { admissionOf } from "./gate.ts";
 import { type HostedEvent, type HostedNode, isBeginning, type Posted } from "./hosted-node.ts";
+import type { Identity } from "./identity.ts";
 import type { Journal } from "./journal.ts";
 import type { HostOptions } from "./options.ts";
 import type { Outbox } from "./outbox.ts";
@@ -29,12 +31,15 @@ interface Parts {
   readonly peers: Peers;
   readonly timers: Timers;
   readonly failStop: FailStop;
+  readonly identity: Identity | undefined;
   readonly isClosing: () => boolean;
   readonly log: (what: string) => void;
 }
 
 export class Dispatcher {
   private readonly parts: Parts;
+  /** The number of the beginning. */
+  private first = 0;
   private willProceed = false;
   /** The most recently logged description of the state. */
   private lastStatus = "";
@@ -43,8 +48,23 @@ export class Dispatcher {
     this.parts = parts;
   }
 
+  /** Takes the first step of this process, or the one with which it turns into a replacement. */
+  beginWith(kind: Beginning): void {
+    const { options, node } = this.parts;
+    if (kind !== "restart") node.firstState = options.firstState?.(kind).state;
+    // Start above every step number used before the disk loss, so that trace validation cannot confuse them.
+    if (kind === "replace") node.count = 1000 * Date.now();
+    this.happen({ kind, node: options.self });
+    this.first = node.count;
+  }
+
+  /** The number of steps since the beginning. */
+  get steps(): number {
+    return this.parts.node.count - this.first;
+  }
+
   /** Takes a step and returns whether the event had any effect. */
-  happen(event: HostedEvent, sentIn?: number): boolean {
+  private happen(event: HostedEvent, sentIn?: number): boolean {
     const { node, policy, recorder, outbox, failStop } = this.parts;
     if (failStop.hasFailed) return false;
     const since = performance.now();
@@ -80,6 +100,8 @@ export class Dispatcher {
       // A server from another cluster must never count toward a majority in this one.
       const hasRoleOfNodes = node.identity.addressesOf(roleOf(from)).length > 0;
       if (hasRoleOfNodes || fromOthers?.includes(message.type) === false) return;
+      // Either guess at the version of the other nodes could be harmful, and the sender retransmits.
+      if (options.prepared !== undefined && wire.commonVersion > wire.neededVersion && wire.awaitsGreeting) return;
     } else if (!peers.admit(from, sentIn)) return;
     const admission = journal.isFull ? "skip" : admissionOf(gate, node.state, letter);
     if (typeof admission === "object" && !journal.isStalled)
@@ -94,7 +116,7 @@ export class Dispatcher {
 
   private deliver({ from, message, sentIn }: Letter): boolean {
     const { options, outbox, wire } = this.parts;
-    const prepared = options.prepared?.(message, wire.isUpgrading) ?? message;
+    const prepared = options.prepared?.(message, wire.commonVersion) ?? message;
     const hasActed = this.happen({ kind: "deliver", node: options.self, from, message: prepared }, sentIn);
     outbox.writeIfFull();
     return hasActed;
@@ -125,9 +147,9 @@ export class Dispatcher {
 
   /** Takes the enabled actions, starts and stops timers, and writes the journal. */
   proceed(): void {
-    const { definition, options, node, outbox, timers, failStop, isClosing, log } = this.parts;
+    const { definition, options, node, outbox, timers, failStop, identity, isClosing, log } = this.parts;
     this.willProceed = false;
-    if (isClosing() || failStop.hasFailed) return outbox.write();
+    if (isClosing() || failStop.hasFailed || identity?.isWaiting) return outbox.write();
     this.deliverReleased();
     const taken = Object.entries(definition.actions ?? {}).filter(
       ([action, step]) => node.isEnabled(step) && this.happen({ kind: "act", node: options.self, action }),

@@ -191,7 +191,7 @@ function senderOf(from: Address, members: readonly Member[]): Member | undefined
 function faultIn(line: JournalLine, member: Member, members: readonly Member[]): Fault | undefined {
   const { n, event, sends, sentIn = 0, state } = line;
   const { node, sent } = member;
-  if (event === undefined) return faultInState(line, node);
+  if (event === undefined) return state === undefined ? undefined : faultInState(line, node);
   if (event.kind === "restart") member.restarts.push(n);
   else if (n !== node.count + 1) return { reason: `event ${node.count + 1} is missing` };
   if (event.kind === "deliver") {

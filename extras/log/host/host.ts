@@ -22,6 +22,8 @@ import { CompactionPolicy, Compactor, isLargeState } from "./compaction.ts";
 import { Dispatcher } from "./dispatcher.ts";
 import { FailStop } from "./fail-stop.ts";
 import { HostedNode } from "./hosted-node.ts";
+import type { Identity } from "./identity.ts";
+import { Joining } from "./joining.ts";
 import { JOURNAL, Journal, saveSnapshot, textOf } from "./journal.ts";
 import { lock } from "./lock.ts";
 import { type HostOptions, networkIn } from "./options.ts";
@@ -74,12 +76,12 @@ class Host {
   private readonly compactor: Compactor;
   private readonly outbox: Outbox;
   private readonly dispatcher: Dispatcher;
+  private readonly identity: Identity | undefined;
+  private readonly joining: Joining | undefined;
   private readonly failStop = new FailStop((thrown) => this.stopAfter(thrown));
   private checks: NodeJS.Timeout | undefined;
   private lock: { close(): void } | undefined;
   private readonly startedAt = Math.round(Date.now() / 1000);
-  /** The number of the first step taken by this process. */
-  private readonly first: number;
   private closing: Promise<void> | undefined;
 
   constructor(definition: AnyNodeDefinition, options: HostOptions) {
@@ -100,18 +102,17 @@ class Host {
     const { lines, unwritten, work } = recover({ definition, options, node, journal }, progress);
     policy.work = work;
     const kind = beginningAfter(lines, node, options);
-    const { state, startsFrom } = (kind === "restart" ? undefined : options.firstState?.(kind)) ?? {};
-    node.firstState = state;
     const past = {
       hasHistory: kind === "restart" && lines[0]?.event?.kind !== "replace",
       mustStoreState: options.firstState !== undefined && lines.every((line) => line.state === undefined),
       salvaged: options.salvage?.(lines, node.state as never),
     };
 
-    const about = { ...options, nodes: network.addresses, hasHistory: () => this.recorder.hasHistory, startsFrom };
-    const identity = hasIdentity ? identityAfter(lines, kind, about, (failure) => failStop.fail(failure)) : undefined;
+    const hooks = { hasHistory: () => this.recorder.hasHistory, onNews: () => this.joining?.review(), failStop };
+    const identity = hasIdentity ? identityAfter(lines, kind, node, options, hooks) : undefined;
+    this.identity = identity;
     this.wire = new Wire({ network, identity }, { receive, wants: (offer) => this.dispatcher.wants(offer) });
-    if (lines.some(({ isUpgraded }) => isUpgraded)) this.wire.endUpgrade();
+    for (const { isUpgraded, needs = isUpgraded ? 4 : 0 } of lines) this.wire.requireVersion(needs);
     const others = network.addresses.filter((each) => each !== self);
     this.peers = new Peers(others, lines, this.wire, log);
 
@@ -121,13 +122,13 @@ class Host {
     this.outbox = new Outbox({ ...parts, progress, compactor: this.compactor, receive });
     const { recorder, outbox } = this;
     const isClosing = () => this.closing !== undefined;
-    this.dispatcher = new Dispatcher({ ...parts, definition, recorder, outbox, timers, isClosing, log });
+    const moreParts = { ...parts, recorder, outbox, isClosing, log };
+    this.dispatcher = new Dispatcher({ ...moreParts, definition, timers, identity });
+    const { compactor, dispatcher } = this;
+    this.joining = identity && new Joining({ ...moreParts, identity, compactor, dispatcher });
 
     for (const line of unwritten) outbox.addSnapshot(line);
-    // Start above every step number used before the disk loss, so that trace validation cannot confuse them.
-    if (kind === "replace") this.node.count = 1000 * Date.now();
-    this.dispatcher.happen({ kind, node: self });
-    this.first = this.node.count;
+    dispatcher.beginWith(kind);
     this.stopped = new Promise((resolve, reject) => {
       this.settle = (failure) => (failure === undefined ? resolve() : reject(failure));
     });
@@ -157,7 +158,9 @@ class Host {
   }
 
   private check(): void {
-    if (this.failStop.attempt(() => this.journal.requireIntact())) this.peers.check();
+    if (!this.failStop.attempt(() => this.journal.requireIntact())) return;
+    this.peers.check();
+    this.joining?.check();
   }
 
   /** The current state. The most recent steps may not have been synced yet. */
@@ -167,9 +170,9 @@ class Host {
 
   /** Returns operational metrics. `startedAt` is a Unix timestamp in seconds. */
   metrics(): Readonly<Record<string, number>> {
-    const { startedAt, node, first, journal, wire, peers, options } = this;
+    const { startedAt, dispatcher, journal, wire, peers, options } = this;
     const { size: journalBytes, slowSyncs } = journal;
-    const ofHost = { startedAt, steps: node.count - first, journalBytes, slowSyncs, connections: wire.connections };
+    const ofHost = { startedAt, steps: dispatcher.steps, journalBytes, slowSyncs, connections: wire.connections };
     return { ...ofHost, ...peers.metrics(), ...options.measure?.(this.state as never) };
   }
 
@@ -178,8 +181,11 @@ class Host {
     const { folder, self, isComplete = () => true } = this.options;
     if (typeof path !== "string" || dirname(resolve(path)) === resolve(folder))
       throw new SynodError("badParameter", "a backup needs the path of a file outside the node's own folder");
-    if (this.failStop.hasFailed || !isComplete(this.state as never))
-      throw new SynodError("cannotWrite", `${self} has failed or is still recovering, so it cannot write a backup`);
+    if (this.failStop.hasFailed || this.identity?.isWaiting || !isComplete(this.state as never))
+      throw new SynodError(
+        "cannotWrite",
+        `${self} has failed, or is still recovering or joining, so it cannot write a backup`,
+      );
     await saveSnapshot(path, { ...this.recorder.snapshot(), isBackup: true });
   }
 

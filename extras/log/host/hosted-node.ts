@@ -30,7 +30,7 @@ import { ANY_ANSWERS, requireHostable, requireNoRequests } from "./unsupported.t
  * The format in which journals are written. It must also be incremented when a node shipped with this package handles
  * an event differently, because a journal is replayed by the rules that wrote it. Peers do not see this number.
  */
-export const JOURNAL_FORMAT = 5;
+export const JOURNAL_FORMAT = 6;
 
 /** A system whose nodes run as hosts. `synod follow` accepts a module that exports one. */
 export interface HostedSystem {

@@ -4,42 +4,34 @@
  * Nodes and clients learn it only from connections that they open to their own list of endpoints, so a mistake in
  * someone else's list cannot affect them.
  *
- * The first node creates the identity of a new system, and until then the others compare only their origins. Restored
- * nodes cannot trust the first node, which may be left over from another restore of the same backup. They exchange no
- * messages until a majority of them has met and one has created the identity.
+ * The first node creates the identity of a new system once its start is confirmed (bootstrap.ts). A process that has no
+ * identity yet compares origins and signatures (signature.ts) instead.
  */
 import { randomBytes } from "node:crypto";
 import { setTimeout } from "node:timers";
 import type { Address } from "../../internal.ts";
+import { type Disks, type Peer, UNNAMED } from "./bootstrap.ts";
+import { findMismatch, type Signature } from "./signature.ts";
 
 /** How many milliseconds to wait for more nodes before believing a minority of them. */
 const PATIENCE = 1000;
-/** How many milliseconds a restored node waits before it creates the identity, so that two nodes do not both do so. */
-const FOUNDING_DELAY = 300;
 
 /** The prefix of the origin of a system that started from a backup. */
 export const RESTORED = "restored-";
 
-const isRestored = (origin: string | undefined) => origin?.startsWith(RESTORED) === true;
+export const isRestored = (origin: string | undefined): boolean => origin?.startsWith(RESTORED) === true;
 
-const randomName = () => randomBytes(8).toString("hex");
-
-export const newIdentity = (origin: string | undefined): string =>
-  `${origin === undefined ? "" : `${origin}_`}${randomName()}`;
+export const newIdentity = (origin: string | undefined, random = randomBytes(8).toString("hex")): string =>
+  `${origin === undefined ? "" : `${origin}_`}${random}`;
 
 /** An identity from an earlier release has only a random part or, after a restore, only an origin. */
 export const originOf = (identity: string): string | undefined =>
   /^(.+)_[\da-f]{16}$/.exec(identity)?.[1] ?? (isRestored(identity) ? identity : undefined);
 
 /** What a process presents on a connection. */
-export interface Credentials {
-  readonly identity: string | undefined;
-  readonly origin: string | undefined;
-  /**
-   * A restored process that has no identity presents a random ticket. The one that creates the identity presents the
-   * tickets of those that it has met, which shows them that it is not left over from another restore.
-   */
-  readonly tickets?: readonly string[];
+export interface Credentials extends Peer {
+  /** The versions of the application that the node has run. The last one is running. */
+  readonly signatures?: readonly Signature[] | undefined;
 }
 
 export interface IdentityOptions {
@@ -48,43 +40,67 @@ export interface IdentityOptions {
   readonly origin?: string | undefined;
   /** The nodes that have an endpoint. */
   readonly nodes: readonly Address[];
-  /** Absent for a client. */
+  /** These two are absent for a client. */
   readonly self?: Address;
+  readonly disks?: Disks;
+  /** The versions of the application that this process and its predecessors have run. The last one is running. */
+  readonly signatures?: readonly Signature[] | undefined;
   /** Whether this node has acted without an identity. It then cannot join a system that started from a backup. */
   readonly hasHistory?: () => boolean;
-  /** Called if most nodes have another identity or origin, or if this node cannot take their identity. */
+  /** Called if most nodes belong to another system, or if this node cannot take their identity. */
   readonly onForeign: (theirs: Credentials) => void;
+  /** Called when a node has presented something, or its connection has closed. */
+  readonly onNews?: () => void;
 }
 
 export class Identity {
   value: string | undefined;
   origin: string | undefined;
-  /** Whether the process began as a restored node without an identity. */
-  readonly isRestoring: boolean;
-  tickets: readonly string[];
-  /** Called once the identity or the origin is known. */
+  disks: Disks | undefined;
+  readonly signatures: readonly Signature[] | undefined;
+  /** Called when this process has something new to present. */
   readonly listeners = new Set<() => void>();
   private readonly options: IdentityOptions;
   private readonly presented = new Map<Address, Credentials>();
-  private readonly connected = new Set<Address>();
-  /** The nodes that count toward a majority after a restore. The last of an even number is a spare. */
-  private readonly founders: readonly Address[];
 
   constructor(options: IdentityOptions) {
-    const { value, origin, nodes } = options;
+    const { value, origin, disks, signatures } = options;
     this.options = options;
     this.value = value;
     this.origin = value === undefined ? origin : originOf(value);
-    this.isRestoring = value === undefined && isRestored(origin);
-    this.tickets = this.isRestoring ? [randomName()] : [];
-    this.founders = nodes.length % 2 === 0 ? nodes.slice(0, -1) : nodes;
-    this.considerFounding();
+    this.signatures = signatures;
+    if (disks !== undefined) this.present(disks);
+  }
+
+  /** Whether this is a node whose first start is not confirmed yet. */
+  get isWaiting(): boolean {
+    return this.disks?.isConfirmed === false;
+  }
+
+  /** The name of this node's disk, if it has one. */
+  private get diskName(): string | undefined {
+    const name = this.disks?.names[this.options.self as Address];
+    return name === UNNAMED ? undefined : name;
+  }
+
+  /** Shows the other nodes a new record of disks. */
+  present(disks: Disks): void {
+    const { self, nodes } = this.options;
+    this.disks = disks;
+    // The random part is the name of the disk, so that a crash at this point cannot lead to a second identity.
+    if (self === nodes[0] && disks.isConfirmed && this.diskName !== undefined)
+      this.value ??= newIdentity(this.origin, this.diskName);
+    for (const [node, theirs] of this.presented) this.consider(node, theirs);
+    this.announce();
   }
 
   /** Returns why a peer belongs to another system, or undefined if it may belong to this one. */
-  objectionTo({ identity, origin }: Credentials): string | undefined {
+  objectionTo(theirs: Credentials): string | undefined {
+    const { identity, origin } = theirs;
     if (identity !== undefined && this.value !== undefined)
       return identity === this.value ? undefined : `it belongs to the log ${identity}, not to the log ${this.value}`;
+    const mismatch = this.findMismatchWith(theirs);
+    if (mismatch !== undefined) return `it belongs to ${mismatch}`;
     if (this.options.self === undefined || this.origin === undefined || origin === this.origin) return undefined;
     // A node that was not given the backup may still join the restored system.
     if (!isRestored(this.origin))
@@ -92,76 +108,62 @@ export class Identity {
     return identity !== undefined || isRestored(origin) ? "it was not restored from the same backup" : undefined;
   }
 
+  /** Names the system of a peer, if this process has no identity yet and is of another application. */
+  findMismatchWith({ signatures = [] }: Credentials): string | undefined {
+    const own = this.value === undefined ? this.signatures?.at(-1) : undefined;
+    return own && findMismatch(own, signatures);
+  }
+
   /** Returns whether to exchange messages with a peer that raises no objection, or to wait until more is known. */
   admits({ identity, origin }: Credentials): boolean {
+    if (this.isWaiting) return false;
     if (identity !== undefined) return this.value !== undefined;
     if (this.options.self === undefined) return true;
-    if (this.isRestoring && this.value === undefined) return false;
+    // The journal must have the identity before it has anything that another system could mistake for its own.
+    if (this.value === undefined && this.diskName !== undefined) return false;
     return origin === undefined || origin === this.origin || (this.value !== undefined && this.origin === undefined);
+  }
+
+  /** Returns what the nodes last presented, except for those of other systems. */
+  findPeers(): Map<Address, Credentials> {
+    return new Map([...this.presented].filter(([, theirs]) => this.objectionTo(theirs) === undefined));
   }
 
   /** Takes note of what the node at an endpoint presents. */
   observe(node: Address, theirs: Credentials): void {
-    const { nodes, self, onForeign } = this.options;
     this.presented.set(node, theirs);
-    this.connected.add(node);
+    this.consider(node, theirs);
+    this.options.onNews?.();
+  }
+
+  /** Takes note that the connection to a node is closed. */
+  lose(): void {
+    this.options.onNews?.();
+  }
+
+  private consider(node: Address, theirs: Credentials): void {
+    const { nodes, self, onForeign } = this.options;
     const name = nameIn(theirs);
     if (name === undefined) return;
-    const agreeing = nodes.filter((each) => nameIn(this.presented.get(each)) === name);
-    const isMajority = agreeing.length > nodes.length / 2;
-    if (this.objectionTo(theirs) !== undefined) return isMajority ? onForeign(theirs) : undefined;
-    if (this.value !== undefined) return;
-    if (this.isRestoring) return this.observeAfterRestore(theirs, agreeing);
-    // The first node is believed at once, because it creates the identity and may be the only one to know it.
-    const isBelieved = isMajority || (self !== undefined && node === nodes[0]);
+    const agreeing = [...this.presented.values()].filter((each) => nameIn(each) === name);
+    const isMajority = (some: readonly Credentials[]) => some.length > nodes.length / 2;
+    if (this.objectionTo(theirs) !== undefined)
+      return isMajority(agreeing.filter((each) => this.objectionTo(each))) ? onForeign(theirs) : undefined;
+    if (this.value !== undefined || !this.mayJoin(theirs)) return;
+    // The first node is believed at once, because it may be the only one to know the identity.
+    const isBelieved = isMajority(agreeing) || this.diskName !== undefined || (self !== undefined && node === nodes[0]);
     if (theirs.identity !== undefined && isBelieved) this.adopt(theirs.identity);
     else setTimeout(() => this.adoptMostCommon(), PATIENCE).unref();
   }
 
-  private observeAfterRestore({ identity, tickets = [] }: Credentials, agreeing: readonly Address[]): void {
-    const hasMetThis = this.tickets.some((own) => tickets.includes(own));
-    if (identity !== undefined && (hasMetThis || this.hasMostFounders(agreeing))) this.adopt(identity);
-    else this.considerFounding();
-  }
-
-  /** Takes note that the connection to a node is closed. */
-  lose(node: Address): void {
-    if (this.connected.delete(node)) this.considerFounding();
-  }
-
-  private hasMostFounders(some: readonly Address[]): boolean {
-    return this.founders.filter((each) => some.includes(each)).length > this.founders.length / 2;
-  }
-
-  private considerFounding(): void {
-    if (!this.mayFound()) return;
-    setTimeout(() => this.mayFound() && this.found(), FOUNDING_DELAY).unref();
-  }
-
-  private found(): void {
-    const waiting = this.options.nodes.filter((each) => this.isWaiting(each));
-    this.tickets = waiting.flatMap((each) => this.presented.get(each)?.tickets ?? []);
-    this.adopt(newIdentity(this.origin));
-  }
-
-  /** Returns whether this is the first restored node of a majority that has no identity. */
-  private mayFound(): boolean {
-    const { self } = this.options;
-    if (!this.isRestoring || this.value !== undefined) return false;
-    const waiting = this.founders.filter((each) => each === self || this.isWaiting(each));
-    const first = waiting.find((each) => each === self || this.presented.get(each)?.origin === this.origin);
-    return first === self && this.hasMostFounders(waiting);
-  }
-
-  private isWaiting(node: Address): boolean {
-    const theirs = this.presented.get(node);
-    if (theirs?.origin === undefined || !this.connected.has(node)) return false;
-    return theirs.identity === undefined && this.objectionTo(theirs) === undefined;
+  /** A new node joins only a system that has stored the name of its disk. One of another system never calls it. */
+  private mayJoin({ disks }: Credentials): boolean {
+    return this.diskName === undefined || disks?.names[this.options.self as Address] === this.diskName;
   }
 
   private adoptMostCommon(): void {
     if (this.value !== undefined) return;
-    const all = [...this.presented.values()].filter((each) => this.objectionTo(each) === undefined);
+    const all = [...this.findPeers().values()].filter((each) => this.mayJoin(each));
     const identity = mostCommon(all.map((each) => each.identity));
     if (identity !== undefined) return this.adopt(identity);
     // A node that gets its state from the others must not mix the messages of two origins.
@@ -174,7 +176,7 @@ export class Identity {
 
   private adopt(value: string): void {
     const origin = originOf(value);
-    if (isRestored(origin) && !this.isRestoring && this.options.hasHistory?.())
+    if (isRestored(origin) && !isRestored(this.origin) && !this.isWaiting && this.options.hasHistory?.())
       return this.options.onForeign({ identity: value, origin });
     this.value = value;
     this.origin = origin;

@@ -34,8 +34,10 @@ import { performance } from "node:perf_hooks";
 import { setImmediate } from "node:timers/promises";
 import { crc32 } from "node:zlib";
 import { type Address, SynodError, summariseError, toJson, type Value } from "../../internal.ts";
+import type { Disks } from "./bootstrap.ts";
 import type { HostedEvent } from "./hosted-node.ts";
 import { fromJson } from "./json.ts";
+import type { Signature } from "./signature.ts";
 import { slicesOf } from "./slices.ts";
 
 /** A sync that takes longer than this many milliseconds counts as slow. */
@@ -82,8 +84,14 @@ export interface JournalLine {
   readonly identity?: string | undefined;
   /** The origin of the system (see identity.ts). Present in the same lines as the identity, but may be known sooner. */
   readonly origin?: string | undefined;
-  /** Set in the first line for which the option `endsUpgrade` is true, and in all later snapshots. */
-  readonly isUpgraded?: boolean | undefined;
+  /** Present in the first line that each process writes, in snapshots, and in a line of its own after a change. */
+  readonly disks?: Disks | undefined;
+  /** The versions of the application so far. Present in the first line that each process writes, and in snapshots. */
+  readonly signatures?: readonly Signature[] | undefined;
+  /** The protocol version that other nodes need (the option `versionFor`). Present when it rises, and in snapshots. */
+  readonly needs?: number | undefined;
+  /** Formats 4 and 5 have this in place of `needs: 4`. */
+  readonly isUpgraded?: boolean;
   /** In a snapshot, what the option `salvage` has kept of the lines that the snapshot replaces. */
   readonly salvaged?: Value | undefined;
   /** In a snapshot, the nodes that are known to have replaced their disk. */

@@ -3,6 +3,7 @@ import { type Address, type AnyNodeDefinition, type Message, SynodError, type Va
 import type { Gate } from "./gate.ts";
 import type { JournalLine } from "./journal.ts";
 import { Network, type NetworkOptions } from "./network.ts";
+import type { Signature } from "./signature.ts";
 import type { Patience } from "./timers.ts";
 
 /** Options for `host`. */
@@ -29,14 +30,14 @@ export interface HostOptions extends NetworkOptions {
   readonly gate?: Gate;
   /**
    * Rewrites a received message before it is journaled and handled. It must leave those of other nodes as they are.
-   * `isUpgrading` is whether another node may have an earlier protocol version.
+   * `version` is the latest protocol version that all nodes are known to have.
    */
-  readonly prepared?: (message: Message, isUpgrading: boolean) => Message;
+  readonly prepared?: (message: Message, version: number) => Message;
   /**
-   * Returns whether a journal line has something that a node with an earlier protocol version would misread. From the
-   * first such line on, this node sends nothing to those nodes. It requires `hasIdentity`.
+   * Returns the protocol version that another node needs to understand what is in a journal line. From that line on,
+   * this node sends nothing to nodes with an earlier one. It requires `hasIdentity`.
    */
-  readonly endsUpgrade?: (line: string) => boolean;
+  readonly versionFor?: (line: string) => number;
   /**
    * The size in bytes at which the journal is replaced by a snapshot of the state. By default that happens at 64 MB, or
    * sooner if replaying the journal would take long.
@@ -63,8 +64,15 @@ export interface HostOptions extends NetworkOptions {
    * contents must not be mutated after they are sent.
    */
   readonly large?: Readonly<Record<string, LargeMessage>>;
-  /** Whether the system has a random identity, by which its nodes refuse the messages and folders of other systems. */
+  /**
+   * Whether the system has a random identity, by which its nodes refuse the messages and folders of other systems. The
+   * nodes then also confirm each other's first start, so that `isFirstStart` on a lost disk does no harm.
+   */
   readonly hasIdentity?: boolean;
+  /** Describes the application to callers and new nodes. It requires `hasIdentity`. */
+  readonly signature?: Signature;
+  /** Returns the nodes that vote in a state. If the journal does not say who has started, they count as started. */
+  readonly listMembers?: (state: never) => readonly Address[];
   /** Returns whether a state is worth a backup. That of a node which is still recovering its data is not. */
   readonly isComplete?: (state: never) => boolean;
   /** A timer that fires when the node is closed, if its step is enabled. */
@@ -96,7 +104,7 @@ export interface LargeMessage {
 export function networkIn(options: HostOptions): Network {
   const { self, folder, isFirstStart, compactAfter, timers, measure, leaves, inPlace, fromOthers, ...rest } = options;
   const { says, earlierVersions, binding, large, hasIdentity, isComplete, atClose, restored, ...others } = rest;
-  const { firstState, salvage, gate, prepared, endsUpgrade, ...ofNetwork } = others;
+  const { firstState, salvage, gate, prepared, versionFor, signature, listMembers, ...ofNetwork } = others;
   const network = new Network(ofNetwork);
   if (!network.has(self))
     throw new SynodError("badParameter", `${self} has no endpoint`, {

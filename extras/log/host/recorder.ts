@@ -1,6 +1,8 @@
 /** Decides what the journal records about each step of a node, and about its state in a snapshot. */
 import { detached, type Value } from "../../internal.ts";
+import type { Disks } from "./bootstrap.ts";
 import { isLargeState } from "./compaction.ts";
+import { NEWEST } from "./connection.ts";
 import {
   digestOf,
   type HostedEvent,
@@ -34,6 +36,8 @@ interface Past {
 export class Recorder {
   /** Whether the node may have sent a binding message. */
   hasHistory: boolean;
+  /** What the journal says about disks, which the identity presents only once it has been synced. */
+  disks: Disks | undefined;
   private readonly parts: Parts;
   /** Whether the first step must store the state, because the journal would otherwise depend on the initial state. */
   private readonly mustStoreState: boolean;
@@ -45,6 +49,7 @@ export class Recorder {
   constructor(parts: Parts, { hasHistory, mustStoreState, salvaged }: Past) {
     this.parts = parts;
     this.hasHistory = hasHistory;
+    this.disks = parts.identity?.disks;
     this.mustStoreState = mustStoreState;
     this.salvaged = salvaged;
   }
@@ -70,24 +75,35 @@ export class Recorder {
     const salvaged = options.salvage?.([{ n, salvaged: this.salvaged }], node.state as never);
     this.salvaged = salvaged;
     const about = { version: JOURNAL_FORMAT, nodes, renewed: [...peers.renewed], identity, origin, salvaged };
-    const isUpgraded = wire.isUpgraded || undefined;
-    return { n, node: options.self, state: detached(node.state), ...about, isUpgraded };
+    return {
+      n,
+      node: options.self,
+      state: detached(node.state),
+      ...about,
+      ...this.fieldsOfJoining(),
+      needs: wire.neededVersion,
+    };
   }
 
-  /** Ends the upgrade if the line is the first that requires it, and marks that line. */
+  /** Raises the protocol version that other nodes need if the line requires it, and marks that line. */
   private serialized(line: JournalLine): string {
     const { options, wire } = this.parts;
     const text = textOf(line);
-    if (wire.isUpgraded || !options.endsUpgrade?.(text)) return text;
-    wire.endUpgrade();
-    return textOf({ ...line, isUpgraded: true });
+    const needs = wire.neededVersion < NEWEST ? options.versionFor?.(text) : undefined;
+    if (needs === undefined || needs <= wire.neededVersion) return text;
+    wire.requireVersion(needs);
+    return textOf({ ...line, needs });
   }
 
   private fieldsOfBeginning({ kind }: HostedEvent): Partial<JournalLine> {
     const { nodes, state } = this.parts.node;
-    const version = JOURNAL_FORMAT;
-    if (kind === "start") return { version, nodes, ...(this.mustStoreState && { state }) };
-    if (kind === "replace") return { version, nodes, state };
-    return isLargeState(state) && !this.mustStoreState ? { version } : { version, state };
+    const fields = { version: JOURNAL_FORMAT, ...this.fieldsOfJoining() };
+    if (kind === "start") return { ...fields, nodes, ...(this.mustStoreState && { state }) };
+    if (kind === "replace") return { ...fields, nodes, state };
+    return isLargeState(state) && !this.mustStoreState ? fields : { ...fields, state };
+  }
+
+  private fieldsOfJoining(): Partial<JournalLine> {
+    return { disks: this.disks, signatures: this.parts.identity?.signatures };
   }
 }

@@ -2,6 +2,7 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { type Address, type AnyNodeDefinition, roleOf, SynodError, type Value } from "../../internal.ts";
+import type { Disks } from "./bootstrap.ts";
 import { digestOf, HostedNode, type HostedSystem, JOURNAL_FORMAT, type Posted } from "./hosted-node.ts";
 import { JOURNAL, type JournalLine, JournalReader } from "./journal.ts";
 import { ProgressFile } from "./progress.ts";
@@ -108,3 +109,6 @@ export const identityIn = (lines: readonly JournalLine[]): string | undefined =>
 
 export const originIn = (lines: readonly JournalLine[]): string | undefined =>
   lines.findLast(({ origin }) => origin !== undefined)?.origin;
+
+export const findDisks = (lines: readonly JournalLine[]): Disks | undefined =>
+  lines.findLast(({ disks }) => disks !== undefined)?.disks;

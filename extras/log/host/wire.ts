@@ -45,7 +45,10 @@ export class Wire extends Caller {
     let caller: Address | undefined;
     let isAckDue = false;
     this.sockets.add(socket);
+    // The caller may be a new node, which waits until this one has called it back.
+    this.callUnreached();
     const connection: Connection = new Connection(socket, this.party, {
+      isAccepted: true,
       onLine: (line) => {
         const offer = offerIn(line);
         const letter = offer ?? letterIn(line);

@@ -3,7 +3,7 @@ import { readFileSync, rmSync } from "node:fs";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../../support/folder.ts";
 import { freeEndpoints } from "../../support/ports.ts";
-import { clustersIn, until } from "./cluster.ts";
+import { closeAll, clustersIn, until } from "./cluster.ts";
 
 const { cluster } = clustersIn(temporaryFolder("availability"));
 const count = (path: string, text: string) => readFileSync(path, "utf8").split(text).length - 1;
@@ -13,14 +13,19 @@ test("a server that the others cannot reach does not depose the leader", async (
   const log = await cluster("deaf");
   const [nowhere = ""] = await freeEndpoints(1);
   const servers = log.servers.with(2, nowhere);
-  const hosts = [0, 1].map((self) => log.start(self, { servers, isFirstStart: true }));
+  // A server joins only once the others have reached it.
+  const first = log.create();
+  await log.logged("server 2 participates");
+  await closeAll(first);
+  const hosts = [0, 1].map((self) => log.start(self, { servers }));
   await log.client().put("1a", "Ada");
   const before = hosts.map(promisedBy);
-  const deaf = log.start(2, { isFirstStart: true });
+  const deaf = log.start(2);
+  const own = promisedBy(deaf);
   await until(() => count(log.journalOf(1), '"from":"server 2","message":{"type":"preVote"') > 0);
   await log.client().put("2a", "Ada");
   expect(hosts.map(promisedBy)).toEqual(before);
-  expect(promisedBy(deaf)).toBe(-1);
+  expect(promisedBy(deaf)).toBe(own);
 });
 
 test("a client that cannot reach the leader is served through a follower", async () => {

@@ -51,14 +51,15 @@ test.each([0, 2])("server %i stops if the others were created with another initi
   const log = await cluster(`odd-${odd}`);
   const hosts = [0, 1, 2].map((self) => log.start(self, { isFirstStart }, self === odd ? changed : store));
   await expect(hosts[odd]?.stopped).rejects.toThrow("was created with another initial state than most servers");
+  log.start(odd, { isFirstStart, folder: `${log.folderOf(odd)}-again` });
   expect(await log.client().all()).toEqual({});
 });
 
-test("two servers with different initial states form no majority, even without server 0 and after a restart", async () => {
+test("two servers with different initial states form no majority, even after a restart", async () => {
   const log = await cluster("pair");
   await log.start(1, { isFirstStart }, changed).close();
   log.start(1);
-  log.start(2, { isFirstStart });
+  log.start(0, { isFirstStart });
   await log.logged("it was created with another initial state");
   await expect(log.client({ timeout: 2500 }).put("1a", "Ada")).rejects.toThrow("no reply");
 });
@@ -73,12 +74,14 @@ test("the order of the keys in the initial state does not matter", async () => {
 test.each([
   { name: "replacement", size: 3, members: [0, 1], options: {} },
   { name: "spare", size: 4, members: [0, 1, 2], options: { isFirstStart } },
-  { name: "spare without server 0", size: 4, members: [1, 2], options: { isFirstStart } },
-])("a $name gets the log's initial state, not its own", async ({ name, size, members, options }) => {
+  { name: "spare without server 0", size: 4, members: [0, 1, 2], options: { isFirstStart }, down: 0 },
+])("a $name gets the log's initial state, not its own", async ({ name, size, members, options, down }) => {
   const log = await cluster(name, size);
   const hosts = members.map((self) => log.start(self, { isFirstStart }));
   const client = log.client();
   await client.put("1a", "Ada");
+  await until(() => hosts.every((each) => "1a" in dataOf(each)));
+  if (down !== undefined) await hosts[down]?.close();
   const late = log.start(size - 1, options, changed);
   await client.put("2a", "Grace");
   await until(() => "2a" in dataOf(late));

@@ -20,7 +20,24 @@ function copyFiles(from: string, to: string): string {
   return to;
 }
 
-test("another log with one wrong port changes nothing in this one", async () => {
+test("an existing log with one wrong port changes nothing in this one", async () => {
+  const [real, other] = [await cluster("existing-real"), await cluster("existing-other")];
+  const hosts = real.create();
+  await real.client().put("1a", "Ada");
+  await until(() => hosts.every((each) => "1a" in dataOf(each)));
+  const earlier = other.create();
+  await other.client().all();
+  await closeAll(earlier);
+  const servers = other.servers.with(2, real.servers[2] as string);
+  for (const self of [0, 1]) other.start(self, { servers });
+  const tester = other.client({ servers });
+  for (let seat = 0; seat < 10; seat++) await tester.put(`${seat}`, "Tester");
+  await real.logged("it belongs to the log");
+  expect(hosts.map(dataOf)).toEqual(Array(3).fill({ "1a": "Ada" }));
+  expect(await real.client().all()).toEqual({ "1a": "Ada" });
+});
+
+test("a new log with one wrong port changes nothing in this one", async () => {
   const real = await cluster("real");
   const hosts = real.create();
   await real.client().put("1a", "Ada");
@@ -28,9 +45,8 @@ test("another log with one wrong port changes nothing in this one", async () => 
   const other = await cluster("other");
   const servers = other.servers.with(2, real.servers[2] as string);
   for (const self of [0, 1]) other.start(self, { servers, isFirstStart: true });
-  const tester = other.client({ servers });
-  for (let seat = 0; seat < 10; seat++) await tester.put(`${seat}`, "Tester");
-  await real.logged("it belongs to the log");
+  // The new servers cannot tell this from the loss of their disks.
+  await other.logged("waits to join: server 2 knows an earlier disk of this server, or belongs to another log");
   expect(hosts.map(dataOf)).toEqual(Array(3).fill({ "1a": "Ada" }));
   expect(await real.client().all()).toEqual({ "1a": "Ada" });
 });
@@ -126,19 +142,19 @@ test("a backup of a running server restores into a new log, and cannot serve as 
   expect(() => log.start(0, { restoreFrom, isFirstStart: true })).toThrow("neither a complete backup nor a journal");
 });
 
-test("servers that started without the backup stop instead of giving up their writes", async () => {
+test("servers with and without the backup do not found a log together", async () => {
   const old = await cluster("source", 1);
   const [source] = old.create();
   await old.client().put("1a", "Ada");
   const restoreFrom = join(parent, "source.backup");
   await source?.backup(restoreFrom);
   const log = await cluster("forgetful");
-  const hosts = [1, 2].map((self) => log.start(self, { isFirstStart: true }));
-  await log.client().put("2a", "Grace");
+  const [forgetful] = [1, 2].map((self) => log.start(self, { isFirstStart: true }));
   log.start(0, { isFirstStart: true, restoreFrom });
-  const refusal = "was in use without the backup";
-  await Promise.all(hosts.map(({ stopped }) => expect(stopped).rejects.toThrow(refusal)));
-  expect(dataOf(hosts.find((each) => "2a" in dataOf(each)) ?? { state: null })).toEqual({ "2a": "Grace" });
+  await log.logged("server 0 waits to join: its first start needs server 1, from the same state");
+  await forgetful?.close();
+  log.start(1, { isFirstStart: true, restoreFrom, folder: `${log.folderOf(1)}-again` });
+  expect(await log.client().all()).toEqual({ "1a": "Ada" });
 });
 
 test("a server that has lost its disk is no source for a backup or a restore", async () => {

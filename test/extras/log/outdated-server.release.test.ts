@@ -7,11 +7,11 @@ import { closeAll, clustersIn, until } from "./cluster.ts";
 const { cluster, closedLater } = clustersIn(temporaryFolder("outdated-server"));
 const REFUSAL = "it must be upgraded";
 
-/** Listens as a server of journal format 3, and returns what it receives. */
-function outdatedAt(endpoint = "") {
+/** Listens as a server of an earlier protocol version, and returns what it receives. */
+function outdatedAt(endpoint = "", version = 3) {
   const received = { text: "" };
   const server = createServer((socket) => {
-    socket.on("error", () => undefined).write("synod 1 3\nlog unknown\n");
+    socket.on("error", () => undefined).write(`synod 1 ${version}\nlog unknown\n`);
     socket.on("data", (data) => {
       received.text += data;
     });
@@ -20,14 +20,17 @@ function outdatedAt(endpoint = "") {
   return received;
 }
 
-test("while an earlier release is reachable, commands follow its rules", async () => {
-  const log = await cluster("reachable");
-  const received = outdatedAt(log.servers[2]);
+test.each([
+  [3, "\\t"],
+  [4, "\\t\\t"],
+])("while a server of protocol version %i is reachable, commands follow its rules", async (version, laterMark) => {
+  const log = await cluster(`reachable-${version}`);
+  const received = outdatedAt(log.servers[2], version);
   for (const self of [0, 1]) log.start(self, { isFirstStart: true });
   await until(() => received.text.includes('"from":"server 0"'));
   await log.client().put("1a", "Ada");
   await until(() => received.text.includes("Ada"));
-  expect(received.text).not.toContain("\\t");
+  expect(received.text).not.toContain(laterMark);
   expect(log.lines.join()).not.toContain(REFUSAL);
 });
 
@@ -36,7 +39,7 @@ test.each(["running", "restarted"])("an earlier release that returns late is ref
   const hosts = [0, 1].map((self) => log.start(self, { isFirstStart: true }));
   await log.client().put("1a", "Ada");
   if (kind === "restarted") await closeAll(hosts);
-  const received = outdatedAt(log.servers[2]);
+  const received = outdatedAt(log.servers[2], 4);
   if (kind === "restarted") for (const self of [0, 1]) log.start(self);
   await log.logged(REFUSAL);
   await log.client().put("2a", "Grace");

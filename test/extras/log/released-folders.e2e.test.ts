@@ -1,6 +1,6 @@
 // Each fixture has the files of three servers, which were closed or killed after a few calls. The zeros after the last
 // line of a journal are left out. Format 1 was written by 0.1.0, format 2 by ba510125 (no release has it), format 3 by
-// 0.2.0, format 4 by 0.5.0, and format 5 by a5c0877a.
+// 0.2.0, format 4 by 0.5.0, format 5 by a5c0877a, and format 6 by the commit that introduced it.
 import { cpSync, existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";

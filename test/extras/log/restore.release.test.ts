@@ -27,34 +27,43 @@ test.each([0, 2])("the folder of server %i from another restore of the same back
   await until(() => earlier.every((each) => "2a" in dataOf(each)));
   await closeAll(earlier);
   const log = await cluster(name);
-  // The leftover is there first, so that the others could take its identity.
-  const leftover = log.start(left, { folder: rehearsal.folderOf(left) });
-  await leftover.ready;
+  // The leftover is there first, so that the others could take its identity. To them, they may have lost their disks.
+  const first = log.start(left, { folder: rehearsal.folderOf(left) });
+  await first.ready;
   for (const self of [0, 1, 2]) if (self !== left) log.start(self, restore);
+  await log.logged(`waits to join: server ${left} knows an earlier disk`);
+  await first.close();
+  const restored = log.start(left, restore);
+  expect(await log.client().all()).toEqual({ "1a": name });
+  await until(() => (restored.metrics().clients ?? 0) > 0);
+  await restored.close();
+  const leftover = log.start(left, { folder: rehearsal.folderOf(left) });
   await expect(leftover.stopped).rejects.toThrow(/belongs to the log \S+, but most servers belong to/);
   expect(await log.client().all()).toEqual({ "1a": name });
 });
 
-test("a server of another restore is refused even if it is still running", async () => {
-  const restore = await backupOf("running");
-  const log = await cluster("running");
-  const earlier = log.create(restore);
-  await log.client().put("2a", "Tester");
-  await until(() => earlier.every((each) => "2a" in dataOf(each)));
-  await closeAll(earlier.slice(0, 2));
-  for (const self of [0, 1]) log.start(self, { ...restore, folder: `${log.folderOf(self)}-again` });
-  await expect(earlier[2]?.stopped).rejects.toThrow("but most servers belong to");
-  expect(await log.client({ log: () => undefined }).all()).toEqual({ "1a": "running" });
+test("a leftover `restoreFrom` on a lost disk does not take the server back to the backup", async () => {
+  const restore = await backupOf("lost");
+  const log = await cluster("lost");
+  const hosts = [0, 1].map((self) => log.start(self, restore));
+  await log.client().put("2a", "Grace");
+  await closeAll(hosts);
+  log.start(1, { ...restore, folder: `${log.folderOf(1)}-empty` });
+  log.start(2, restore);
+  await log.logged("server 1 waits to join");
+  log.start(0);
+  await log.logged("server 1 has run before with another disk");
+  expect(await log.client().all()).toEqual({ "1a": "lost", "2a": "Grace" });
 });
 
 test("a server that is restored late joins the others, even if they have restarted", async () => {
   const restore = await backupOf("late");
   const log = await cluster("late");
-  const hosts = [1, 2].map((self) => log.start(self, restore));
+  const hosts = [0, 1].map((self) => log.start(self, restore));
   await log.client().put("2a", "Grace");
   await closeAll(hosts);
-  for (const self of [1, 2]) log.start(self);
-  const late = log.start(0, restore);
+  for (const self of [0, 1]) log.start(self);
+  const late = log.start(2, restore);
   await until(() => "2a" in dataOf(late));
   expect(dataOf(late)).toEqual({ "1a": "late", "2a": "Grace" });
 });
@@ -74,6 +83,7 @@ test("a server with another backup than the others stops", async () => {
   const log = await cluster("mixed");
   const [odd] = [other, most, most].map((restore, self) => log.start(self, restore));
   await expect(odd?.stopped).rejects.toThrow("was restored from a backup that most servers lack");
+  log.start(0, { ...most, folder: `${log.folderOf(0)}-again` });
   expect(await log.client().all()).toEqual({ "1a": "most" });
 });
 

@@ -39,7 +39,7 @@ async function stop(self: number, signal: NodeJS.Signals) {
   await once(running[self] as ChildProcess, "exit");
 }
 
-describe.each(["f1964df2", "1075dcb0", "e3dbeff8"])("a rolling upgrade from %s", (release) => {
+describe.each(["f1964df2", "1075dcb0", "e3dbeff8", "a5c0877a"])("a rolling upgrade from %s", (release) => {
   const cwd = join(folder, release);
   const released = join(cwd, "dist/log.js");
 

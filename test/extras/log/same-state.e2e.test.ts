@@ -6,7 +6,7 @@ import { expect, test, vi } from "vitest";
 import { fromJson, toJson } from "../../../extras/log/host/index.ts";
 import { checkable, replicatedLog } from "../../../extras/log/index.ts";
 import { commandText, programOf, replyIn, withRules } from "../../../extras/log/log.ts";
-import { marked, markedForAll, programByMark } from "../../../extras/log/program.ts";
+import { marked, markForVersion, programByMark } from "../../../extras/log/program.ts";
 import { unpacked } from "../../../extras/log/sharing.ts";
 import { FAULTY, PURE } from "./idioms.ts";
 import { loaded } from "./same-state.ts";
@@ -159,18 +159,18 @@ test("a command that an earlier release accepted keeps its result", () => {
   const { initial, apply } = programByMark(
     loaded({ old: "s.undo = 1; return { state: { n: s.undo }, extra: 1 }", ...FAULTY }),
   );
-  for (const mark of [marked, (text: string) => markedForAll(text, true)]) {
+  for (const mark of [marked, (text: string) => markForVersion(text, 3)]) {
     expect(apply(initial, mark('["old"]')).state).toEqual({ n: null });
     expect(apply(initial, mark('["misnamed",1]')).reply).toBe('{"value":1}');
   }
-  expect(replyIn(apply(initial, marked(markedForAll('["old"]', false))).reply).kind).toBe("mutation");
+  expect(replyIn(apply(initial, marked(markForVersion('["old"]', 4))).reply).kind).toBe("mutation");
 });
 
 test("the server that a client reaches decides on the rules, and a forwarded request arrives as it was sent", () => {
-  const request = { type: "request", command: markedForAll("[]", false) };
+  const request = { type: "request", command: markForVersion("[]", 5) };
   const earlier = { type: "request", command: marked("[]") };
-  expect(withRules(request, true)).toEqual(earlier);
-  expect(withRules(earlier, false)).toEqual(request);
+  expect(withRules(request, 3)).toEqual(earlier);
+  expect(withRules(earlier, 5)).toEqual(request);
   const forward = { type: "forward", request: earlier };
-  expect(withRules(forward, false)).toBe(forward);
+  expect(withRules(forward, 5)).toBe(forward);
 });

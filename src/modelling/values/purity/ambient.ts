@@ -1,11 +1,12 @@
 /**
  * Controls what clocks and random number generators return while a model's code runs. These functions are the *sources*
  * (sources.ts). Each is replaced by a proxy, its *stand-in* (stand-ins.ts), which asks the active `AmbientPolicy` for
- * the result. This module has the two policies:
+ * the result. This module has the policies:
  *
  * - `runWithShiftedClocks` returns other times and numbers, so that the purity audit notices a dependence on them.
  * - `runWithSteadySources` returns the same results in every run, except at one call site, so that diagnosis.ts can
  *   find the call that matters.
+ * - `runWithoutSources` refuses every call, for code that runs for real.
  *
  * An *object* here is a library object that a node wraps (modelling/objects/). With the node's option `fake`, it has
  * its *own* deterministic clock or random numbers, which take precedence over the policy.
@@ -130,6 +131,25 @@ export function runWithShiftedClocks<T>(run: () => T): T {
   // in force during those. It is the only policy that has `recordUndecided`.
   const isDiagnosis = activeSources.ambient?.recordUndecided !== undefined;
   return runInAudit(isDiagnosis ? activeSources.ambient : SHIFTED, run);
+}
+
+/** Runs a function in which every call of a source goes to `refuse` instead, even if a stub has replaced the source. */
+export function runWithoutSources<T>(refuse: (kind: FakedSourceKind) => never, run: () => T): T {
+  const outer = { ...activeSources };
+  const draw = () => refuse("random");
+  // Own sources take precedence over stubs. The policy gets the functions of crypto that cannot be faked.
+  activeSources.own = {
+    draw,
+    get elapsed() {
+      return refuse("clock");
+    },
+  };
+  activeSources.ambient = { time: () => refuse("clock"), random: draw, recordOwnDraw: draw, recordUndecided: draw };
+  try {
+    return runWithStandIns(run);
+  } finally {
+    Object.assign(activeSources, outer);
+  }
 }
 
 /** The calls of a clock or of a source of random numbers from one place. */

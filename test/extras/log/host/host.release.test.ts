@@ -88,9 +88,9 @@ test("rejects a journal from a newer version, and reports the journal size in th
   const journal = readFileSync(path, "utf8");
   expect(first.metrics()).toMatchObject({ journalBytes: journal.length, connections: 0 });
   expect(lines).toEqual(["server 0 starts for the first time", "server 0 has stopped"]);
-  const later = toJson({ n: 9, node: self, state: {}, version: 6 });
+  const later = toJson({ n: 9, node: self, state: {}, version: 99 });
   writeFileSync(path, `${journal}{"sum":${crc32(later)},${later.slice(1)}\n`);
-  expect(() => host(nodes.server, options)).toThrow("has a newer format version (6)");
+  expect(() => host(nodes.server, options)).toThrow("has a newer format version (99)");
 });
 
 test("rejects a journal that is corrupt or belongs to another application", async () => {

@@ -1,4 +1,5 @@
 // Which hosts may connect to a node or send on its behalf. All tests run on the local machine.
+import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
 import { join } from "node:path";
@@ -50,6 +51,21 @@ async function started(name: string, tls?: Certificates) {
   return { running, lines, call, port: portOf(own) };
 }
 
+test("a node listens only on its literal address", async ({ skip }) => {
+  // Other systems have no second loopback address.
+  skip(!canIssueCertificates() || process.platform !== "linux");
+  const [port] = (await freeEndpoints(1)).map(portOf);
+  const tls = authority(folder, "literal")("IP:127.0.0.2");
+  const endpoints = { [self]: `127.0.0.2:${port}` };
+  const running = host(counter, { self, endpoints, tls, folder: join(folder, "literal"), isFirstStart: true });
+  open.add(running);
+  await running.ready;
+  // A listener on all interfaces would occupy the port here too.
+  const neighbour = createServer().listen(port, "127.0.0.1");
+  open.add(neighbour);
+  await once(neighbour, "listening");
+});
+
 test("only hosts with a certificate can connect, and only a node's own host can send on its behalf", async ({
   skip,
 }) => {
@@ -94,7 +110,7 @@ test("sends nothing to a node whose certificate is for another host", async ({ s
 
 test("rejects a caller with another protocol or protocol version with a clear message", async () => {
   for (const [greeting, reason] of [
-    ["synod 5 6", "it uses protocol version 6, but this program uses 4"],
+    ["synod 98 99", "it uses protocol version 99, but this program uses 5"],
     ["GET / HTTP/1.1", "it is not a node of Synod, or rejects this certificate"],
   ]) {
     const { lines, port } = await started(`greeting-${greeting?.length}`);
