@@ -38,6 +38,7 @@ import {
   type AllEventsObserved,
   type AnyNodeDefinition,
   createActorView,
+  findNode,
   findSpontaneousStep,
   type NodesByRole,
   type ObserverInstance,
@@ -243,8 +244,7 @@ function compileActorSystem<R extends NodesByRole, O extends ObserversByName>(
     ),
 
     // For reports.
-    show: (value, to) =>
-      hideFields(nodes.find(({ identity }) => identity.address === to)?.definition.hidden, show)(value),
+    show: (value, to) => hideFields(findNode(nodes, to)?.definition.hidden, show)(value),
     ...(sequential && { requests: sequential.requests }),
 
     // Copies of the system. `noop` is about steps that change nothing, which normally do not count as steps. With
@@ -454,7 +454,7 @@ function getEventFairness(nodes: readonly ActorNode[], { kind }: Network, event:
     return kind === "set" ? undefined : "weak";
   }
   if (event.kind !== "timeout" && event.kind !== "act") return undefined;
-  const node = nodes.find(({ identity }) => identity.address === event.node);
+  const node = findNode(nodes, event.node);
   const step = node && findSpontaneousStep(node.definition, event);
   // Internal steps of sequential code have no definition.
   if (step === undefined) return "weak";
@@ -465,7 +465,7 @@ function getEventFairness(nodes: readonly ActorNode[], { kind }: Network, event:
 /** Returns whether an event is an action that is unfair only because its definition does not set `fair`. */
 function isUnfairByDefault(nodes: readonly ActorNode[], event: Event): boolean {
   if (event.kind !== "act") return false;
-  const node = nodes.find(({ identity }) => identity.address === event.node);
+  const node = findNode(nodes, event.node);
   const step = node && findSpontaneousStep(node.definition, event);
   return step !== undefined && step.fair === undefined;
 }

@@ -176,6 +176,13 @@ export interface ActorNode {
   readonly inbox: number;
 }
 
+const nodesByAddress = new WeakMap<readonly ActorNode[], ReadonlyMap<unknown, ActorNode>>();
+const indexNodes = (nodes: readonly ActorNode[]) => new Map(nodes.map((node) => [node.identity.address, node]));
+
+/** Returns the node with an address, in constant time, so that a broadcast is linear in the number of nodes. */
+export const findNode = (nodes: readonly ActorNode[], address: unknown): ActorNode | undefined =>
+  nodesByAddress.getOrInsertComputed(nodes, indexNodes).get(address);
+
 /** An observer instance within a system. */
 export interface ObserverInstance {
   readonly name: string;

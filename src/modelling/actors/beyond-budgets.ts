@@ -7,7 +7,7 @@ import type { Event } from "../define/event.ts";
 import { actsOn, type EventKind, type EventKindWith } from "../define/event-kinds.ts";
 import type { Network } from "../define/network.ts";
 import type { RecordedStep } from "../define/system.ts";
-import type { ActorNode } from "./actors.ts";
+import { type ActorNode, findNode } from "./actors.ts";
 import { canAffectNode, type FaultBudget } from "./faults.ts";
 import { allowsPartition } from "./partitions.ts";
 
@@ -32,7 +32,7 @@ export function listFaultsBeyondBudgets(
     if (event.kind === "restart" || event.kind === "destroy" || event.kind === "pause") {
       // A crash may interrupt a timeout, which counts too.
       if (event.kind === "restart" && event.within !== undefined && !canAfford(event.within)) return false;
-      const node = nodes.find(({ identity }) => identity.address === event.node);
+      const node = findNode(nodes, event.node);
       return budget !== undefined && node !== undefined && canAffectNode(budget, node) && spend(budget);
     }
     if (!actsOn(event, "message")) {

@@ -9,7 +9,7 @@ import type { Address, Message } from "../define/event.ts";
 import type { Inbox, InboxEnvelope } from "../define/network.ts";
 import type { Update } from "../define/system.ts";
 import { toTransientText } from "../values/value.ts";
-import type { ActorNode } from "./actors.ts";
+import { type ActorNode, findNode } from "./actors.ts";
 import type { SentMessage } from "./environment.ts";
 import type { SharedActorContext } from "./shared-context.ts";
 
@@ -43,7 +43,7 @@ export class Outbox {
   /** Returns the index of a node's inbox. Throws SYN006 if there is no such node. */
   getInbox(to: Address, verb: "sends to" | "calls"): number {
     const { nodes } = this.shared;
-    const receiver = nodes.find(({ identity }) => identity.address === to);
+    const receiver = findNode(nodes, to);
     if (receiver !== undefined) return receiver.inbox;
     throw new SynodError("badDefinition", `${this.node.identity.address} ${verb} ${to}, which does not exist`, {
       hint: `The nodes are ${nodes.map(({ identity }) => identity.address).join(", ")}.`,

@@ -44,8 +44,9 @@ export function describeInboxes(
   budgets: readonly FaultBudget[],
   groups: readonly Group[],
 ): InboxSplitting["inboxes"] {
-  const findGroupReading = (first: number, second: number) =>
-    groups.findIndex(({ reads }) => reads[0] === first && reads[1] === second);
+  const groupsByReads = new Map<string, number>();
+  for (const [at, { reads }] of groups.entries()) groupsByReads.getOrInsert(`${reads[0]} ${reads[1]}`, at);
+  const findGroupReading = (first: number, second: number) => groupsByReads.get(`${first} ${second}`) ?? -1;
   const listInboxFaults = (inbox: number) =>
     budgets.flatMap((budget): MessageFaultGroup[] => {
       const group = findGroupReading(inbox, budget.component);
@@ -66,6 +67,7 @@ export function createWiring(
   groups: readonly Group[],
   inboxes: GroupWiring["inboxes"],
 ): GroupWiring {
+  const groupsByNode = Map.groupBy(nodeGroups.entries(), ([, { node }]) => node);
   const wired = nodeGroups.map((each, at): WiredGroup => {
     // A layer appends the components that it reads to those of the group that it wraps.
     const layers = (groups[at] as Group).reads.slice(each.group.reads.length);
@@ -73,11 +75,11 @@ export function createWiring(
     const events = listGroupEvents(each);
     if (!each.crashes || each.steps.disk === undefined) return { layers, events };
     // A node with unsynced writes may crash in the middle of one of its own deliveries, timers or actions.
-    const mayBeInterrupted = ({ node, kinds = [] }: NodeGroup) => node === each.node && !kinds.some(isNodeFault);
+    const own = groupsByNode.get(each.node) ?? [];
     return {
       layers,
       events,
-      interrupts: nodeGroups.flatMap((other, group) => (mayBeInterrupted(other) ? [group] : [])),
+      interrupts: own.flatMap(([group, { kinds = [] }]) => (kinds.some(isNodeFault) ? [] : [group])),
     };
   });
   return { groups: groups.map(({ expand }) => expand), inboxes, ofNodes: wired };

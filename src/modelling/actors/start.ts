@@ -24,7 +24,7 @@ export const START_EVENT: Event = { kind: "timeout", node: "start 0", timer: "st
 export function runStartHandlers(steps: readonly NodeSteps[], before: readonly Value[]) {
   const cutOffs: CutOff[] = [];
   const handlers: string[] = [];
-  let states = [{ values: before, choices: [] as readonly StartChoice[], events: [] as readonly RecordedEvent[] }];
+  let states = [{ values: [...before], choices: [] as readonly StartChoice[], events: [] as readonly RecordedEvent[] }];
   for (const each of steps) {
     const { definition, identity, local } = each.node;
     if (definition.start === undefined) continue;
@@ -34,8 +34,10 @@ export function runStartHandlers(steps: readonly NodeSteps[], before: readonly V
     );
     if (states.length * responses.length > MAX_OUTCOMES) throw createOutcomeLimitError("the start of the nodes");
     states = states.flatMap((state) =>
-      responses.map(({ reaction, updates }) => {
-        const values = state.values.with(local, reaction.local);
+      responses.map(({ reaction, updates }, at) => {
+        // The last response takes the array over, so that a node without a choice copies nothing.
+        const values = at === responses.length - 1 ? state.values : [...state.values];
+        values[local] = reaction.local;
         for (const [component, { apply }] of updates) values[component] = apply(values[component]);
         // Only the list of the options taken is needed, not the event.
         const { chose } = attachChoices(START_EVENT, reaction.requests?.choices);

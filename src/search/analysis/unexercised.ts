@@ -129,10 +129,13 @@ export function findAbsentFields<State>(
   hasSeenAll: boolean,
 ): TentativeWarning[] {
   const roles = system.components.map(({ name }) => roleOf(name));
+  const seen = new Set<string>();
   return projections.places.flatMap(({ component, projection }): TentativeWarning[] => {
     const field = projection?.field;
-    if (field === undefined) return [];
     const role = roles[component]!;
+    // All nodes of a role have the same answer.
+    if (field === undefined || seen.has(`${role}.${field}`)) return [];
+    seen.add(`${role}.${field}`);
     const states = domains.flatMap((domain, at) => (roles[at] === role ? domain.examples : [])).map(Object);
     if (states.some((state) => Object.hasOwn(state, field))) return [];
     const meant = findNearestName(field, collectFieldNames(states));

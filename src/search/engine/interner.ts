@@ -236,14 +236,15 @@ const createTrieNode = (): ShapeTrieNode => ({ next: new Map(), shape: undefined
 
 /**
  * Interns integer sequences in one flat array, without building strings. They are numbered from 0 as they are added.
+ * The arrays start small, since every node has several tables.
  */
 export class TupleTable {
   count = 0;
-  items: Int32Array = new Int32Array(1 << 12);
+  items: Int32Array = new Int32Array(16);
   /** The offset of each tuple in `items`, which is also where the previous tuple ends. */
-  private starts: Int32Array = new Int32Array(1 << 10);
+  private starts: Int32Array = new Int32Array(8);
   /** A hash table of tuple numbers plus 1, kept under half full. */
-  private table: Int32Array = new Int32Array(1 << 11);
+  private table: Int32Array = new Int32Array(16);
 
   /** Returns the offset of a tuple in `items`. */
   startOf(number: number): number {

@@ -19,7 +19,7 @@ import { UNBOUNDED } from "../../define/durations.ts";
 import { type Address, type Event, unwrapInterrupted } from "../../define/event.ts";
 import { computeSortKey } from "../../define/network.ts";
 import type { Effect, TimerChanges } from "../../define/system.ts";
-import type { ActorNode } from "../actors.ts";
+import { type ActorNode, findNode } from "../actors.ts";
 import { type ActorGroup, applyLayer, type LayerReader } from "../layer.ts";
 import { type InboxOperation, listInboxOperations, type NetworkedNodes } from "../traffic.ts";
 import { createClockUpdate } from "./zone.ts";
@@ -59,7 +59,7 @@ export function addClockLayer(groups: readonly ActorGroup[], timed: TimedSystem)
 export function findFiredClock(event: Event, nodes: readonly ActorNode[]) {
   const cause = unwrapInterrupted(event);
   if (cause.kind !== "timeout") return undefined;
-  const timer = nodes.find(({ identity }) => identity.address === cause.node)?.definition.timers?.[cause.timer];
+  const timer = findNode(nodes, cause.node)?.definition.timers?.[cause.timer];
   return timer?.after === undefined ? undefined : toTimerClock(cause.node, cause.timer);
 }
 

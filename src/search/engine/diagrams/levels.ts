@@ -201,5 +201,6 @@ function computeInitialOrder({ components }: System<unknown>, levels: readonly D
     const ends = [nodes.indexOf(inboxOf), nodes.indexOf(bucket?.from ?? inboxOf)];
     return Math.max(...ends) - 0.5 + Math.min(...ends) / (4 * nodes.length);
   };
-  return levels.toSorted((a, b) => computeRank(a) - computeRank(b));
+  const ranks = new Map(levels.map((level) => [level, computeRank(level)]));
+  return levels.toSorted((a, b) => ranks.get(a)! - ranks.get(b)!);
 }

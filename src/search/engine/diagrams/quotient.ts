@@ -45,9 +45,8 @@ export class Quotient implements ImageLabelling {
     this.pairs = pairs;
     this.checkLimits = checkLimits;
     this.places = new Set(places);
-    this.placesAt = ordered.map(({ component }) =>
-      [...this.places].filter((place) => space.projections.places[place]!.component === component),
-    );
+    const byComponent = Map.groupBy(this.places, (place) => space.projections.places[place]!.component);
+    this.placesAt = ordered.map(({ component }) => byComponent.get(component) ?? []);
     this.representatives = ordered.map(() => new Map());
     this.classes = ordered.map(() => new Map());
     this.keptLevels = ordered.filter(({ position }) => this.placesAt[position]!.length > 0);

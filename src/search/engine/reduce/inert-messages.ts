@@ -10,7 +10,7 @@
  */
 import { incrementCount } from "../../../base/counts.ts";
 import type { Inbox, InboxEnvelope } from "../../../modelling/define/network.ts";
-import type { Effect } from "../../../modelling/define/system.ts";
+import { type Effect, indexReaders } from "../../../modelling/define/system.ts";
 import { GroupTable } from "../group-table.ts";
 import type { ReactionRecorder, ReducibleInbox } from "./reactions.ts";
 
@@ -49,11 +49,11 @@ export class InertMessages {
     this.reactions = reactions;
     this.onInvalidRound = onInvalidRound;
     const listBudgets = (group: number) => groups[group]!.reads.filter((component) => components[component]!.isBudget);
+    const readers = indexReaders({ components, groups });
     this.nodes = mailboxes.map((mailbox) => {
       // Collect the budgets of all groups that read the node, not only of its own. For example, the crash of a node
       // that it has called changes it too.
-      const readers = [...groups.keys()].filter((group) => groups[group]!.reads.includes(mailbox.local));
-      const budgets = [...new Set(readers.flatMap(listBudgets))];
+      const budgets = [...new Set(readers[mailbox.local]!.flatMap(listBudgets))];
       // The non-delivery steps that remain possible once the budgets are spent.
       const unbudgeted = mailbox.others.filter((group) => listBudgets(group).length === 0);
       const ignores = createIgnoreTest(mailbox, reactions);
@@ -62,7 +62,8 @@ export class InertMessages {
         budgets.length === 0 ? withFaults : createLocalGraph({ ...mailbox, others: unbudgeted }, ignores, this);
       return { mailbox, budgets, withFaults, withoutFaults };
     });
-    this.nodesByComponent = components.map((_, local) => this.nodes.find(({ mailbox }) => mailbox.local === local));
+    const byLocal = new Map(this.nodes.map((node) => [node.mailbox.local, node]));
+    this.nodesByComponent = components.map((_, local) => byLocal.get(local));
   }
 
   /** Starts a new round, forgetting which messages were considered inert. */

@@ -8,7 +8,7 @@
  * *mailbox* is a `ReducibleInbox`.
  */
 import type { Inbox, InboxEnvelope } from "../../../modelling/define/network.ts";
-import type { Effect, System } from "../../../modelling/define/system.ts";
+import { type Effect, indexReaders, type System } from "../../../modelling/define/system.ts";
 import { SEARCH_RATE } from "../../../modelling/values/purity/sampling.ts";
 import { ValueDomain } from "../interner.ts";
 import type { StateSpace } from "../state-space.ts";
@@ -34,15 +34,17 @@ export interface ReducibleInbox {
 }
 
 function findReducibleInboxes({ components, groups, initial }: System<unknown>): ReducibleInbox[] {
-  const listReaders = (component: number) => [...groups.keys()].filter((at) => groups[at]!.reads.includes(component));
+  const readers = indexReaders({ components, groups });
+  const componentsByName = Map.groupBy(components.keys(), (at): string | undefined => components[at]!.name);
+  const listReaders = (component: number) => readers[component]!;
   // The groups that read nothing but the component and budgets. For an inbox, those are the network faults.
   const listExclusiveReaders = (component: number) =>
     listReaders(component).filter((at) =>
       groups[at]!.reads.every((it) => it === component || components[it]!.isBudget),
     );
   return components.flatMap(({ inboxOf, withMessage }, inbox) => {
-    const local = components.findIndex(({ name }) => name === inboxOf);
-    if (local < 0 || withMessage === undefined) return [];
+    const [local] = componentsByName.get(inboxOf) ?? [];
+    if (local === undefined || withMessage === undefined) return [];
     const faults = listExclusiveReaders(inbox);
     // Exactly one other group may read the inbox, and it must read only the inbox and the local state.
     const [deliveries, ...more] = listReaders(inbox).filter((group) => !faults.includes(group));
@@ -87,8 +89,10 @@ export function createReactionRecorder(
   const { components, groups, initial } = space.system;
   const mailboxes = findReducibleInboxes(space.system);
   /** The mailbox of each inbox component, and of each group of deliveries. */
-  const mailboxAt = components.map((_, component) => mailboxes.find(({ inbox }) => inbox === component));
-  const deliveredBy = groups.map((_, group) => mailboxes.find(({ deliveries }) => deliveries === group));
+  const mailboxAt = components.map((): ReducibleInbox | undefined => undefined);
+  const deliveredBy = groups.map((): ReducibleInbox | undefined => undefined);
+  for (const mailbox of mailboxes) [mailboxAt[mailbox.inbox], deliveredBy[mailbox.deliveries]] = [mailbox, mailbox];
+  const networkFaults = new Set(mailboxes.flatMap(({ faults }) => faults));
   const messages = components.map(({ name }) => new ValueDomain(space.interner, `a message in the ${name}`));
   /** The domains of the components, followed by the domains of the individual messages in each inbox. */
   const domains = [...space.domains, ...messages];
@@ -154,7 +158,7 @@ export function createReactionRecorder(
   function recordGroup(group: number, ids: ArrayLike<number>): void {
     if (recorded === undefined) return;
     // Network faults treat all messages the same, so they cannot make two nodes differ.
-    if (mailboxes.some(({ faults }) => faults.includes(group))) return;
+    if (networkFaults.has(group)) return;
     const mailbox = deliveredBy[group];
     const read = groups[group]!.reads.map((component) => ids[component]!);
     // `getReaction` records the reaction. A group of deliveries has one for each message in the inbox.
