@@ -1,14 +1,46 @@
 /** Reads text files, including Windows-style files that have a byte order mark or are encoded in UTF-16. */
-import { existsSync, readFileSync } from "node:fs";
+import { closeSync, existsSync, openSync, readFileSync, readSync, statSync } from "node:fs";
 import { SynodError, summariseError } from "../errors.ts";
+import { FILE_TOO_LONG, MAX_FILE_LENGTH } from "./limits.ts";
 
-/** Returns the contents of a text file. Throws SYN024 if it cannot be read or decoded. */
-export function readTextFile(path: string): string {
+/**
+ * Returns the contents of a text file. Throws SYN024 if it cannot be read or decoded. If it is too long for a string,
+ * throws the error that `createError` creates, without loading the file.
+ */
+export function readTextFile(
+  path: string,
+  createError = (problem: string): Error => new SynodError("cannotRead", `cannot read ${path}: ${problem}`),
+): string {
   try {
-    const bytes = readFileSync(path);
-    return new TextDecoder(detectEncoding(bytes), { fatal: true }).decode(bytes);
+    const { size } = statSync(path);
+    if (size <= MAX_FILE_LENGTH) {
+      const bytes = readFileSync(path);
+      return new TextDecoder(detectEncoding(bytes), { fatal: true }).decode(bytes);
+    }
+    // A character takes up to three bytes. If that leaves a doubt, count them first.
+    let count = 0;
+    const fits = ({ length }: string) => {
+      count += length;
+      return count <= MAX_FILE_LENGTH;
+    };
+    if (size <= 3 * MAX_FILE_LENGTH && decodeInChunks(path).every(fits)) return [...decodeInChunks(path)].join("");
   } catch (failure) {
     throw createReadError(path, failure);
+  }
+  throw createError(FILE_TOO_LONG);
+}
+
+/** Decodes a file that has more bytes than Node can decode at once. */
+function* decodeInChunks(path: string): Generator<string> {
+  const file = openSync(path, "r");
+  try {
+    const bytes = new Uint8Array(2 ** 16);
+    let size = readSync(file, bytes);
+    const decoder = new TextDecoder(detectEncoding(bytes), { fatal: true });
+    for (; size > 0; size = readSync(file, bytes)) yield decoder.decode(bytes.subarray(0, size), { stream: true });
+    yield decoder.decode();
+  } finally {
+    closeSync(file);
   }
 }
 

@@ -7,6 +7,7 @@ import type { ReplayOutcome, Unreplayed } from "../job/saved/outcome.ts";
 import type { Evidence } from "../modelling/define/evidence.ts";
 import type { PropertySkip } from "../modelling/define/unchecked.ts";
 import { decodeJson, replaceForJson, replaceWithTags } from "../modelling/trace/encoding.ts";
+import { formatStoredJson } from "../modelling/trace/stored-json.ts";
 import type { Shrunk } from "../random/shrink/shrink.ts";
 import { summariseGoalTimes } from "../random/simulate/results/result.ts";
 import type { CheckResult } from "../search/analysis/result.ts";
@@ -56,7 +57,8 @@ export function createJsonReport(run: CommandRun, { isAlone }: Setting): Report 
  * whose key names the type.
  */
 export function formatJsonDocument(contents: object): string {
-  return `${JSON.stringify({ reportVersion: REPORT_VERSION, tool: TOOL, ...contents }, replaceWithTags, 2)}\n`;
+  const document = { reportVersion: REPORT_VERSION, tool: TOOL, ...contents };
+  return formatStoredJson("the JSON report", () => JSON.stringify(document, replaceWithTags));
 }
 
 /**

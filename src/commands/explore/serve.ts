@@ -6,9 +6,9 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import consumers from "node:stream/consumers";
+import { FILE_TOO_LONG, MAX_FILE_LENGTH } from "../../base/limits.ts";
 import { SynodError, summariseError } from "../../errors.ts";
 import { serialiseTrace, toSafeFileName } from "../../modelling/trace/trace-file.ts";
-import { MAX_TRACE_BYTES } from "../../report/page/exploring.ts";
 import { renderExplorePage } from "../../report/page/page.ts";
 import type { Explorer, ExplorerPath } from "./explorer.ts";
 
@@ -70,8 +70,8 @@ function findRejection({ method, headers, url }: IncomingMessage, port: number):
   if (method !== "POST" || url !== "/open") return createErrorResponse(405, "this URL does not accept data");
   // Browsers send Origin and Content-Length with every upload, and Node never reads past the declared length.
   if (!isSameOrigin) return createErrorResponse(403, "cross-origin requests are not allowed");
-  const isSmall = Number(headers["content-length"]) <= MAX_TRACE_BYTES;
-  return isSmall ? undefined : createErrorResponse(413, "this file is too large to be a trace");
+  const isSmall = Number(headers["content-length"]) <= MAX_FILE_LENGTH;
+  return isSmall ? undefined : createErrorResponse(413, `this file is not a trace: ${FILE_TOO_LONG}`);
 }
 
 async function handleRequest<State>(request: IncomingMessage, explorer: Explorer<State>, signal: AbortSignal) {

@@ -139,7 +139,13 @@ export function showValue(value: Value): string {
   if (value === null || value === undefined) return "–";
   if (typeof value === "string") return value === "" ? '""' : value;
   if (typeof value !== "object") return canonicalText(value);
-  return Object.isFrozen(value) ? textCache.getOrInsertComputed(value, () => showObject(value)) : showObject(value);
+  try {
+    return Object.isFrozen(value) ? textCache.getOrInsertComputed(value, () => showObject(value)) : showObject(value);
+  } catch (failure) {
+    // A value from a trace file may be nested more deeply than the stack allows.
+    if (failure instanceof RangeError) return "…";
+    throw failure;
+  }
 }
 
 /** The texts of frozen objects. The states of a run share most of their parts. */

@@ -5,7 +5,6 @@
  * only the first three, and bytes need version 5.
  */
 
-import { mapValues } from "../../base/records.ts";
 import { summariseError } from "../../errors.ts";
 import { copyBytes, encodeBytes, getBytesClass, isBytes } from "../values/bytes.ts";
 import { isObject } from "../values/value.ts";
@@ -44,11 +43,11 @@ export function replaceForJson(this: unknown, key: string, value: unknown): unkn
   return tagValue(value);
 }
 
-/** Decodes the result of `JSON.parse`. Throws if a bigint, Map, escaped object or bytes are malformed. */
-export const decodeJson = (json: unknown): unknown => decodeValue(json, decodeBytes);
+/** Decodes the result of `JSON.parse` in place. Throws if a bigint, Map, escaped object or bytes are malformed. */
+export const decodeJson = (json: unknown): unknown => reviveJson(json, (part) => decodeTag(part, decodeBytes));
 
 /** Like `decodeJson`, for a format from before bytes, in which their tags are ordinary fields. */
-export const decodeJsonWithoutBytes = (json: unknown): unknown => decodeValue(json, () => undefined);
+export const decodeJsonWithoutBytes = (json: unknown): unknown => reviveJson(json, (part) => decodeTag(part));
 
 type TaggedJson = Readonly<Record<string, unknown>>;
 
@@ -61,17 +60,30 @@ function decodeBytes(json: TaggedJson): Uint8Array | undefined {
   return "#bytes" in json ? new Uint8Array(buffer) : copyBytes(buffer);
 }
 
-function decodeValue(json: unknown, readBytes: typeof decodeBytes): unknown {
-  if (typeof json !== "object" || json === null) return json;
-  const decodePart = (each: unknown) => decodeValue(each, readBytes);
-  if (!isObject(json)) return (json as unknown[]).map(decodePart);
+/** Decodes an array or object whose parts have been decoded. */
+function decodeTag(json: object, readBytes?: typeof decodeBytes): unknown {
+  if (!isObject(json)) return json;
   if (typeof json["#bigint"] === "string") return BigInt(json["#bigint"]);
   if (typeof json["#number"] === "string") return Number(json["#number"]);
   if (json["#undefined"] === true) return undefined;
-  if (Array.isArray(json["#map"])) return new Map(decodePart(json["#map"]) as [unknown, unknown][]);
-  if (Array.isArray(json["#set"])) return new Set(decodePart(json["#set"]) as unknown[]);
-  if (Array.isArray(json["#record"])) return Object.fromEntries(decodePart(json["#record"]) as [string, unknown][]);
-  return readBytes(json) ?? mapValues(json, decodePart);
+  if (Array.isArray(json["#map"])) return new Map(json["#map"]);
+  if (Array.isArray(json["#set"])) return new Set(json["#set"]);
+  if (Array.isArray(json["#record"])) return Object.fromEntries(json["#record"]);
+  return readBytes?.(json) ?? json;
+}
+
+/**
+ * Replaces the arrays and objects of parsed JSON in place, innermost first. Unlike a reviver of `JSON.parse`, it does
+ * not recurse, so what can be read does not depend on the stack of the thread.
+ */
+export function reviveJson(json: unknown, revive: (part: object, key: string) => unknown): unknown {
+  const hasParts = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null;
+  const root = { json };
+  const holders: Record<string, unknown>[] = [root];
+  for (const holder of holders) for (const part of Object.values(holder)) if (hasParts(part)) holders.push(part);
+  for (const holder of holders.reverse())
+    for (const key of Object.keys(holder)) if (hasParts(holder[key])) holder[key] = revive(holder[key], key);
+  return root.json;
 }
 
 export const toJson = (value: unknown): string => JSON.stringify(value, isJson(value) ? undefined : replaceForJson);

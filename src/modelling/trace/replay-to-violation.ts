@@ -13,6 +13,7 @@ import type { System } from "../define/system.ts";
 import { runWithFullAudits } from "../values/purity/sampling.ts";
 import { canonicalText } from "../values/value.ts";
 import { citeEarlierSteps } from "./earlier-steps.ts";
+import { sha256 } from "./encoding.ts";
 import { getInitialValues, listStepsForEvent, type StateVector } from "./interpret.ts";
 import { evaluateAtEnd, type Replay, replay, type TraceStep } from "./replay.ts";
 import { addStepHistories } from "./step-history.ts";
@@ -65,9 +66,17 @@ export function replayToViolation<State>(
   return { initial, run: replayWithHistory(initial, steps), evidence: undefined };
 }
 
+/** Longer steps get a digest in the key of their run, which could otherwise exceed the longest string. */
+const MAX_STEP_KEY_LENGTH = 2000;
+
 /** Returns a key that is equal for runs with the same initial state and the same events. */
-export const serialiseEvents = ({ initial, steps, loop }: EventSequence): string =>
-  canonicalText([initial, loop, steps.map(({ event, choice }) => [event, choice])]);
+export function serialiseEvents({ initial, steps, loop }: EventSequence): string {
+  const keys = steps.map(({ event, choice }) => {
+    const text = canonicalText([event, choice]);
+    return text.length > MAX_STEP_KEY_LENGTH ? sha256(text) : text;
+  });
+  return `[${initial},${canonicalText(loop)},[${keys.join(",")}]]`;
+}
 
 /** A run and its states, starting with the initial one. There is one more state than there are steps. */
 export interface MatchingRun extends Omit<EventSequence, "loop"> {

@@ -83,6 +83,8 @@ export interface ReplayedStep extends TraceStep, RequestAttribution {
   readonly printed?: readonly string[];
   /** The saved descriptions of the changes, for a step that is no longer enabled. */
   readonly changed?: readonly string[];
+  /** Set if its run was too large for a shard file. The step then lacks its values, and cannot be replayed. */
+  readonly isAbridged?: true;
 }
 
 /** Descriptions of what a step does outside the nodes. They are strings, because a history grows with every step. */

@@ -1,6 +1,6 @@
 /** Exports an explored run as a trace or a test scenario, and imports a saved trace for further exploration. */
 import { useState } from "preact/hooks";
-import { MAX_TRACE_BYTES } from "../page/exploring.ts";
+import { FILE_TOO_LONG, MAX_FILE_LENGTH } from "../../base/limits.ts";
 import { CopyButton } from "./head.tsx";
 import { Text } from "./value.tsx";
 
@@ -24,7 +24,7 @@ export function SavePanel({ path, toScenario, open }: SavePanelProps) {
     const [file] = input.files ?? [];
     if (file === undefined) return;
     await runAndReport(async () => {
-      if (file.size > MAX_TRACE_BYTES) throw new Error("this file is too large to be a trace");
+      if (file.size > MAX_FILE_LENGTH) throw new Error(`this file is not a trace: ${FILE_TOO_LONG}`);
       await open(file);
     });
     // Reset the input so that the same file can be selected again.

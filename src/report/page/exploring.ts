@@ -9,9 +9,6 @@
 import { pluralise } from "../../base/numbers.ts";
 import type { RunPageStep } from "./run-page-data.ts";
 
-/** The maximum size of a trace uploaded to the page, in bytes. */
-export const MAX_TRACE_BYTES = 16 * 1024 * 1024;
-
 export interface ExplorePageData {
   readonly model: string;
   /** The run to show first: the index of its initial state, and then the index of each step among those enabled. */

@@ -1,7 +1,7 @@
 // Any problem with reading or writing a trace file must fail with a specific error code, and never leave a partial
 // file.
 
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as fc from "fast-check";
@@ -207,5 +207,44 @@ describe("a valid trace", () => {
     writeFileSync(join(folder, "occupied"), "");
     expect(() => writeTrace(join(folder, "occupied", "trace.json"), trace)).toThrow(/^cannot write /);
     expect(readdirSync(folder)).toEqual(["occupied"]);
+  });
+});
+
+describe("limits", () => {
+  const withDetails = (details: Trace["evidence"]["details"]) => ({ ...trace, evidence: { message: "", details } });
+  /** Returns a trace whose JSON has this many levels. */
+  const nest = (levels: number) =>
+    JSON.stringify(withDetails({ deep: "here" })).replace('"here"', "[".repeat(levels - 3) + "]".repeat(levels - 3));
+
+  test("a trace of more than 64 MiB opens, since earlier releases wrote such files", () => {
+    writeFileSync(path, nest(4) + " ".repeat(2 ** 26));
+    expect(readTrace(path).steps).toHaveLength(trace.steps.length);
+  });
+
+  test("a large trace is not indented, and keeps its values", () => {
+    const details = { text: "x".repeat(2 ** 22), bytes: new Uint8Array([1]), set: new Set([1n]) };
+    writeTrace(path, withDetails(details));
+    expect(readFileSync(path, "utf8").split("\n")).toHaveLength(2);
+    expect(readTrace(path)).toStrictEqual({ ...withDetails(details), formatVersion: 5 });
+  });
+
+  test("a file beyond the limit is refused by its size", () => {
+    // Reading these bytes would fail, since they are not UTF-8.
+    writeFileSync(path, new Uint8Array([0x7b, 0xff]));
+    truncateSync(path, 2 ** 31);
+    expect(() => readTrace(path)).toThrow("is not a trace: it exceeds the limit of 536,870,888 characters");
+  });
+
+  test("nesting is read up to the limit, and refused beyond it", () => {
+    writeFileSync(path, nest(16_384));
+    expect(readTrace(path).model).toBe("model");
+    writeFileSync(path, nest(16_385));
+    expect(() => readTrace(path)).toThrow("is not a trace: it exceeds the limit of 16,384 levels of nesting");
+  });
+
+  test("brackets in a string are not nesting", () => {
+    const details = { text: `\\"${"[{".repeat(20_000)}\\` };
+    writeTrace(path, withDetails(details));
+    expect(readTrace(path).evidence.details).toEqual(details);
   });
 });

@@ -8,6 +8,7 @@
 import { join, resolve } from "node:path";
 import { toPrintable } from "../../../base/printable.ts";
 import { recordCurrentModel } from "../../../base/thread-status.ts";
+import { isErrorOfKind } from "../../../errors.ts";
 import type { JobItem } from "../../../job/job-item.ts";
 import { replayForSearch } from "../../../job/replays.ts";
 import { listFailures } from "../../../job/result/failures.ts";
@@ -71,7 +72,12 @@ export class LastFailures {
     if (known === undefined || verdict === "violated" || isExhausted) return outcome;
     const { trace, failure } = known;
     if (failure instanceof ModelError) throw failure;
-    writeTrace(resolve(this.terminal.folder, failure.path), trace);
+    try {
+      writeTrace(resolve(this.terminal.folder, failure.path), trace);
+    } catch (thrown) {
+      // The failure is reported without its file. The session warns of that when it saves the failure.
+      if (!isErrorOfKind(thrown, "tooLarge")) throw thrown;
+    }
     if ("gone" in outcome) return { ...outcome, result: addToSearch(outcome.result, [failure]) };
     return { ...outcome, result: addToRuns(outcome.result, [failure]) };
   }

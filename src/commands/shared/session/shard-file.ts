@@ -4,16 +4,18 @@
  * its contents. Format versions from 2 on must remain readable.
  */
 
-import { statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { readTextFile } from "../../../base/read-text.ts";
 import { PACKAGE_ROOT } from "../../../base/site.ts";
 import { parseWarning } from "../../../base/warning.ts";
-import { restoreError, SynodError } from "../../../errors.ts";
+import { isErrorOfKind, restoreError, SynodError } from "../../../errors.ts";
 import type { EngineOutcome, ErrorData } from "../../../job/result/outcome.ts";
 import type { ReplayOutcome } from "../../../job/saved/outcome.ts";
-import { decodeJson, parseJson, replaceForJson, sha256 } from "../../../modelling/trace/encoding.ts";
+import { describeStepOutcome } from "../../../modelling/trace/change-text.ts";
+import { decodeJson, parseJson, replaceForJson, reviveJson, sha256 } from "../../../modelling/trace/encoding.ts";
 import { type ExceptionRun, ModelError } from "../../../modelling/trace/exception.ts";
+import type { ReplayedStep } from "../../../modelling/trace/replay.ts";
+import { formatStoredJson, requireLimitedNesting } from "../../../modelling/trace/stored-json.ts";
 import type { DrawnOrigin } from "../../../modelling/trace/trace-file.ts";
 import { isObject } from "../../../modelling/values/value.ts";
 import { getStatusAfterRuns } from "../../../random/simulate/results/result.ts";
@@ -29,9 +31,6 @@ const SHARD_VERSION = 3;
  * before a long shard finishes.
  */
 const BUILD_ID = readTextFile(join(PACKAGE_ROOT, "dist", "build-id.txt"));
-
-/** Far larger than the counterexamples of any check. */
-const MAX_BYTES = 256 * 1024 * 1024;
 
 /** The parameters of the overall job, which must be the same for all shards. */
 export interface ShardedJob {
@@ -122,42 +121,67 @@ export function serialiseShard(
   const header = { shardVersion: SHARD_VERSION, tool, build: BUILD_ID };
   const file = { ...header, command, ...shard, found, seconds, interrupted, error };
   const toRelative = (path: string) => relative(folder, path);
-  const text = JSON.stringify(file, function (this: unknown, key, value) {
-    const isEvidence = key === "evidence" && isObject(value?.details);
-    const portable = isEvidence ? { ...value, ...toSerialisableEvidence(value) } : rewritePaths(key, value, toRelative);
-    return replaceForJson.call(this, key, portable);
-  });
-  return addDigest(text);
+  const serialise = (abridge: (value: unknown) => unknown) =>
+    formatShard(() =>
+      JSON.stringify(file, function (this: unknown, key, value) {
+        const isEvidence = key === "evidence" && isObject(value?.details);
+        const portable = isEvidence
+          ? { ...value, ...toSerialisableEvidence(value) }
+          : rewritePaths(key, value, toRelative);
+        return replaceForJson.call(this, key, abridge(portable));
+      }),
+    );
+  try {
+    return serialise((value) => value);
+  } catch (failure) {
+    if (!isErrorOfKind(failure, "tooLarge")) throw failure;
+    // The merge must still report the failures, even if it cannot write their traces.
+    return serialise((value) => (isReplayedStep(value) ? abridgeStep(value) : value));
+  }
+}
+
+const isReplayedStep = (value: unknown): value is ReplayedStep =>
+  isObject(value) && isObject(value.event) && isObject(value.shown) && Array.isArray(value.changes);
+
+/** Replaces the values in a step, which may be of any size, with their description. */
+function abridgeStep(step: ReplayedStep): ReplayedStep {
+  const { event: whole, choice, at } = step;
+  const event = "message" in whole ? { ...whole, message: { type: whole.message.type } } : whole;
+  const changed = describeStepOutcome(step);
+  return { event, shown: event, choice, ...(at !== undefined && { at }), changes: [], changed, isAbridged: true };
 }
 
 export function serialiseMutantsShard(shard: MutantsShardFile): string {
-  return addDigest(JSON.stringify({ shardVersion: SHARD_VERSION, build: BUILD_ID, ...shard }));
+  return formatShard(() => JSON.stringify({ shardVersion: SHARD_VERSION, build: BUILD_ID, ...shard }));
 }
 
-const addDigest = (text: string): string =>
-  `${JSON.stringify({ ...JSON.parse(text), digest: sha256(text) }, null, 2)}\n`;
+/** Returns the contents of a shard file, with their digest as the last field. Throws SYN015 if they are too large. */
+function formatShard(serialise: () => string): string {
+  return formatStoredJson("the shard file", () => {
+    const text = serialise();
+    return `${text.slice(0, -1)},"digest":"${sha256(text)}"}`;
+  });
+}
 
 /** Reads a shard file. Throws SYN024 if it is unreadable, and SYN026 if it is corrupt or in the wrong format. */
 export function readShard(path: string, folder: string): ShardFile | MutantsShardFile {
   const absolute = resolve(folder, path);
-  const { size } = statSync(absolute, { throwIfNoEntry: false }) ?? { size: 0 };
-  if (size > MAX_BYTES) throw createNotAShardError(absolute, "it is too large");
-  const json = parseJson(readTextFile(absolute), (reason) =>
-    createNotAShardError(absolute, `it is not JSON (${reason})`),
-  );
-  if (!isObject(json)) throw createNotAShardError(absolute, "it is not an object");
+  const createError = (problem: string) => createNotAShardError(absolute, problem);
+  const text = readTextFile(absolute, createError);
+  requireLimitedNesting(text, createError);
+  const json = parseJson(text, (reason) => createError(`it is not JSON (${reason})`));
+  if (!isObject(json)) throw createError("it is not an object");
   const { digest, ...contents } = json;
-  if (contents.shardVersion === undefined) throw createNotAShardError(absolute, "it has no shardVersion");
+  if (contents.shardVersion === undefined) throw createError("it has no shardVersion");
   if (contents.shardVersion !== 2 && contents.shardVersion !== SHARD_VERSION)
     throw createOtherVersionError(
       `${absolute} has shard format ${contents.shardVersion}, but this Synod reads formats 2 and ${SHARD_VERSION}`,
     );
-  const text = JSON.stringify(contents);
   // A corrupt file must never produce a verdict.
-  if (digest !== sha256(text)) throw createNotAShardError(absolute, "it was changed after it was written");
+  if (digest !== sha256(JSON.stringify(contents))) throw createError("it was changed after it was written");
   if (contents.command === "mutants") return contents as unknown as MutantsShardFile;
   const toAbsolute = (file: string) => resolve(folder, file);
-  const shard = decodeJson(JSON.parse(text, (key, value) => rewritePaths(key, value, toAbsolute))) as ShardFile;
+  const shard = decodeJson(reviveJson(contents, (part, key) => rewritePaths(key, part, toAbsolute))) as ShardFile;
   const getRequiredFields = (outcome: EngineOutcome) =>
     REQUIRED_FIELDS["retried" in outcome ? "simulate" : shard.command];
   const lacksField = (outcome: ShardOutcome) =>
