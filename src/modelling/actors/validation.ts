@@ -7,6 +7,7 @@
  */
 
 import { dedupe, exclude } from "../../base/lists.ts";
+import { formatCount, sum } from "../../base/numbers.ts";
 import { createWarning } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
 import { type Fields, validateFields } from "../define/fields.ts";
@@ -17,6 +18,9 @@ import { requireKind } from "../values/value.ts";
 import type { ActorSystem, AnyNodeDefinition, NodesByRole, ObserversByName } from "./actors.ts";
 import { FAULTS, type FaultBudget, type Faults, isAbsent } from "./faults.ts";
 import { KNOWN_FAULTS_HINT, rejectMisnamedFault } from "./misnamed-faults.ts";
+
+/** Every state and every step of a search has a part for each node, so more would take gigabytes. */
+const MAX_NODES = 10_000;
 
 const SYSTEM_FIELDS: Fields = {
   isOfModel: true,
@@ -94,11 +98,18 @@ export function validateActorSystem(definition: ActorSystem<NodesByRole, Observe
   const warnings = validateFields("actor system", definition, SYSTEM_FIELDS);
   const { nodes, network, faults, observers, bounds } = definition;
   requireKind("actor system: network.deliverable", network.deliverable, "a function");
+  for (const [role, members] of Object.entries(nodes)) requireKind(`nodes.${role}`, members, "a list");
+  const count = sum(Object.values(nodes).map(({ length }) => length));
+  if (count > MAX_NODES)
+    throw new SynodError(
+      "tooLarge",
+      `the actor system has ${formatCount(count)} nodes, but the limit is ${formatCount(MAX_NODES)}`,
+    );
   for (const [role, members] of Object.entries(nodes)) {
-    requireKind(`nodes.${role}`, members, "a list");
     // Several nodes of a role may share a definition. Validate it only once.
-    for (const [index, node] of members.entries())
-      if (members.indexOf(node) === index) warnings.push(...validateNode(`${role} ${index}`, node));
+    const firstIndices = new Map<AnyNodeDefinition, number>();
+    for (const [index, node] of members.entries()) firstIndices.getOrInsert(node, index);
+    for (const [node, index] of firstIndices) warnings.push(...validateNode(`${role} ${index}`, node));
   }
   if (Object.values(nodes).every((members) => members.length === 0))
     warnings.push(createWarning("no-nodes", [], "the actor system has no nodes"));
