@@ -224,6 +224,91 @@ describe("an aliased object", () => {
   });
 });
 
+describe("a fixture with many rows", () => {
+  const createRows = (length = 200) => Array.from({ length }, (_, id) => ({ id, balance: 0 }));
+  const byIdentity = [expect.stringMatching(/initial puts a constant object in rows\[\d+\], and .* by identity/)];
+  const TABLES = {
+    "an array": [(rows: State[]) => [...rows], (table: State) => table[7]],
+    "an array that is searched": [(rows: State[]) => [...rows], (table: State) => table.findLast(isSeventh)],
+    "a Map": [(rows: State[]) => new Map(rows.entries()), (table: State) => table.get(7)],
+    "a Set": [(rows: State[]) => new Set(rows), (table: State) => [...table].find(isSeventh)],
+    "nested objects": [(rows: State[]) => ({ ...rows.map((row) => ({ row })) }), (table: State) => table[7].row],
+  } as const;
+  const isSeventh = ({ id }: State) => id === 7;
+
+  test.each(Object.entries(TABLES))("in %s is not audited once per row", async (_, [createTable, findRow]) => {
+    const rows = createRows(500);
+    let calls = 0;
+    const deposit: Handler = (self) => {
+      calls++;
+      findRow(self.rows).balance++;
+    };
+    expect((await runInTurn(() => ({ rows: createTable(rows) }), deposit)).warnings).toEqual([]);
+    expect(calls).toBeLessThan(100);
+  });
+
+  // Each handler also changes a row, which is harmless, but makes the audit look for culprits.
+  test.each([
+    [40, 41],
+    [41, 40],
+    [3, 131],
+  ])("warns of the identity of row %d, although that of row %d cancels its effect", async (one, other) => {
+    const rows = createRows();
+    const { warnings } = await runInTurn(
+      () => ({ rows: [...rows] }),
+      (self) => {
+        const all = [...self.rows];
+        self.out = all[one] === rows[one] && all[other] !== rows[other];
+        all[199].balance++;
+      },
+    );
+    expect(warnings).toEqual([expect.stringContaining(`constant object in rows[${one}], and`)]);
+  });
+
+  test.each(["an array", "a Map"] as const)(
+    "in %s warns of a row whose effect any of its neighbours cancels",
+    async (table) => {
+      const rows = createRows();
+      const { warnings } = await runInTurn(
+        () => ({ rows: TABLES[table][0](rows) }),
+        (self) => {
+          const getRow = (id: number) => (table === "a Map" ? self.rows.get(id) : self.rows[id]);
+          const same = [0, 1, 2, 4, 8, 16, 32, 64, 128, 127].filter((id) => getRow(id) === rows[id]);
+          self.out = same.join() === "0";
+          getRow(199).balance++;
+        },
+      );
+      expect(warnings).toEqual(byIdentity);
+    },
+  );
+
+  test("warns if a handler changes every row but the one that it recognises", async () => {
+    const rows = createRows(50);
+    const payOthers: Handler = (self) => {
+      for (const row of self.rows) if (row !== rows[45]) row.balance++;
+    };
+    expect((await runInTurn(() => ({ rows: [...rows] }), payOthers)).warnings).toEqual(byIdentity);
+  });
+
+  test("warns if only two rows together make a difference", async () => {
+    const rows = createRows(50);
+    const count: Handler = (self) => (self.out = self.rows.filter((row: State) => rows.includes(row)).length > 1);
+    expect((await runInTurn(() => ({ rows: [...rows] }), count)).warnings).toEqual(byIdentity);
+  });
+
+  test("does not audit earlier steps again for each row that a step stores", async () => {
+    const rows = createRows();
+    let calls = 0;
+    const load: Handler = (self) => (self.rows = [...rows]);
+    await runInTurn(
+      () => ({ rows: createRows() }),
+      () => calls++,
+      load,
+    );
+    expect(calls).toBeLessThan(20);
+  });
+});
+
 describe("object identity", () => {
   test("warns if a guard compares two equal objects by identity", async () => {
     const { warnings } = await runInTurn(() => ({ a: { n: 0 }, b: { n: 0 } }), { enabled: ({ a, b }) => a === b });

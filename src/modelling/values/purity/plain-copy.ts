@@ -50,10 +50,21 @@ export class PlainCopy {
   /** The copies so far at locations with traits, so that a later location can share the same object. */
   private readonly copiesByPath = new Map<StatePath, { readonly original: object; readonly copy: object }>();
   private readonly stored: object;
+  private readonly wrap: ((object: object, place: StatePath) => object) | undefined;
   private views: RestoredViews | undefined;
 
-  /** Makes the copy. `root` is the tree of known traits, and `isWanted` selects those to restore. */
-  constructor(state: object, order: EntryOrder, root: StatePath, isWanted: (trait: Trait) => boolean) {
+  /**
+   * Makes the copy. `root` is the tree of known traits, and `isWanted` selects those to restore. `wrap` may replace
+   * each new object at a location of that tree.
+   */
+  constructor(
+    state: object,
+    order: EntryOrder,
+    root: StatePath,
+    isWanted: (trait: Trait) => boolean,
+    wrap?: PlainCopy["wrap"],
+  ) {
+    this.wrap = wrap;
     this.order = order;
     this.isWanted = isWanted;
     this.stored = state;
@@ -90,7 +101,8 @@ export class PlainCopy {
   }
 
   private createObject(value: object, place: StatePath | undefined): object {
-    const copy = Array.isArray(value) ? this.copyArray(value, place) : this.copyCollection(value, place);
+    const plain = Array.isArray(value) ? this.copyArray(value, place) : this.copyCollection(value, place);
+    const copy = (place && this.wrap?.(plain, place)) ?? plain;
     this.parts.push(copy);
     return copy;
   }

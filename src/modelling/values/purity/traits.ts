@@ -241,10 +241,16 @@ function forEachPart(value: object, visit: (part: Value, key: Value) => void): v
 /** Returns the child of a value that has this `StatePath` key, or undefined if there is none. */
 function getPart(value: Value, key: Value): Value {
   if (typeof value !== "object" || value === null) return undefined;
-  if (value instanceof Set) return [...value].find((member) => toPathKey(member) === key);
-  if (value instanceof Map) return value.get(key) ?? [...value].find(([each]) => toPathKey(each) === key)?.[1];
-  return (value as ValueRecord)[key as string];
+  if (!(value instanceof Map || value instanceof Set)) return (value as ValueRecord)[key as string];
+  if (value instanceof Map && value.has(key)) return value.get(key);
+  return partsByPathKey.getOrInsertComputed(value, indexParts).get(key);
 }
+
+/** Caches `indexParts` by collection, which is searched once for each of its entries and never changes. */
+const partsByPathKey = new WeakMap<ReadonlyMap<Value, Value> | ReadonlySet<Value>, Map<Value, Value>>();
+
+const indexParts = (collection: ReadonlyMap<Value, Value> | ReadonlySet<Value>) =>
+  new Map(collection.entries().map(([key, part]) => [toPathKey(key), part]));
 
 export function getValueAtPath({ parent, key }: TraitRoute, state: Value): Value {
   return parent === undefined ? state : getPart(getValueAtPath(parent, state), key);
