@@ -15,7 +15,10 @@ export function hashValue(value: Value): number {
   if (typeof value !== "object" || value === null) return hashText(String(value));
   // A short array takes less time to hash than to look up.
   if (Array.isArray(value) && value.length <= MAX_UNCACHED_LENGTH) return hashItems(value);
-  return Object.isFrozen(value) ? hashes.getOrInsertComputed(value, hashObject) : hashObject(value);
+  // The lookup is faster than `Object.isFrozen`.
+  return (
+    hashes.get(value) ?? (Object.isFrozen(value) ? hashes.getOrInsertComputed(value, hashObject) : hashObject(value))
+  );
 }
 
 function hashObject(value: object): number {

@@ -1,6 +1,6 @@
 /** Names the parts of a value by their paths, such as `sessions[client 0].replies`, for error messages. */
 import { isBytes } from "./bytes.ts";
-import { sameValue, toPathSegment, toShortText, type Value } from "./value.ts";
+import { isObject, sameValue, toPathSegment, toShortText, type Value, type ValueRecord } from "./value.ts";
 
 export interface ValuePart {
   readonly path: string;
@@ -55,6 +55,45 @@ export function listMembers(value: Value): Value[] {
   if (!isComposite(value)) return [];
   return value instanceof Map || value instanceof Set ? [...value.values()] : Object.values(value);
 }
+
+/**
+ * Visits the children of a value that are objects or undefined, except for the objects that `old` has in the same
+ * place. A step leaves most of a large collection as it was, and a comparison is much cheaper than a visit. A key of a
+ * Map and a member of a Set are visited without a `key`.
+ */
+export function forEachNewPart(
+  value: object,
+  old: Value,
+  visit: (part: Value, oldPart: Value, key?: Value) => void,
+): void {
+  if (Array.isArray(value)) {
+    // V8 reads the items of a frozen array so slowly that it pays to copy it first.
+    const items: readonly Value[] = [...value];
+    const oldItems: readonly Value[] = Array.isArray(old) ? [...old] : [];
+    for (let at = 0; at < items.length; at++) {
+      const item = items[at];
+      const oldItem = at < oldItems.length ? oldItems[at] : undefined;
+      if (isNew(item, oldItem)) visit(item, oldItem, at);
+    }
+  } else if (value instanceof Map || value instanceof Set) {
+    const entries = value instanceof Map && old instanceof Map ? old : undefined;
+    const keys = value instanceof Set && old instanceof Set ? old : entries;
+    value.forEach((item: Value, key: Value) => {
+      if (typeof key === "object" && !keys?.has(key)) visit(key, undefined);
+      if (value instanceof Set || typeof item !== "object") return;
+      const oldItem = entries?.get(key);
+      if (item !== oldItem) visit(item, oldItem, key);
+    });
+  } else {
+    const fields = isObject(old) ? old : undefined;
+    for (const name in value) {
+      const field = (value as ValueRecord)[name];
+      if (isNew(field, fields?.[name])) visit(field, fields?.[name], name);
+    }
+  }
+}
+
+const isNew = (part: Value, old: Value) => part === undefined || (!Object.is(part, old) && typeof part === "object");
 
 /** Returns the keys of an object or a Map, or the members of a Set. */
 export const listKeys = (collection: object): Value[] =>

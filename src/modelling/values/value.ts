@@ -20,8 +20,8 @@ export type ValueRecord = Readonly<Record<string, Value>>;
 
 export type ValueShape = "primitive" | "bytes" | "array" | "object" | "map" | "set";
 
-/** Values nested deeper than this are assumed to be cyclic. */
-const MAX_NESTING = 64;
+/** The limit on the levels of objects within a component of a state. A deeper value may be cyclic. */
+export const MAX_NESTING = 64;
 
 /** Classifies a plain-data value. Throws SYN012 for anything else. */
 export function classifyValue(value: Value, path: ValuePath): ValueShape {
@@ -41,8 +41,13 @@ export function classifyValue(value: Value, path: ValuePath): ValueShape {
   }
 }
 
-function classifyObject(value: object, path: ValuePath): ValueShape {
+/** Throws SYN012 if an object at this path is nested too deeply. */
+export function requireShallow(path: ValuePath): void {
   if (path.depth > MAX_NESTING) throw createNotAValueError(`a cycle (or more than ${MAX_NESTING} levels)`, path);
+}
+
+function classifyObject(value: object, path: ValuePath): ValueShape {
+  requireShallow(path);
   if (Array.isArray(value)) return "array";
   const prototype = Object.getPrototypeOf(value);
   if (prototype === Object.prototype || prototype === null) return "object";
@@ -69,8 +74,8 @@ export interface ValuePath {
   readonly depth: number;
 }
 
-export function createRootPath(what: string): ValuePath {
-  return { up: null, key: what, depth: 0 };
+export function createRootPath(what: string, depth = 0): ValuePath {
+  return { up: null, key: what, depth };
 }
 
 export function extendPath(path: ValuePath, key: string | number): ValuePath {
@@ -268,8 +273,14 @@ function haveSameMembers(a: ReadonlySet<Value>, b: ReadonlySet<Value>): boolean 
   return true;
 }
 
-/** The sizes of the frozen values that have passed `requireValue`. */
-const validatedSizes = new WeakMap<object, number>();
+/** The frozen values that have passed `requireValue`, with their sizes and the greatest depth at which they have. */
+const validated = new WeakMap<object, { readonly size: number; readonly depth: number }>();
+
+/** Returns the size of a value that needs no validation. One that has moved down may now exceed `MAX_NESTING`. */
+function findValidatedSize(value: Value, depth: number): number | undefined {
+  const known = validated.get(value as object);
+  return known !== undefined && known.depth >= depth ? known.size : undefined;
+}
 
 /**
  * The maximum number of parts in a value. A shared part counts once per reference, as it does in the canonical string,
@@ -292,12 +303,12 @@ export function requireValue(value: Value, path: ValuePath, duplicates: Duplicat
 /** Validates a value, and returns the number of its parts. */
 function validateAndCount(value: Value, path: ValuePath, duplicates: DuplicatePolicy): number {
   const shape = classifyValue(value, path);
-  const known = shape === "primitive" ? 1 : validatedSizes.get(value as object);
+  const known = shape === "primitive" ? 1 : findValidatedSize(value, path.depth);
   if (known !== undefined) return known;
   let size = 1;
   // Most parts are primitives or known, and need no path.
   const requirePart = (part: Value, key: string | number) => {
-    const known = isSimple(part) ? 1 : validatedSizes.get(part as object);
+    const known = isSimple(part) ? 1 : findValidatedSize(part, path.depth + 1);
     size += known ?? validateAndCount(part, extendPath(path, key), duplicates);
     if (size > MAX_PARTS) throw createTooManyPartsError(path);
   };
@@ -324,7 +335,7 @@ function validateAndCount(value: Value, path: ValuePath, duplicates: DuplicatePo
     case "object":
       for (const name of Object.keys(value as object)) requirePart((value as Record<string, Value>)[name], name);
   }
-  if (Object.isFrozen(value)) validatedSizes.set(value as object, size);
+  if (Object.isFrozen(value)) validated.set(value as object, { size, depth: path.depth });
   return size;
 }
 
@@ -424,8 +435,7 @@ const normalised = new WeakSet<object>();
 export function asKept<T extends Value>(value: T): T {
   // The value itself is usually new, so only its parts are cached.
   if (typeof value !== "object" || value === null || normalised.has(value) || arePartsNormalised(value)) return value;
-  const copy = mapParts(value as object, asKept);
-  return (Array.isArray(copy) || copy instanceof Map || copy instanceof Set ? copy : dropUndefinedFields(copy)) as T;
+  return dropUndefinedFields(mapParts(value as object, asKept)) as T;
 }
 
 /** A value with fewer uncached objects is cheap to walk again, and a WeakSet with millions of members is very slow. */
@@ -467,6 +477,8 @@ function arePartsNormalised(value: object): boolean {
   return true;
 }
 
-function dropUndefinedFields(record: object): object {
-  return Object.fromEntries(Object.entries(record).filter(([, item]) => item !== undefined));
+/** Returns an object without its undefined fields. An array, Map or Set is returned as it is. */
+export function dropUndefinedFields(value: object): object {
+  if (Array.isArray(value) || value instanceof Map || value instanceof Set) return value;
+  return Object.fromEntries(Object.entries(value).filter(([, item]) => item !== undefined));
 }

@@ -8,6 +8,7 @@
 
 import { combineHash } from "../../base/hash.ts";
 import { PrivateFieldHost } from "../../base/private-field-host.ts";
+import { isBytes } from "../../modelling/values/bytes.ts";
 import { freeze } from "../../modelling/values/purity/freeze.ts";
 import { canonicalText, type Value } from "../../modelling/values/value.ts";
 
@@ -43,6 +44,8 @@ export class InternedValue {
   readonly shape: InternedShape | undefined;
   /** The number of parts at all levels. A shared part counts once per reference. */
   readonly size: number;
+  /** The levels of objects in the value. */
+  readonly height: number;
   /** The nodes whose addresses occur in the value, as a bit mask. */
   mentions = 0;
   private cachedValue: Value;
@@ -64,15 +67,19 @@ export class InternedValue {
     this.shape = shape;
     this.cachedValue = leaf;
     let size = 1;
+    let height = 0;
     for (let at = 0; at < keys.length; at++) {
       this.mentions |= keys[at]!.mentions;
       if (kind !== RECORD) size += keys[at]!.size;
+      height = Math.max(height, keys[at]!.height);
     }
     for (let at = 0; at < parts.length; at++) {
       this.mentions |= parts[at]!.mentions;
       size += parts[at]!.size;
+      height = Math.max(height, parts[at]!.height);
     }
     this.size = size;
+    this.height = kind === LEAF && !isBytes(leaf) ? 0 : height + 1;
   }
 
   /** The frozen value. It is built on demand. */

@@ -9,6 +9,7 @@ import { isBytes, toBytesSnapshot, toCanonicalBytesText } from "../../modelling/
 import {
   createRootPath,
   type DuplicatePolicy,
+  MAX_NESTING,
   MAX_PARTS,
   requireValue,
   type Value,
@@ -29,9 +30,6 @@ import {
 } from "./interned-value.ts";
 
 const NONE: readonly InternedValue[] = [];
-
-/** Deeper values are assumed to be cyclic. */
-const MAX_NESTING = 1000;
 
 /**
  * Rough sizes in bytes of an interned value with its arrays and its value, of each of its parts, and of each name in a
@@ -84,7 +82,7 @@ export class ValueInterner {
     try {
       const interned = this.intern(value, old);
       // `requireValue` is slow, so it runs only if something is suspect. It decides whether duplicates are an error.
-      if (this.hasMerged) requireValue(value, createRootPath(name), duplicates);
+      if (this.hasMerged || interned.height > MAX_NESTING) requireValue(value, createRootPath(name), duplicates);
       return interned;
     } catch (thrown) {
       if (thrown === NOT_A_VALUE) requireValue(value, createRootPath(name), duplicates);

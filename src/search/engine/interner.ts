@@ -15,6 +15,8 @@ import {
   createRootPath,
   extendPath,
   listDefinedKeys,
+  MAX_NESTING,
+  requireValue,
   toPathSegment,
   type Value,
   type ValuePath,
@@ -37,6 +39,8 @@ const MIN_PARTS_TO_ALIAS = 32;
 export class Interner {
   /** The canonical value for each number. */
   readonly values: Value[] = [];
+  /** For each number, the levels of objects in the value. */
+  private readonly heights: number[] = [];
   /** One tuple per composite value, holding its tag and the numbers of its parts. */
   private readonly tuples = new TupleTable();
   /** Maps tuple numbers to value numbers. */
@@ -56,7 +60,10 @@ export class Interner {
 
   /** Returns a value's number. Throws SYN012, with the offending path, if the value cannot be part of a state. */
   intern(value: Value, path: ValuePath = createRootPath("value")): number {
-    return this.canonical.get(value) ?? this.internNonCanonical(value, path);
+    const number = this.canonical.get(value) ?? this.internNonCanonical(value, path);
+    // Canonical parts are not walked again, so only the height shows that one has moved down too far.
+    if (this.heights[number]! > MAX_NESTING) requireValue(value, path);
+    return number;
   }
 
   /** Interns one part of a value. Most parts are already canonical, so the path is built only on a miss. */
@@ -69,8 +76,7 @@ export class Interner {
     const shape = classifyValue(value, path);
     if (shape === "primitive") {
       if (typeof value === "string" && value.length > LONG_STRING_LENGTH) this.stringParts += value.length >> 3;
-      this.canonical.set(value, this.values.length);
-      return this.values.push(value) - 1;
+      return this.add(value, 0);
     }
     if (shape === "bytes") return this.internBytes(value as Uint8Array);
     const object = value as object;
@@ -86,10 +92,8 @@ export class Interner {
 
   private internBytes(bytes: Uint8Array): number {
     return this.bytesByText.getOrInsertComputed(toCanonicalBytesText(bytes), () => {
-      const snapshot = toBytesSnapshot(bytes);
       this.stringParts += bytes.length >> 2;
-      this.canonical.set(snapshot, this.values.length);
-      return this.values.push(snapshot) - 1;
+      return this.add(toBytesSnapshot(bytes), 1);
     });
   }
 
@@ -110,17 +114,21 @@ export class Interner {
     const known = this.findComposite(list);
     if (known !== undefined) return known;
     const parts = list.slice(1);
-    return this.addComposite(parts.map((part) => this.values[part]));
+    return this.addComposite(
+      parts.map((part) => this.values[part]),
+      parts,
+    );
   }
 
   private internRecord(fields: ValueRecord, path: ValuePath): number {
-    const { keys, number: shapeNumber } = this.getRecordShape(fields);
+    const { keys, places, number: shapeNumber } = this.getRecordShape(fields);
     const list = [RECORD, shapeNumber];
     for (const name of keys) list.push(this.internPart(fields[name], path, name));
     const known = this.findComposite(list);
     if (known !== undefined) return known;
     const parts = list.slice(2);
-    return this.addComposite(this.buildCanonicalRecord(fields, keys, parts));
+    // The canonical object keeps the original order of the fields, because reports display it.
+    return this.addComposite(Object.fromEntries(places.map((at) => [keys[at], this.values[parts[at]!]])), parts);
   }
 
   /** Returns the shape of an object. Undefined properties are treated as absent. */
@@ -130,14 +138,10 @@ export class Interner {
       if (fields[name] !== undefined) node = node.next.getOrInsertComputed(name, createTrieNode);
     if (node.shape !== undefined) return node.shape;
     const keys = listDefinedKeys(fields);
-    node.shape = { keys, number: this.shapeNumbers.getOrInsert(JSON.stringify(keys), this.shapeNumbers.size) };
+    const placeByName = new Map(keys.map((name, at) => [name, at]));
+    const places = Object.keys(fields).flatMap((name) => placeByName.get(name) ?? []);
+    node.shape = { keys, places, number: this.shapeNumbers.getOrInsert(JSON.stringify(keys), this.shapeNumbers.size) };
     return node.shape;
-  }
-
-  /** Builds the canonical object, preserving the original field order because reports display it. */
-  private buildCanonicalRecord(fields: ValueRecord, keys: readonly string[], parts: readonly number[]) {
-    const defined = Object.keys(fields).filter((name) => fields[name] !== undefined);
-    return Object.fromEntries(defined.map((name) => [name, this.values[parts[keys.indexOf(name)]!]]));
   }
 
   private internMap(entries: ReadonlyMap<Value, Value>, path: ValuePath): number {
@@ -146,16 +150,20 @@ export class Interner {
       parts.set(this.internPart(name, path, "(key)"), this.internPart(item, path, toPathSegment(name)));
     }
     const sorted = [...parts].sort(([a], [b]) => a - b);
+    const list = sorted.flat();
     return (
-      this.findComposite([MAP, ...sorted.flat()]) ??
-      this.addComposite(new Map(sorted.map(([name, item]) => [this.values[name], this.values[item]])))
+      this.findComposite([MAP, ...list]) ??
+      this.addComposite(new Map(sorted.map(([name, item]) => [this.values[name], this.values[item]])), list)
     );
   }
 
   private internSet(items: ReadonlySet<Value>, path: ValuePath): number {
     const parts = new Set([...items].map((item) => this.internPart(item, path, "(item)")));
     const sorted = [...parts].sort((a, b) => a - b);
-    return this.findComposite([SET, ...sorted]) ?? this.addComposite(new Set(sorted.map((part) => this.values[part])));
+    return (
+      this.findComposite([SET, ...sorted]) ??
+      this.addComposite(new Set(sorted.map((part) => this.values[part])), sorted)
+    );
   }
 
   /**
@@ -166,13 +174,18 @@ export class Interner {
     return this.composites[this.tuples.intern(list)];
   }
 
-  private addComposite(value: object): number {
-    const number = this.values.length;
-    this.composites.push(number);
+  private addComposite(value: object, parts: readonly number[]): number {
+    this.composites.push(this.values.length);
+    let height = 0;
+    for (const part of parts) height = Math.max(height, this.heights[part]!);
     // The parts of arrays and objects are canonical, so they are already frozen.
-    this.values.push(value instanceof Map || value instanceof Set ? freeze(value) : Object.freeze(value));
-    this.canonical.set(value, number);
-    return number;
+    return this.add(value instanceof Map || value instanceof Set ? freeze(value) : Object.freeze(value), height + 1);
+  }
+
+  private add(value: Value, height: number): number {
+    this.canonical.set(value, this.values.length);
+    this.heights.push(height);
+    return this.values.push(value) - 1;
   }
 }
 
@@ -223,6 +236,8 @@ export class ValueDomain implements InternedDomain {
 /** An object's keys in canonical order, and a number that identifies that sequence of keys. */
 interface RecordShape {
   readonly keys: readonly string[];
+  /** The index in `keys` of each field, in the order of insertion. */
+  readonly places: readonly number[];
   readonly number: number;
 }
 

@@ -5,6 +5,7 @@
 
 import { isDraftable } from "immer";
 import { isBytes } from "../bytes.ts";
+import { forEachNewPart } from "../parts.ts";
 
 const throwingMethod = {
   value(this: object): never {
@@ -15,25 +16,18 @@ const throwingMethod = {
 export const MUTATORS: readonly string[] = ["add", "clear", "delete", "getOrInsert", "getOrInsertComputed", "set"];
 const frozenMethods = Object.fromEntries(MUTATORS.map((name) => [name, throwingMethod]));
 
-/** Freezes a value, recursively if `isDeep` is set. A value that is already frozen is assumed to be deeply frozen. */
-export function freeze<T>(value: T, isDeep = false): T {
+/**
+ * Freezes a value, recursively if `isDeep` is set. A value that is already frozen is assumed to be deeply frozen. It is
+ * faster if the value is a modified copy of `old`, which must be frozen.
+ */
+export function freeze<T>(value: T, isDeep = false, old?: unknown): T {
   if (typeof value !== "object" || value === null || Object.isFrozen(value)) return value;
   if (value instanceof Map || value instanceof Set) Object.defineProperties(value, frozenMethods);
   // Bytes cannot be frozen. `isBytes` also records that bytes are in use, which activates private-bytes.ts.
   else if (!Array.isArray(value) && (isBytes(value) || !isDraftable(value))) return value;
   Object.freeze(value);
-  if (isDeep) freezeParts(value);
+  if (isDeep) forEachNewPart(value, old, freezePart);
   return value;
 }
 
-/** This runs on every step, so it avoids allocating arrays and iterators. */
-function freezeParts(value: object): void {
-  if (Array.isArray(value)) for (let at = 0; at < value.length; at++) freeze(value[at], true);
-  else if (value instanceof Map || value instanceof Set) value.forEach(freezeEntry);
-  else for (const name in value) freeze((value as Readonly<Record<string, unknown>>)[name], true);
-}
-
-function freezeEntry(item: unknown, key: unknown): void {
-  freeze(key, true);
-  freeze(item, true);
-}
+const freezePart = (part: unknown, old: unknown): void => void freeze(part, true, old);
