@@ -44,11 +44,16 @@ export { findDuplicateName, findNearestName, suggestName } from "../src/modellin
 export { bag, type Inbox } from "../src/modelling/define/network.ts";
 export type { Environment, MessageContext, NodeDefinition, ReducerReturn } from "../src/modelling/define/node.ts";
 export type { Always, Step } from "../src/modelling/define/property.ts";
-export { type Component, type EventFilter, type System, startSystemAt } from "../src/modelling/define/system.ts";
+export {
+  type Component,
+  type Effect,
+  type EventFilter,
+  type System,
+  startSystemAt,
+} from "../src/modelling/define/system.ts";
 export { describeEvent, showValue } from "../src/modelling/trace/describe.ts";
 export { decodeJson, parseJson, toJson } from "../src/modelling/trace/encoding.ts";
 export {
-  applyEffect,
   createStepViews,
   type EnabledTransition,
   getInitialValues,
@@ -58,17 +63,22 @@ export {
 } from "../src/modelling/trace/interpret.ts";
 export { type Replay, replay, type TraceStep } from "../src/modelling/trace/replay.ts";
 export { toSafeFileName, writeAtomically } from "../src/modelling/trace/trace-file.ts";
+export { hashValue } from "../src/modelling/values/hash.ts";
+export { listMembers } from "../src/modelling/values/parts.ts";
 export { runWithShiftedClocks } from "../src/modelling/values/purity/ambient.ts";
 export { callUserCode } from "../src/modelling/values/purity/call.ts";
 export { freeze, MUTATORS } from "../src/modelling/values/purity/freeze.ts";
 export { detached } from "../src/modelling/values/purity/return-values.ts";
 export { runWithFullAudits } from "../src/modelling/values/purity/sampling.ts";
+export { toInternedSuccessor } from "../src/modelling/values/stored-form.ts";
 export {
   asKept,
   canonicalText,
   deepCopy,
   describeKind,
   isObject,
+  MAX_NESTING,
+  MAX_PARTS,
   mapParts,
   requireKind,
   sameValue,

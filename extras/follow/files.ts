@@ -1,6 +1,15 @@
 /** Trace validation for log files. Lines are parsed with the definition's `parse`, or as JSON. */
 
-import { callUserCode, parseJson, pluralise, requireKind, SynodError, sum } from "../internal.ts";
+import {
+  callUserCode,
+  formatCount,
+  MAX_PARTS,
+  parseJson,
+  pluralise,
+  requireKind,
+  SynodError,
+  sum,
+} from "../internal.ts";
 import { errorAt, type LogDefinition, validateDefinition } from "./definition.ts";
 import { followLogs } from "./follow.ts";
 import { type FollowOptions, Limits, REASONS } from "./limits.ts";
@@ -73,6 +82,11 @@ async function parseLog<State, Line>(
   for (const { text, line, isTerminated } of textLines(pieces)) {
     requireLimits();
     if (text.trim() === "") continue;
+    if (definition.parse === undefined && hasTooManyObjects(text))
+      throw new SynodError(
+        "cannotRead",
+        `line ${line} of ${file} has more than the limit of ${formatCount(MAX_PARTS)} objects and arrays`,
+      );
     let value: Line | undefined;
     try {
       value = parseLine(definition, { file, line, text });
@@ -96,6 +110,20 @@ async function parseLog<State, Line>(
     return { file, line, text: "" };
   };
   return { lines, file, sourceOf, skipped, warnings, unterminated };
+}
+
+/** `JSON.parse` cannot be interrupted, and a line that consists of brackets would take it minutes and gigabytes. */
+function hasTooManyObjects(json: string): boolean {
+  if (json.length <= MAX_PARTS) return false;
+  let count = 0;
+  let isInString = false;
+  for (let at = 0; at < json.length && count <= MAX_PARTS; at++) {
+    const character = json[at];
+    if (character === "\\") at++;
+    else if (character === '"') isInString = !isInString;
+    else if (!isInString && (character === "[" || character === "{")) count++;
+  }
+  return count > MAX_PARTS;
 }
 
 /** Returns whether a parse failure could have been caused by a truncated line. */

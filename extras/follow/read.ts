@@ -46,7 +46,10 @@ export async function readText({ name, open }: Input, requireLimits: () => void)
       decoder ??= new TextDecoder(bytes[0] === 0 && bytes[1] === 0 ? "utf-8" : detectEncoding(bytes), { fatal: true });
       const piece = decoder.decode(bytes, { stream: true });
       lineLength = /[\r\n]/.test(piece) ? 0 : lineLength + piece.length;
-      if (lineLength > LONGEST_LINE) throw new SynodError("cannotRead", `${name} has a line of more than 64 MB`);
+      if (lineLength > LONGEST_LINE) {
+        const line = textLines(pieces).reduce((_, last) => last.line, 1);
+        throw new SynodError("cannotRead", `line ${line} of ${name} is longer than the limit of 64 MB`);
+      }
       pieces.push(piece);
     }
     // Do not flush the decoder, because a partially written last line may end in the middle of a character.

@@ -4,7 +4,15 @@
  * exists.
  */
 
-import { canonicalText, type Evidence, getInitialValues, pluralise, type StateVector, sameValue } from "../internal.ts";
+import {
+  type Evidence,
+  getInitialValues,
+  hashValue,
+  pluralise,
+  type StateVector,
+  sameValue,
+  type Value,
+} from "../internal.ts";
 import { errorAt } from "./definition.ts";
 import { type Limits, REASONS } from "./limits.ts";
 import type { Lines } from "./lines.ts";
@@ -82,8 +90,8 @@ export class Search<State, Line> {
   private readonly open: (Point | (() => Point[]))[];
   /** The keys of visited points. Points that only one run can reach are not stored. */
   private readonly seen = new Set<string>();
-  /** Interns component values as numbers, to keep the keys short. */
-  private readonly ids = new Map<string, number>();
+  /** The distinct values of components, by hash. They share their parts, which their strings would not. */
+  private readonly valuesByHash = new Map<number, Value[]>();
   private readonly symmetry: Symmetry | undefined;
   private repeats = 0;
   private hasTriedSymmetry: boolean;
@@ -197,13 +205,22 @@ export class Search<State, Line> {
   private isSeen({ trail, next, reachedBy, violation }: Point): boolean {
     // With no alternatives left on the stack, only a cycle of unlogged steps can return to this point.
     if (this.open.length === 0 && reachedBy !== "unlogged step") return false;
-    const { seen, ids } = this;
+    const { seen } = this;
     const values = this.symmetry?.representative(trail.values) ?? trail.values;
-    const state = values.map((value) => ids.getOrInsert(canonicalText(value), ids.size));
+    const state = values.map((value, component) => this.identify(component, value));
     const mark = this.goal === "violating" && violation !== undefined ? "!" : "";
     const isRepeat = seen.size === seen.add(mark + [...next, ...state].join()).size;
     if (isRepeat) this.repeats++;
     return isRepeat;
+  }
+
+  /** Returns a short name that only equal values of a component have. */
+  private identify(component: number, value: Value): string {
+    // Replicas often have equal states, but share no parts, which makes them slow to compare.
+    const hash = (hashValue(value) + component) | 0;
+    const known = this.valuesByHash.getOrInsertComputed(hash, () => [value]);
+    const at = known.findIndex((each) => sameValue(each, value));
+    return `${hash}.${at < 0 ? known.push(value) - 1 : at}`;
   }
 
   private evaluated(point: Point): Point {

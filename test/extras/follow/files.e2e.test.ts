@@ -54,6 +54,21 @@ test("a custom parser can read plain text and skip lines, which are counted", as
   for (const text of ["", "unrelated\n"]) expect((await followed("text", { "a.log": text })).code).toBe(3);
 });
 
+test.each([
+  ["too deep", () => `{"step":${"[".repeat(100_000)}${"]".repeat(100_000)}}`, "more than 64 levels"],
+  ["too long", () => "x".repeat(2 ** 26 + 2 ** 18), "longer than the limit of 64 MB"],
+  ["too full of objects", () => `[${"[],".repeat(4_000_000)}0]`, "the limit of 4,000,000 objects"],
+])("refuses a line that is %s, and names it and the limit", async (_, createLine, limit) => {
+  const { code, text } = await followed("json", { "a.log": `${OPEN}${createLine()}\n` });
+  expect(code).toBe(2);
+  expect(text.replace(/\s+/g, " ")).toMatch(new RegExp(`line 2 of a.log.* ${limit}`));
+});
+
+test("does not count the brackets in a string as objects", async () => {
+  const line = JSON.stringify({ step: "open", note: `"${"[".repeat(4_000_001)}` });
+  expect((await followed("json", { "a.log": `${line}\n` })).code).toBe(0);
+});
+
 test("reads gzip from files and standard input, and rejects truncated input", async () => {
   const bytes = gzipSync(OPEN + SELL);
   expect(await followed("json", { "a.log.gz": bytes })).toMatchObject(result(0, "all 2 lines"));
