@@ -6,11 +6,12 @@ import { describe, expect, test } from "vitest";
 interface Chain {
   readonly next: Chain | null;
 }
+type Growth = "grow" | "cut";
 type Holder = "state" | "message" | "observer";
 
 /** Returns a model in which each step adds a level to the chain in one place. */
-function createModel(holder: Holder, levels: number) {
-  const node = defineNode<{ steps: number; next: Chain | null }, { type: "grow"; next: Chain | null }, "step">({
+function createModel(holder: Holder, levels: number, { isCutAtEnd = false } = {}) {
+  const node = defineNode<{ steps: number; next: Chain | null }, { type: "grow"; next: Chain | null }, Growth>({
     name: "node",
     initial: () => ({ steps: 0, next: null }),
     start: (_, { send }) => send("node 0", { type: "grow", next: null }),
@@ -19,12 +20,15 @@ function createModel(holder: Holder, levels: number) {
         if (self.steps === levels) return;
         self.steps++;
         if (holder === "state") self.next = { next: self.next };
-        if (holder === "observer") record("step");
+        if (holder === "observer") record(isCutAtEnd && self.steps === levels ? "cut" : "grow");
         send("node 0", { type: "grow", next: holder === "message" ? { next } : null });
       },
     },
   });
-  const chain = { initial: { next: null }, observe: (next: Chain): Chain => ({ next }) };
+  const chain = {
+    initial: { next: null },
+    observe: (next: Chain, event: Growth): Chain => ({ next: event === "grow" ? next : null }),
+  };
   const system = actorSystem({ nodes: { node: [node] }, network: bag({ noop: "leave" }), observers: { chain } });
   return { name: "chain", parameters: {}, system, properties: [always("holds", () => undefined)] };
 }
@@ -51,4 +55,8 @@ describe.each(Object.entries(RUNNERS))("%s", (_, run) => {
       message: expect.stringContaining("more than 64 levels"),
     });
   });
+});
+
+test("a search refuses a chain that is too long only in the middle of a run", async () => {
+  await expect(check(createModel("observer", 70, { isCutAtEnd: true }))).rejects.toMatchObject({ code: "SYN012" });
 });
