@@ -46,7 +46,6 @@ export type { Environment, MessageContext, NodeDefinition, ReducerReturn } from 
 export type { Always, Step } from "../src/modelling/define/property.ts";
 export {
   type Component,
-  type Effect,
   type EventFilter,
   type System,
   startSystemAt,
@@ -54,6 +53,7 @@ export {
 export { describeEvent, showValue } from "../src/modelling/trace/describe.ts";
 export { decodeJson, parseJson, toJson } from "../src/modelling/trace/encoding.ts";
 export {
+  applyEffect,
   createStepViews,
   type EnabledTransition,
   getInitialValues,
@@ -74,7 +74,6 @@ export { callUserCode } from "../src/modelling/values/purity/call.ts";
 export { freeze, MUTATORS } from "../src/modelling/values/purity/freeze.ts";
 export { detached } from "../src/modelling/values/purity/return-values.ts";
 export { runWithFullAudits } from "../src/modelling/values/purity/sampling.ts";
-export { toInternedSuccessor } from "../src/modelling/values/stored-form.ts";
 export {
   asKept,
   canonicalText,

@@ -1,9 +1,9 @@
 /** Finds the model steps that match a log line, and those that may be unlogged. */
 import {
   actsOn,
+  applyEffect,
   type Checkable,
   callUserCode,
-  type Effect,
   type EnabledTransition,
   type Event,
   type EventFilter,
@@ -11,7 +11,6 @@ import {
   type StateVector,
   SynodError,
   type System,
-  toInternedSuccessor,
 } from "../internal.ts";
 import type { LogDefinition, Told } from "./definition.ts";
 import { matcherOf, matches } from "./matching.ts";
@@ -85,7 +84,7 @@ export class Steps<State> {
       )
       .map((effect) => {
         const { event, action } = effect;
-        return { event, after: applyStep(effect, values), isIgnored: event.kind === "deliver" && action === null };
+        return { event, after: applyEffect(effect, values), isIgnored: event.kind === "deliver" && action === null };
       })
       .filter(fits);
   }
@@ -114,14 +113,6 @@ export class Steps<State> {
       return listEnabledSteps({ ...this.system, groups }, values.with(component, 1), mayFit).some(fits);
     })?.name;
   }
-}
-
-/** Like `applyEffect`, but skips the parts of a component that the step has left as they were. */
-function applyStep({ writes, updates }: Effect, values: StateVector): StateVector {
-  const after = [...values];
-  for (const [at, value] of writes) after[at] = toInternedSuccessor(value, after[at]);
-  for (const [at, update] of updates) after[at] = toInternedSuccessor(update.apply(after[at]), after[at]);
-  return after;
 }
 
 /** A handler that reaches a bound has made its choices, but an action or a call may lack its result. */

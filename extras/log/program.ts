@@ -204,7 +204,7 @@ function callIn(text: string): Call {
   requireShort(what, text.length - markOf(text).length);
   // Each level takes two brackets, so most commands are too short to be too deep.
   if (text.length <= 2 * DEEPEST) return fromJson(text) as Call;
-  // `JSON.parse` accepts any depth, but decoding tagged values is recursive.
+  // `JSON.parse` accepts any depth, but building a tagged value may be recursive.
   if (text.includes('"#')) measured(JSON.parse(text), { what, limit: ENCODED_LIMIT });
   return measured(fromJson(text), { what, limit: ARGUMENTS_LIMIT }).value as Call;
 }

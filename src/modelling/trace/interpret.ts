@@ -103,11 +103,12 @@ export function computeGroupEffects(
 export function applyEffect(
   { writes, updates }: Effect,
   values: StateVector,
-  toStored: (value: Value) => Value = toInternedForm,
+  toStored: (value: Value, old: Value) => Value = toInternedForm,
 ): StateVector {
   const after = [...values];
-  for (const [component, value] of writes) after[component] = toStored(value);
-  for (const [component, update] of updates) after[component] = toStored(update.apply(after[component]));
+  for (const [component, value] of writes) after[component] = toStored(value, after[component]);
+  for (const [component, update] of updates)
+    after[component] = toStored(update.apply(after[component]), after[component]);
   return after;
 }
 

@@ -24,12 +24,9 @@ import {
 /**
  * Removes array holes and undefined fields, as `asKept` does, and merges the equal members of a Set and the equal keys
  * of a Map. The result is frozen, so that what is computed from a part that occurs many times can be cached. Throws
- * SYN012 if the value is nested too deeply.
+ * SYN012 if the value is nested too deeply. The parts that it shares with `old`, an earlier result, are skipped.
  */
-export const toInternedForm = <T extends Value>(value: T): T => toInternedSuccessor(value, undefined);
-
-/** Like `toInternedForm`, but faster if the value is a modified copy of `old`, an earlier result of either function. */
-export function toInternedSuccessor<T extends Value>(value: T, old: Value): T {
+export function toInternedForm<T extends Value>(value: T, old?: Value): T {
   const known = storedDepths.has(old as object) ? old : undefined;
   return toSnapshotBytes(toStoredPart(value, known, ROOT) as T);
 }

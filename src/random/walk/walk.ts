@@ -22,7 +22,7 @@ import { restoreBuild } from "../../modelling/define/builds.ts";
 import type { Event } from "../../modelling/define/event.ts";
 import { actsOn } from "../../modelling/define/event-kinds.ts";
 import type { Fairness } from "../../modelling/define/liveness.ts";
-import { listCutOffs, type System } from "../../modelling/define/system.ts";
+import { indexReaders, listCutOffs, type System } from "../../modelling/define/system.ts";
 import { getInitialValues } from "../../modelling/trace/interpret.ts";
 import type { TraceStep } from "../../modelling/trace/replay.ts";
 import { ChoosingStep } from "./choosing-step.ts";
@@ -106,10 +106,8 @@ export class RandomWalk<State> implements WalkPosition {
   private run = 0;
 
   constructor(system: System<State>, audit?: WalkAuditor) {
-    const { components, groups } = system;
-    this.readers = components.map((_, component) =>
-      [...groups.keys()].filter((group) => groups[group]!.reads.includes(component)),
-    );
+    const { groups } = system;
+    this.readers = indexReaders(system);
     this.allGroups = [...groups.keys()];
     this.pending = groups.map(() => undefined);
     this.tables = new WalkTables(system, this.exercised, audit);

@@ -5,6 +5,7 @@
  */
 import { toPrintable } from "../../base/printable.ts";
 import { decodeJson, toJson } from "../../modelling/trace/encoding.ts";
+import { requireLimitedNesting } from "../../modelling/trace/stored-json.ts";
 import { isObject } from "../../modelling/values/value.ts";
 import { type HostInput, type HostOutput, Misbehaviour } from "./host.ts";
 
@@ -22,6 +23,7 @@ export function formatInputLine(input: HostInput): string {
 /** Parses an answer. An unknown field is rejected, since the contents of a misspelt one would go unchecked. */
 export function parseOutputLine(line: string): HostOutput {
   const createError = (problem: string) => new Misbehaviour(`the process printed ${quote(line)}, which ${problem}`);
+  requireLimitedNesting(line, createError);
   let answer: unknown;
   try {
     answer = decodeAnswer(line);

@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { freeze } from "../../../src/modelling/values/purity/freeze.ts";
-import { toInternedForm, toInternedSuccessor } from "../../../src/modelling/values/stored-form.ts";
+import { toInternedForm } from "../../../src/modelling/values/stored-form.ts";
 
 test("a changed value is stored as a new one would be", () => {
   const old = toInternedForm({
@@ -20,7 +20,7 @@ test("a changed value is stored as a new one would be", () => {
     members: new Set([...old.members, { id: 0, note: undefined }]),
     absent: undefined,
   };
-  const stored = toInternedSuccessor(changed, old);
+  const stored = toInternedForm(changed, old);
   expect(stored).toStrictEqual({
     log: [{ id: 0 }, undefined, { id: 1 }],
     byName: new Map(Object.entries({ a: { id: 0 }, b: {} })),
@@ -32,7 +32,7 @@ test("a changed value is stored as a new one would be", () => {
 
 test("parts are not skipped if the old value was not in stored form itself", () => {
   const old = freeze([{ note: undefined }], true);
-  expect(toInternedSuccessor([...old, 1], old)).toStrictEqual([{}, 1]);
+  expect(toInternedForm([...old, 1], old)).toStrictEqual([{}, 1]);
 });
 
 test("freezing a changed value does not look at its old parts", () => {

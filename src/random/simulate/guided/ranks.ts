@@ -42,9 +42,8 @@ export class Ranks {
         (component, at) => new ComparedField(participant.role, at, getShare(participant, initial, component)),
       );
     this.participants = participants;
-    this.roles = participants.map(({ role }) =>
-      [...participants.keys()].filter((each) => participants[each]!.role === role),
-    );
+    const numbersByRole = Map.groupBy(participants.keys(), (each) => participants[each]!.role);
+    this.roles = participants.map(({ role }) => numbersByRole.get(role)!);
     this.rootFields = participants.map((participant) =>
       rootFields.getOrInsertComputed(participant.role, () => createRootFields(participant)),
     );
