@@ -38,6 +38,11 @@ export const keyValueStore: SequentialObject<Store, StoreCall, StoreResult> = {
   },
   partOf: ({ key }) => key,
   isRead: ({ kind }) => kind === "get",
+  overwrites({ kind }) {
+    // A copy of this object with another `apply` or other parts must not inherit the claim.
+    const isOriginal = this.apply === keyValueStore.apply && this.partOf === keyValueStore.partOf;
+    return isOriginal && (kind === "put" || kind === "delete");
+  },
   requiredFields: ({ kind }) => (kind === "put" ? ["key", "value"] : ["key"]),
 };
 

@@ -16,15 +16,19 @@ export interface HistoryView<Call, Result> {
 
 /**
  * Returns an invariant that the history is linearizable with respect to `object`. Time and memory grow with the number
- * of possible orders, which in the worst case is exponential in the number of concurrent operations.
+ * of possible orders, which in the worst case is exponential in the number of concurrent operations. If a history
+ * reaches one of the limits, the check ends without a verdict (SYN025).
  */
-export function linearizable<State, Call, Result>(object: SequentialObject<State, Call, Result>) {
+export function linearizable<State, Call, Result>(
+  object: SequentialObject<State, Call, Result>,
+  limits?: Pick<HistoryLimits, "steps" | "memory">,
+) {
   return alwaysEach<HistoryView<Call, Result>, RecordedHistory<Call, Result>>(
     "linearizable",
     // Use a possibly empty array, so that the property is reported as vacuous if no operation ever completes.
     ({ history }) => (hasAnyResult(history) ? [history] : []),
     (history) => {
-      const found = explain(history, object);
+      const found = explain(history, object, limits);
       return found && violation(found.message, { ...found, history });
     },
     {

@@ -10,19 +10,25 @@ export type RegisterResult = { readonly kind: "written" } | { readonly kind: "re
 export function register(initial: string): SequentialObject<string, RegisterCall, RegisterResult> {
   return {
     initial,
-    apply(value, call) {
-      switch (call.kind) {
-        case "write":
-          return { state: call.value, result: { kind: "written" } };
-        case "read":
-          return { state: value, result: { kind: "read", value } };
-      }
-    },
+    apply: applyToRegister,
     show: (call, result) => {
       if (call.kind === "write") return result === undefined ? `write ${call.value} …` : `write ${call.value}`;
       return result?.kind === "read" ? `read → ${JSON.stringify(result.value)}` : "read …";
     },
     isRead: ({ kind }) => kind === "read",
+    overwrites({ kind }) {
+      // A copy of this object with another `apply`, such as a write-once register, must not inherit the claim.
+      return kind === "write" && this.apply === applyToRegister;
+    },
     requiredFields: ({ kind }) => (kind === "write" ? ["value"] : []),
   };
+}
+
+function applyToRegister(value: string, call: RegisterCall): { state: string; result: RegisterResult } {
+  switch (call.kind) {
+    case "write":
+      return { state: call.value, result: { kind: "written" } };
+    case "read":
+      return { state: value, result: { kind: "read", value } };
+  }
 }

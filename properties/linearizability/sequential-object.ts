@@ -20,6 +20,11 @@ export interface SequentialObject<State, Call, Result> {
   partOf?(call: Call): string;
   /** Returns whether a call is read-only in every state. This greatly speeds up histories with many reads. */
   isRead?(call: Call): boolean;
+  /**
+   * Returns whether a call replaces the state of its part: neither the next state nor the result depends on the state
+   * before. If all calls of a part do that or are reads, timed-out writes that nobody has read cost nothing.
+   */
+  overwrites?(call: Call): boolean;
   /** Returns the fields that a call must have. A history is rejected if one of its calls lacks a required field. */
   requiredFields?(call: Call): readonly string[];
 }

@@ -85,7 +85,55 @@ function expectRightExplanation<State, Call, Result>(
   expect(isExplained(object, mendedHistory, (each) => each === mended || before.includes(each))).toBe(true);
 }
 
+type CellCall = { readonly kind: "read" | "write" | "add" | "swap"; readonly value: number };
+
+/** A register with an increment and a compare-and-set, in which operations without a result build on each other. */
+const cell: SequentialObject<number, CellCall, number | boolean> = {
+  initial: 0,
+  apply(state, { kind, value }) {
+    if (kind === "read") return { state, result: state };
+    if (kind === "swap") return { state: state === value ? (value + 2) % 3 : state, result: state === value };
+    return { state: kind === "write" ? value : (state + 1) % 3, result: true };
+  },
+  show: ({ kind, value }, result) => `${kind} ${value} → ${result}`,
+  isRead: ({ kind }) => kind === "read",
+};
+
+/** Compares verdicts, orders and culprits on histories with arbitrary results, of which half are missing. */
+async function compareWithManyTimeouts<State, Call, Result>(
+  object: SequentialObject<State, Call, Result>,
+  call: fc.Arbitrary<Call>,
+  state: fc.Arbitrary<State>,
+) {
+  const operation = fc
+    .tuple(call, state, fc.nat(15), fc.nat(3), fc.boolean())
+    .map(([what, before, invokedAt, duration, isLost]): TimedOperation<Call, Result> => {
+      const outcome = { result: object.apply(before, what).result, returnedAt: invokedAt + duration };
+      return { call: what, invokedAt, ...(!isLost && outcome) };
+    });
+  const counts = { withTimeouts: 0, unexplained: 0 };
+  await fc.assert(
+    fc.property(fc.array(operation, { minLength: 4, maxLength: 9 }), (history) => {
+      const order = findOrder(history, object, { minResults: 0 });
+      if (order === undefined) expectRightExplanation(object, history);
+      else expectRightOrder(object, history, order);
+      if (order === undefined) counts.unexplained++;
+      else if (order.some(({ result }) => result === undefined)) counts.withTimeouts++;
+    }),
+    { numRuns: 1000, seed: 1 },
+  );
+  expect(Math.min(counts.withTimeouts, counts.unexplained)).toBeGreaterThan(50);
+}
+
 describe("the search agrees with brute force", () => {
+  test("on registers with many timeouts", () =>
+    compareWithManyTimeouts(register(""), registerCall, fc.constantFrom("", "a", "b")));
+
+  test("on operations with many timeouts that depend on the state", () => {
+    const kind = fc.constantFrom<CellCall["kind"]>("read", "read", "write", "add", "swap");
+    return compareWithManyTimeouts(cell, fc.record({ kind, value: fc.nat(2) }), fc.nat(2));
+  });
+
   test("on registers", async () => {
     const { explained, unexplained } = await agreesWithBruteForce<string, RegisterCall, RegisterResult>(
       register(""),
