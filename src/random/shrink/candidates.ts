@@ -14,7 +14,7 @@ import { type CandidateRun, CandidateRunner, ignoreException, type ShrinkablePro
 import { sortCausally } from "./causal-order.ts";
 import { removeDetours, searchShortcut } from "./detours.ts";
 import { generateRenamings, generateSimplifications, isLower } from "./lower-numbers.ts";
-import { applyRemoval, listRemovals } from "./removals.ts";
+import { listRemovals } from "./removals.ts";
 
 /** How many steps may be executed for all the candidates that lead to a run. */
 const MAX_SHRINK_STEPS = 1_000_000;
@@ -85,9 +85,9 @@ class CandidateGenerator<State> {
     yield* this.proposeIfNew(runs.runGuarded(() => runs.run(removeDetours(runs, steps), "exact")));
     const removals = [...listRemovals(steps).entries()];
     const fromLastSuccess = [...removals.slice(history.removal), ...removals.slice(0, history.removal)];
-    for (const [removal, group] of fromLastSuccess) {
+    for (const [removal, remove] of fromLastSuccess) {
       if (isSpent()) return;
-      yield* this.proposeIfNew(runs.tryCandidate(applyRemoval(steps, group)), { removal });
+      yield* this.proposeIfNew(runs.tryCandidate(remove(steps)), { removal });
     }
     for (const generateVariants of [generateSimplifications, generateRenamings])
       for (const variant of generateVariants(runs, steps)) {

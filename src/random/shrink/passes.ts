@@ -25,7 +25,7 @@ import { sortCausally } from "./causal-order.ts";
 import { removeDetours } from "./detours.ts";
 import { shortenHistory } from "./long-runs.ts";
 import { generateSimplifications, isLower, lowerNumbers } from "./lower-numbers.ts";
-import { applyRemoval, listRemovals } from "./removals.ts";
+import { listRemovals } from "./removals.ts";
 import { type ShorterRunResult, type ShrinkCoroutine, searchShorterRun } from "./shorter-run.ts";
 import { VariationSearch } from "./variations.ts";
 
@@ -196,9 +196,9 @@ export class ShrinkPasses<State> {
     let isShorter = true;
     while (isShorter) {
       isShorter = false;
-      for (const removal of listRemovals(best.steps)) {
+      for (const remove of listRemovals(best.steps)) {
         if (yield) return best;
-        const steps = applyRemoval(best.steps, removal);
+        const steps = remove(best.steps);
         const found = steps.length < best.steps.length ? this.runs.tryCandidate(steps) : undefined;
         if (found === undefined) continue;
         best = found;
