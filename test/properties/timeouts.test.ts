@@ -101,7 +101,11 @@ test("by default, gives up on timeouts that leave a trace, and sooner if the sta
 });
 
 test("the default limit does not cut off a long easy history", () => {
-  const padded = { ...opaque, initial: "x".repeat(50_000), apply: (state: string) => bundled.apply(state, { kind: "read" }) };
+  const padded = {
+    ...opaque,
+    initial: "x".repeat(50_000),
+    apply: (state: string) => bundled.apply(state, { kind: "read" }),
+  };
   const history = Array.from({ length: 2000 }, (_, at) => read(padded.initial, 2 * at));
   expect(judgeHistory(history, padded).verdict).toBe("linearizable");
 });
