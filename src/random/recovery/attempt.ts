@@ -6,9 +6,10 @@
  * One run that reaches the goal proves recovery. A run that misses the goal counts only if two other causes are ruled
  * out: the optimisation that drops ignored messages (backlog.ts), and unlucky random numbers.
  */
-import { MAX_BURST_STEPS } from "./bursts.ts";
+import { LONG_BURST_STEPS, MAX_BURST_STEPS } from "./bursts.ts";
 import type { FaultFreeRunner, RecoveryOutcome } from "./fault-free-runner.ts";
 import type { RecoveryGoal } from "./goal.ts";
+import { skipThroughBurst } from "./long-bursts.ts";
 import { listStatesBetween, type RunState } from "./run-state.ts";
 import { tryProveStuck } from "./stuck-proof.ts";
 import { DEFAULT_WITHIN, SynchronousRun, type SynchronousRunOptions } from "./synchronous-run.ts";
@@ -20,6 +21,8 @@ import { DEFAULT_WITHIN, SynchronousRun, type SynchronousRunOptions } from "./sy
 const REPEATS = { durations: 3, choices: 10, promising: 200 };
 /** A long run is repeated less often, for about this many steps in all. */
 const REPEAT_STEP_BUDGET = 40_000;
+/** The most steps before the timers start. */
+const MAX_SETTLING_STEPS = 10 * MAX_BURST_STEPS;
 /** With capped backoff, no timeout is more than this many times as long as the longest first one. */
 const BACKOFF_CAP_FACTOR = 4;
 
@@ -48,12 +51,15 @@ export class RecoveryAttempt<State> {
     this.goal = goal;
     this.deadlines = deadlines;
     this.settlingRun = new SynchronousRun(runner, runner.start);
-    this.settlingRun.settle(10 * MAX_BURST_STEPS);
   }
 
   /** Runs from the runner's start state, and returns whether the goal is reached. */
   computeOutcome(): RecoveryOutcome {
     const { runner, settlingRun, goal } = this;
+    settlingRun.settle(LONG_BURST_STEPS);
+    const shared = settlingRun.hasSettled ? undefined : this.trySharedBurst(settlingRun.runState);
+    if (shared !== undefined) return shared;
+    settlingRun.settleRest(MAX_SETTLING_STEPS);
     const { runState: settled, cutOff } = settlingRun;
     // In this run, all timers start afresh.
     const freshOutcome: RecoveryOutcome =
@@ -71,6 +77,16 @@ export class RecoveryAttempt<State> {
     return zone === undefined
       ? { ...freshOutcome, steps }
       : { ...this.computeOutcomeFrom(runner.start, { zone }), steps };
+  }
+
+  /**
+   * Returns the outcome if the goal is reached after the memoised rest of a long burst. A miss is left to a run that has
+   * all its states, since the goal may be true in one of them, and the report shows them.
+   */
+  private trySharedBurst(first: RunState): RecoveryOutcome | undefined {
+    const settled = skipThroughBurst(this.runner, first, MAX_SETTLING_STEPS);
+    const { result, steps } = this.runner.getOrComputeOutcome(settled, () => this.computeOutcomeFrom(settled));
+    return result === "reached" ? { result, steps: settled.depth + steps } : undefined;
   }
 
   /** Repeats the run that has missed the goal, for the report. The memoised outcome does not include its steps. */
@@ -113,7 +129,27 @@ export class RecoveryAttempt<State> {
     }
     const run = new SynchronousRun(this.runner, first, options);
     // Most goals stay true, so a run looks for them only between bursts until it has failed.
-    return { run, isReached: run.runToGoal(isMet, within) || this.meetsGoalInPassing(run, isMet) };
+    const isReached = run.runToGoal(this.createSkippingGoal(run), within) || this.meetsGoalInPassing(run, isMet);
+    return { run, isReached };
+  }
+
+  /**
+   * Returns a predicate for the goal. When a timer is first about to interrupt a long burst, it also looks at the
+   * memoised rest of that burst, for as many steps as the deadline allows. If the goal is true there, the run ends there.
+   */
+  private createSkippingGoal(run: SynchronousRun<State>) {
+    const { isMet } = this.goal;
+    let hasTried = false;
+    return (runState: RunState): boolean => {
+      if (isMet(runState)) return true;
+      if (hasTried || run.hasSettled) return false;
+      hasTried = true;
+      const periodsLeft = Math.min(Math.floor(this.deadlines.within - run.clocks!.periods), DEFAULT_WITHIN);
+      const end = skipThroughBurst(this.runner, runState, runState.depth + periodsLeft * MAX_BURST_STEPS);
+      if (!isMet(end)) return false;
+      run.runState = end;
+      return true;
+    };
   }
 
   private runUntilGoalLasts(first: RunState, options: SynchronousRunOptions, periods: number) {

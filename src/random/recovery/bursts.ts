@@ -15,6 +15,8 @@ import type { Survivors } from "./cluster.ts";
 import type { EnabledMove } from "./run-state.ts";
 
 export const MAX_BURST_STEPS = 200;
+/** A burst is *long* after this many steps. The rest of it is in a random order. */
+export const LONG_BURST_STEPS = MAX_BURST_STEPS / 2;
 
 const isFair = (move: InternedEvent) => move.fairness !== undefined;
 
@@ -40,7 +42,7 @@ export class BurstScheduler {
   findNextStep(cells: WalkCells, count: number): EnabledMove | undefined {
     const { ignored } = this;
     // A long burst may never end, so no step must starve in it.
-    const isLong = count >= MAX_BURST_STEPS / 2;
+    const isLong = count >= LONG_BURST_STEPS;
     const find = (kind: "deliver" | "act", isWanted: (move: InternedEvent) => boolean) =>
       this.find(cells, kind, isWanted, isLong || this.isShuffled);
     // An ignored message is tried again once the state of its receiver has changed.

@@ -47,8 +47,14 @@ export interface RecoveryOutcome {
   readonly ignoresNewClient?: boolean;
 }
 
+/** Several steps of a long burst (long-bursts.ts), combined into one. */
+export interface BurstSegment extends EnabledMove {
+  readonly steps: number;
+}
+
 /** The rough size in bytes of a memoised state, for each of its components. */
 const BYTES_PER_CELL = 60;
+const BYTES_PER_SEGMENT = 1000;
 
 /**
  * One runner serves many runs, one after another, so that they share its memoised results. `beginRun` sets the fields
@@ -78,6 +84,7 @@ export class FaultFreeRunner<State> {
    * The memoised outcomes: by the nodes that are up, then by state, then by the values of the observers that were read.
    */
   private readonly outcomes = new Map<Survivors, StateMap<ReadTree<number, RecoveryOutcome>>>();
+  private readonly segments = new Map<Survivors, StateMap<BurstSegment | null>>();
   /** For each component, caches the cell of a value, since a search passes the same frozen values again and again. */
   private readonly cellCaches: readonly WeakMap<object, WalkCell>[];
 
@@ -184,6 +191,15 @@ export class FaultFreeRunner<State> {
       if (isUp[change.component]) cells[change.component] = change.applyTo(cells[change.component]!);
     this.cluster.steps++;
     return { cells, before, taken, depth: before.depth + 1, observed: undefined };
+  }
+
+  getOrComputeSegment({ cells }: RunState, run: () => BurstSegment | null): BurstSegment | null {
+    return this.segments
+      .getOrInsertComputed(this.survivors, () => new StateMap())
+      .getOrCreate(cells, () => {
+        this.cluster.tables.bytes += BYTES_PER_SEGMENT + BYTES_PER_CELL * cells.length;
+        return run();
+      });
   }
 
   /** Returns the outcome of the rest of the run, which is memoised on a run state and the observers that it reads. */

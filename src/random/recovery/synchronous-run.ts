@@ -14,7 +14,7 @@ import { WalkMailbox } from "../walk/mailbox.ts";
 import { deriveRunSeed, Random, SEED_LIMIT } from "../walk/random.ts";
 import { computeFingerprint, drawStepOutcome, listOutcomes, toValues } from "../walk/step.ts";
 import { thinBacklog } from "./backlog.ts";
-import { BurstScheduler, MAX_BURST_STEPS } from "./bursts.ts";
+import { BurstScheduler, LONG_BURST_STEPS, MAX_BURST_STEPS } from "./bursts.ts";
 import { Clocks, type DueTimer, type TimerOptions } from "./clocks.ts";
 import type { FaultFreeRunner } from "./fault-free-runner.ts";
 import { IdleCycleDetector, MIN_CYCLE_TIMEOUTS } from "./idle-cycles.ts";
@@ -92,11 +92,26 @@ export class SynchronousRun<State> {
   /** Takes one burst of deliveries and actions. */
   settle(maxSteps = MAX_BURST_STEPS): void {
     this.isQuiescent = false;
-    for (let taken = 0; taken < maxSteps && this.cutOff === undefined && !this.isQuiescent; taken++) {
-      const next = this.bursts.findNextStep(this.runState.cells, taken);
-      if (next === undefined) this.isQuiescent = true;
-      else this.take(next);
+    for (let taken = 0; taken < maxSteps && !this.hasSettled; taken++) this.takeBurstStep(taken);
+  }
+
+  /** Takes the steps of a burst that follow its first `LONG_BURST_STEPS`, up to a state that `isEnd` accepts. */
+  settleRest(maxSteps: number, isEnd?: (runState: RunState) => boolean): void {
+    for (let taken = LONG_BURST_STEPS; taken < maxSteps && !this.hasSettled; taken++) {
+      this.takeBurstStep(taken);
+      if (isEnd?.(this.runState)) return;
     }
+  }
+
+  /** Whether the burst has no further step. */
+  get hasSettled(): boolean {
+    return this.isQuiescent || this.cutOff !== undefined;
+  }
+
+  private takeBurstStep(taken: number): void {
+    const next = this.bursts.findNextStep(this.runState.cells, taken);
+    if (next === undefined) this.isQuiescent = true;
+    else this.take(next);
   }
 
   /** Starts the timers, and returns whether the goal is true after some burst before the deadline. */
