@@ -129,27 +129,42 @@ export class RecoveryAttempt<State> {
     }
     const run = new SynchronousRun(this.runner, first, options);
     // Most goals stay true, so a run looks for them only between bursts until it has failed.
-    const isReached = run.runToGoal(this.createSkippingGoal(run), within) || this.meetsGoalInPassing(run, isMet);
+    const isReached = run.runToGoal(this.createSkippingGoal(run, options), within) || this.meetsGoalInPassing(run, isMet);
     return { run, isReached };
   }
 
   /**
-   * Returns a predicate for the goal. When a timer is first about to interrupt a long burst, it also looks at the
-   * memoised rest of that burst, for as many steps as the deadline allows. If the goal is true there, the run ends there.
+   * Returns a predicate for the goal. When a timer is first about to interrupt a long burst, it also tries the memoised
+   * rest of that burst.
    */
-  private createSkippingGoal(run: SynchronousRun<State>) {
-    const { isMet } = this.goal;
+  private createSkippingGoal(run: SynchronousRun<State>, options: SynchronousRunOptions) {
     let hasTried = false;
     return (runState: RunState): boolean => {
-      if (isMet(runState)) return true;
+      if (this.goal.isMet(runState)) return true;
       if (hasTried || run.hasSettled) return false;
       hasTried = true;
-      const periodsLeft = Math.min(Math.floor(this.deadlines.within - run.clocks!.periods), DEFAULT_WITHIN);
-      const end = skipThroughBurst(this.runner, runState, runState.depth + periodsLeft * MAX_BURST_STEPS);
-      if (!isMet(end)) return false;
-      run.runState = end;
-      return true;
+      return this.trySkippingToGoal(run, options);
     };
+  }
+
+  /**
+   * Returns whether the goal is reached after the memoised rest of a run's burst, and if so, moves the run there. The
+   * skipped steps count towards the deadline as if timers had interrupted them at the rate so far.
+   */
+  private trySkippingToGoal(run: SynchronousRun<State>, options: SynchronousRunOptions): boolean {
+    const { runState, timeouts } = run;
+    const { periods } = run.clocks!;
+    const periodsLeft = this.deadlines.within - periods;
+    const maxSteps = MAX_BURST_STEPS * Math.min(Math.floor(periodsLeft), DEFAULT_WITHIN);
+    const skipped = skipThroughBurst(this.runner, runState, runState.depth + maxSteps);
+    const rest = new SynchronousRun(this.runner, skipped, { ...options, zone: undefined });
+    // A run begins with a burst that takes no time.
+    const bursts = 1 + Math.ceil((skipped.depth - runState.depth) / MAX_BURST_STEPS);
+    const within = periodsLeft - bursts * (timeouts === 0 ? 1 : periods / timeouts);
+    if (!this.goal.isMet(skipped) && !(within >= 0 && rest.runToGoal(this.goal.isMet, within))) return false;
+    run.runState = rest.runState;
+    run.hasThinned ||= rest.hasThinned;
+    return true;
   }
 
   private runUntilGoalLasts(first: RunState, options: SynchronousRunOptions, periods: number) {

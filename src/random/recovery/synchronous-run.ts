@@ -73,7 +73,8 @@ export class SynchronousRun<State> {
   readonly delayStarts: RunState[] = [];
   /** The timeouts that `isHeld` has held back. */
   readonly heldTimeouts = new Map<InternedEvent, EnabledMove>();
-  private timeouts = 0;
+  /** The number of times that the run has waited for a timer. */
+  timeouts = 0;
   private readonly options: SynchronousRunOptions;
   private readonly random: Random;
   private readonly bursts: BurstScheduler;
