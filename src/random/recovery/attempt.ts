@@ -129,7 +129,8 @@ export class RecoveryAttempt<State> {
     }
     const run = new SynchronousRun(this.runner, first, options);
     // Most goals stay true, so a run looks for them only between bursts until it has failed.
-    const isReached = run.runToGoal(this.createSkippingGoal(run, options), within) || this.meetsGoalInPassing(run, isMet);
+    const isReached =
+      run.runToGoal(this.createSkippingGoal(run, options), within) || this.meetsGoalInPassing(run, isMet);
     return { run, isReached };
   }
 
