@@ -17,7 +17,7 @@ export interface HistoryView<Call, Result> {
 /**
  * Returns an invariant that the history is linearizable with respect to `object`. Time and memory grow with the number
  * of possible orders, which in the worst case is exponential in the number of concurrent operations. If a history
- * reaches one of the limits, the check ends without a verdict (SYN025).
+ * reaches one of the limits, the property throws SYN025.
  */
 export function linearizable<State, Call, Result>(
   object: SequentialObject<State, Call, Result>,

@@ -80,8 +80,8 @@ export class RecoveryAttempt<State> {
   }
 
   /**
-   * Returns the outcome if the goal is reached after the memoised rest of a long burst. A miss is left to a run that has
-   * all its states, since the goal may be true in one of them, and the report shows them.
+   * Returns the outcome if the goal is reached after the memoised rest of a long burst. A miss is left to a run that
+   * has all its states, since the goal may be true in one of them, and the report shows them.
    */
   private trySharedBurst(first: RunState): RecoveryOutcome | undefined {
     const settled = skipThroughBurst(this.runner, first, MAX_SETTLING_STEPS);
