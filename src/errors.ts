@@ -2,6 +2,8 @@
  * Errors that a user can cause or fix, each with a stable code. The message explains what is wrong and where, and the
  * hint suggests what to do next. Any other exception is a bug in Synod.
  */
+import { escapeWorkflowCommands } from "./base/printable.ts";
+
 const CODES = {
   unknownModel: "SYN001",
   unknownProperty: "SYN002",
@@ -75,12 +77,33 @@ export class SynodError extends Error {
   }
 
   /**
+   * Returns what Vitest prints for this error, with workflow commands escaped. It would otherwise dump every field,
+   * including a whole run.
+   */
+  toJSON(): object {
+    const { kind, code, hint, details, warnings } = this;
+    const escapeString = (_: string, value: unknown) =>
+      typeof value === "string" ? escapeWorkflowCommands(value) : value;
+    return JSON.parse(
+      JSON.stringify({ ...pickStandardFields(this), kind, code, hint, details, warnings }, escapeString),
+    );
+  }
+
+  /**
    * Also recognises errors thrown by another copy of this package. A globally installed CLI loads models that import
    * their own copy.
    */
   static override [Symbol.hasInstance](thrown: unknown): thrown is SynodError {
     return thrown instanceof Error && thrown.name === "SynodError" && "code" in thrown && "kind" in thrown;
   }
+}
+
+/** Returns the standard fields of an error and of its causes. `outer` are the errors that it has caused. */
+function pickStandardFields(error: Error, outer: readonly Error[] = []): object {
+  const { name, message, stack, cause } = error;
+  // Vitest has already replaced a cause with a plain object.
+  const hasCause = typeof cause === "object" && cause !== null && !outer.includes(cause as Error);
+  return { name, message, stack, cause: hasCause ? pickStandardFields(cause as Error, [...outer, error]) : undefined };
 }
 
 export function isErrorOfKind<Kind extends ErrorKind>(

@@ -6,6 +6,7 @@
 
 import { findByName } from "../base/lists.ts";
 import { formatCount, pluralise } from "../base/numbers.ts";
+import { escapeWorkflowCommands } from "../base/printable.ts";
 import { tryOrUndefined } from "../base/try-or-undefined.ts";
 import { createWarning } from "../base/warning.ts";
 import { IMPURITY_HINT, SynodError, summariseError } from "../errors.ts";
@@ -164,7 +165,8 @@ export class GeneratedRun<State> {
       violated && reproduceViolation(system.fresh(), violated, { ...resolveSchedule(system.fresh(), candidate), loop });
     this.failure = failure && source.pool.model.draws ? { ...failure, ...pickParameterFields(source.model) } : failure;
     // fast-check calls this to print the value. A trace is saved only for runs that get printed.
-    const printed = { [Symbol.for("fast-check/toStringMethod")]: () => `\n${this.formatOrDescribeError()}\n` };
+    const print = () => `\n${escapeWorkflowCommands(this.formatOrDescribeError())}\n`;
+    const printed = { [Symbol.for("fast-check/toStringMethod")]: print };
     Object.defineProperty(printed, GENERATED, { value: this });
     this.run = Object.defineProperties(printed, FIELDS) as unknown as Run<State>;
   }

@@ -1,5 +1,6 @@
 /** Integration with the test that a matcher runs in: its timeout, its attachments and its unawaited promises. */
 
+import { escapeWorkflowCommands } from "../base/printable.ts";
 import { isProjectFile, type LazyCallStack, listDefiningSites } from "../base/site.ts";
 import type { Engine, NearOption, Reduce } from "../check/options.ts";
 import { SynodError } from "../errors.ts";
@@ -83,7 +84,7 @@ export function listProjectFiles(
 /** Attaches a file to the test, if this version of Vitest supports attachments. */
 export async function attach({ context }: RunningTest, message: string, path: string): Promise<void> {
   try {
-    await context?.annotate?.(message, "notice", { path, contentType: "application/json" });
+    await context?.annotate?.(escapeWorkflowCommands(message), "notice", { path, contentType: "application/json" });
   } catch {
     // The test has already finished. Its failure message includes the path anyway.
   }
@@ -92,7 +93,7 @@ export async function attach({ context }: RunningTest, message: string, path: st
 /** Adds a note to the test, which the verbose reporter and the reports for CI show. */
 export async function annotate({ context }: RunningTest, message: string): Promise<void> {
   // It fails if the test has already finished.
-  await context?.annotate?.(message, "notice").catch(() => {});
+  await context?.annotate?.(escapeWorkflowCommands(message), "notice").catch(() => {});
 }
 
 /**
@@ -143,7 +144,8 @@ function registerWithTest<T>(assertion: Promise<T>, test: RunningTest | undefine
 }
 
 /** Returns an error with the stack of an earlier call, so that Vitest shows that line of the test. */
-export function createErrorAt(callSite: Error, name: string, message: string): Error {
+export function createErrorAt(callSite: Error, name: string, text: string): Error {
+  const message = escapeWorkflowCommands(text);
   const error = new Error(message);
   const frames = (callSite.stack ?? "").split("\n").filter((line) => /^\s+at /.test(line));
   error.name = name;

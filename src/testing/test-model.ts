@@ -6,7 +6,7 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import * as vitest from "vitest";
-import { toPrintable } from "../base/printable.ts";
+import { escapeWorkflowCommands, toPrintable } from "../base/printable.ts";
 import { omitUndefined } from "../base/records.ts";
 import { parseSites } from "../base/site.ts";
 import { SynodError } from "../errors.ts";
@@ -116,6 +116,7 @@ function defineTests(model: unknown, testOptions: TestModelOptions, callSite: Er
   const { saved, replays, ofOtherFiles } = planReplays(job, readable, { folder, options, selects: "tested model" });
   const request = { options, saved };
   const variant = Object.keys(options.set).length === 0 ? "" : ` with ${formatCombination(options.set)}`;
+  const formatTitle = (name: string, remark = "") => escapeWorkflowCommands(toPrintable(name + variant + remark, 1000));
 
   // If they ran concurrently, the checks would share one thread, and count against each other's timeouts.
   const settings = { timeout, concurrent: false };
@@ -123,7 +124,7 @@ function defineTests(model: unknown, testOptions: TestModelOptions, callSite: Er
   const conclude = createConcluder(all.length, strict);
   const passes = new Map<string, ResultRow>();
   for (const each of all)
-    vitest.test(`${each.name}${variant}`, settings, async ({ task }) => {
+    vitest.test(formatTitle(each.name), settings, async ({ task }) => {
       const test = task as RunningTest;
       const { result, failure } = await testOne(each, model, { ...request, strict, conclude }, test).catch((thrown) => {
         throw toTestError(callSite, thrown);
@@ -136,9 +137,9 @@ function defineTests(model: unknown, testOptions: TestModelOptions, callSite: Er
       if (each === all.at(-1) && haveAllPassed && rows.length > 1)
         await annotate(test, renderModelPass(rows, TEST_LAYOUT));
     });
-  for (const { name, reason } of skipped) vitest.test.skip(`${name}${variant} (${SKIP_REASONS[reason]})`, () => {});
+  for (const { name, reason } of skipped) vitest.test.skip(formatTitle(name, ` (${SKIP_REASONS[reason]})`), () => {});
   for (const { path, trace } of ofOtherFiles)
-    vitest.test.skip(toPrintable(`${model.modelName}/${path}${variant} (saved from ${trace.file})`), () => {});
+    vitest.test.skip(formatTitle(`${model.modelName}/${path}`, ` (saved from ${trace.file})`), () => {});
 }
 
 /**
