@@ -1,6 +1,7 @@
 // Comparing with a revision in every command and project layout, and when the comparison cannot be made.
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
+import { createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
@@ -166,6 +167,28 @@ test("a signal ends a revision that hangs, and removes its copy", async () => {
   expect(await end).toMatchObject({ code: 143, stdout: expect.stringContaining("violated after 3 steps") });
   expect(readdirSync(temporary)).toEqual([]);
   expect(() => process.kill(Number(readFileSync(PID, "utf8")), 0)).toThrow("ESRCH");
+});
+
+test.each(["SIGKILL", "SIGHUP"] as const)("%s leaves no process of a revision that hangs", async (signal) => {
+  // The revision starts a process too. Each holds the socket open, since a dead process may linger as a zombie.
+  const hold = 'require("node:net").connect(process.env.SOCKET)';
+  const hanging = `import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { connect } from "node:net";
+await once(connect(process.env.SOCKET), "connect");
+spawn(process.execPath, ["-e", '${hold}']);
+for (;;);
+`;
+  const { folder, temporary, start } = broken({ "next.js": hanging + RIGHT });
+  const SOCKET = join(folder, "../socket");
+  const open = new Set<Socket>();
+  const server = createServer((socket) => open.add(socket.resume().on("close", () => open.delete(socket))));
+  onTestFinished(() => void server.close());
+  server.listen(SOCKET);
+  const child = start(CHECK, { SOCKET });
+  await expect.poll(() => open.size).toBe(2);
+  child.kill(signal);
+  await expect.poll(() => [open.size, readdirSync(temporary)]).toEqual([0, []]);
 });
 
 test("the copy is removed even if the command is killed", async () => {

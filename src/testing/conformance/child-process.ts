@@ -3,9 +3,10 @@
  * with one line of its own (docs/reference/conformance-protocol.md). One process serves all nodes and all runs, until
  * it misbehaves.
  */
-import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { setImmediate } from "node:timers";
 import { formatCount } from "../../base/numbers.ts";
+import { HAS_GROUPS, superviseGroup } from "../../base/process-group.ts";
 import { createWarning } from "../../base/warning.ts";
 import { SynodError, summariseError } from "../../errors.ts";
 import type { Value } from "../../modelling/values/value.ts";
@@ -152,8 +153,6 @@ class ImplementationProcess {
   /** Resolves at the first opening brace on stdout. */
   readonly answerStarted: Promise<void>;
   private readonly process: ChildProcessWithoutNullStreams;
-  /** A shell that kills the program if the test process dies first. */
-  private readonly reaper: ChildProcess | undefined;
   /** Resolves once the process has ended and its output has been read. */
   private readonly closed: Promise<void>;
   /** What has arrived on stdout and has not been taken as an answer, and the last line that has. */
@@ -162,16 +161,15 @@ class ImplementationProcess {
   private stderr = "";
   /** Why there will be no more answers. */
   private failure: (() => Error) | undefined;
-  private isKilled = false;
   private onChange = () => {};
 
   constructor(program: ProcessImplementation) {
     const { cwd, env } = program;
     const [executable = "", ...args] = program.command;
-    // A process group of its own lets `kill` reach the processes that it starts, as `go run` does.
+    // The program may start further processes, as `go run` does, and those could keep the pipes open.
     const child = spawn(executable, args, { cwd, env: { ...process.env, ...env }, detached: HAS_GROUPS });
     this.process = child;
-    this.reaper = HAS_GROUPS && child.pid !== undefined ? spawnReaper(child.pid) : undefined;
+    superviseGroup(child);
     child.stdout.setEncoding("utf8").on("data", (text: string) => this.read(text));
     this.answerStarted = new Promise((resolve) => {
       child.stdout.on("data", (text: string) => text.includes("{") && resolve());
@@ -182,8 +180,6 @@ class ImplementationProcess {
     // A broken pipe shows as the end of the process.
     child.stdin.on("error", () => {});
     child.on("error", (thrown) => this.fail(() => createStartError(program, summariseError(thrown))));
-    // Processes that the child has started could keep the pipes open.
-    child.on("exit", this.kill);
     this.closed = new Promise((resolve) => {
       child.on("close", (code, signal) => {
         this.fail(
@@ -230,7 +226,7 @@ class ImplementationProcess {
     this.process.stdin.end();
     await waitForClose();
     const exit = this.process.exitCode ?? this.process.signalCode ?? undefined;
-    this.kill();
+    this.process.kill("SIGKILL");
     await waitForClose();
     for (const stream of [this.process.stdout, this.process.stderr]) stream.destroy();
     return { exit, unread: this.unread, stderr: this.stderr };
@@ -251,35 +247,6 @@ class ImplementationProcess {
     this.failure ??= failure;
     this.onChange();
   }
-
-  /**
-   * Kills the process group. It acts only once, because the id of a group that has exited may be given to another one.
-   */
-  private readonly kill = (): void => {
-    const { pid } = this.process;
-    if (pid === undefined || this.isKilled) return;
-    this.isKilled = true;
-    this.reaper?.kill("SIGKILL");
-    try {
-      process.kill(HAS_GROUPS ? -pid : pid, "SIGKILL");
-    } catch {
-      // It has ended already.
-    }
-  };
-}
-
-const HAS_GROUPS = process.platform !== "win32";
-
-/**
- * Starts a shell that kills a process group when the shell's stdin closes, which happens however the test process
- * exits.
- */
-function spawnReaper(group: number): ChildProcess {
-  const script = `read line; kill -s KILL -- -${group}`;
-  return spawn("/bin/sh", ["-c", script], { stdio: ["pipe", "ignore", "ignore"], detached: true }).on(
-    "error",
-    () => {},
-  );
 }
 
 const createStartError = ({ command }: ProcessImplementation, reason: string) =>

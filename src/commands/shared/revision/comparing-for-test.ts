@@ -7,15 +7,19 @@
  */
 import { writeFileSync } from "node:fs";
 import { buffer } from "node:stream/consumers";
+import { setInterval } from "node:timers";
 import { deserialize, serialize } from "node:v8";
 import { OUT_OF_TIME, type TestFailure } from "../../../report/test-failure.ts";
 import { RevisionComparison } from "./comparison.ts";
 import { UnfinishedComparisonError } from "./comparison-errors.ts";
 
+const testProcess = process.ppid;
 const { explanation, files, sites, trace }: TestFailure = deserialize(await buffer(process.stdin));
 const outOfTime = new AbortController();
 for (const signal of ["SIGTERM", "SIGINT"])
   process.on(signal, () => outOfTime.abort(new UnfinishedComparisonError(OUT_OF_TIME)));
+// A test that is killed sends no signal.
+setInterval(() => process.ppid !== testProcess && process.exit(), 100).unref();
 const environment = { folder: process.cwd(), env: process.env, signal: outOfTime.signal };
 const comparison = new RevisionComparison(environment, { against: undefined, with: [...(files.with ?? [])] }, () => {});
 const explained = await comparison.explain({ explanation }, { file: files.file, definedAt: () => sites }, trace);

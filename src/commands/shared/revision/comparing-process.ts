@@ -7,7 +7,7 @@
  *   the model without its bug is when a planted bug is explained.
  */
 
-import { existsSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, realpathSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { computeOnce } from "../../../base/memo.ts";
 import { isProjectFile } from "../../../base/site.ts";
@@ -60,7 +60,7 @@ export interface RevisionRequest {
   readonly entry: string;
 }
 
-/** A request to load a revision. `copy` is an empty directory for the copy of the revision. */
+/** A request to load a revision. `copy` is the directory to create for the copy of the revision. */
 type RevisionLoadRequest = ModelRequest & RevisionRequest & { readonly copy: string };
 
 export interface RevisionDifference {
@@ -316,7 +316,6 @@ function runInFolder<T>(folder: string, action: () => T): T {
 // The requests "load model" and "load revision" set these, and the later requests use them.
 let workingTree: WorkingTreeModel;
 let earlierVersion: RevisionModel;
-let copyToRemove: string | undefined;
 
 async function handleRequest(request: ComparisonRequest): Promise<ComparisonReply> {
   switch (request.task) {
@@ -326,8 +325,10 @@ async function handleRequest(request: ComparisonRequest): Promise<ComparisonRepl
     case "cover":
       return { covered: await coverTrace(workingTree, request.trace, request.wanted) };
     case "load revision":
-      copyToRemove = request.copy;
-      earlierVersion = await loadRevision(workingTree, request).finally(() => process.chdir(request.folder));
+      mkdirSync(request.copy, { mode: 0o700 });
+      earlierVersion = await loadRevision(workingTree, { ...request, copy: realpathSync(request.copy) }).finally(() =>
+        process.chdir(request.folder),
+      );
       return { ignoredFile: earlierVersion.ignoredFile };
     case "compare":
       return { difference: await compareWithRevision(workingTree, earlierVersion, request.trace) };
@@ -344,8 +345,3 @@ interceptAmbient();
 process.on("message", async (request: ComparisonRequest) =>
   process.send?.(await handleRequest(request).catch(toFailureReply)),
 );
-// The command has died without cleaning up. Exit with it, even if a model left timers or connections open.
-process.on("disconnect", () => {
-  if (copyToRemove !== undefined) rmSync(copyToRemove, { recursive: true, force: true });
-  process.exit();
-});

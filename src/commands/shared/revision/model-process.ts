@@ -6,12 +6,12 @@
  */
 
 import { type ChildProcess, fork } from "node:child_process";
-import { mkdtempSync, realpathSync } from "node:fs";
-import { rm } from "node:fs/promises";
+import { randomUUID } from "node:crypto";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { resolve as resolvePath } from "node:path";
 import { performance } from "node:perf_hooks";
 import { clearTimeout, setTimeout } from "node:timers";
+import { HAS_GROUPS, superviseGroup } from "../../../base/process-group.ts";
 import { resolveThreadFile } from "../../../threads/thread.ts";
 import type { ComparisonReply, ComparisonRequest, ModelRequest, RevisionRequest } from "./comparing-process.ts";
 import { CannotCompareError, UnfinishedComparisonError } from "./comparison-errors.ts";
@@ -37,7 +37,7 @@ const LOADING_FLAGS = process.execArgv.filter(
 );
 
 function forkChild(cwd: string): ChildProcess {
-  const settings = { cwd, stdio: "ignore", serialization: "advanced" } as const;
+  const settings = { cwd, stdio: "ignore", serialization: "advanced", detached: HAS_GROUPS } as const;
   return fork(resolveThreadFile("comparing-process"), [], { ...settings, execArgv: [...LOADING_FLAGS, ...V8_FLAGS] });
 }
 
@@ -51,8 +51,8 @@ export class ModelProcess {
   private readonly exited: Promise<void>;
   /** Why the process is gone. */
   private problem: string | undefined;
-  /** The directory with the copy of the revision. */
-  private copy: string | undefined;
+  /** The directory into which the child copies the revision. It lasts as long as the child. */
+  private readonly copy = resolvePath(tmpdir(), `synod-revision-${randomUUID()}`);
   /** How long the latest `cover` took. `compare` derives its time limit from that. */
   private secondsToCover = 0;
   private readonly modelLoaded: Promise<unknown>;
@@ -64,6 +64,7 @@ export class ModelProcess {
     this.model = model;
     this.signal = signal;
     this.child = forkChild(model.folder);
+    superviseGroup(this.child, this.copy);
     this.exited = new Promise((resolve) => {
       this.child.on("exit", (_code, signalName) => {
         this.problem ??=
@@ -108,13 +109,11 @@ export class ModelProcess {
   async end(): Promise<void> {
     this.child.kill("SIGKILL");
     await this.exited;
-    if (this.copy !== undefined) await rm(this.copy, { recursive: true, force: true, maxRetries: 3 });
   }
 
   /** Has the child copy and load the revision. The copy is kept until `end`, since building a model may read files. */
   loadRevision(request: RevisionRequest): Promise<void> {
     this.revisionLoaded ??= this.modelLoaded.then(async () => {
-      this.copy = mkdtempSync(join(realpathSync(tmpdir()), "synod-revision-"));
       const loading = { task: "load revision", ...this.model, ...request, copy: this.copy } as const;
       this.ignoredFile = (await this.sendRequest(loading, "load", REVISION_SECONDS)).ignoredFile;
     });
