@@ -6,6 +6,7 @@
 import { existsSync, rmSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { SynodError, summariseError } from "../../../errors.ts";
+import { SAVED_FOLDER } from "../../../job/saved/folders.ts";
 import { suggestName } from "../../../modelling/define/names.ts";
 import { appendAtomically, writeAtomically } from "../../../modelling/trace/trace-file.ts";
 import { isObject } from "../../../modelling/values/value.ts";
@@ -29,6 +30,7 @@ import { COMMANDS_WITH_REPORTS, type CommandOptions } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";
 import { loadModule } from "../loading/modules.ts";
 import { runWithStdout } from "../threads/reserved-stdout.ts";
+import { runWithCleanUp } from "./file-locks.ts";
 import { formatShardFileName, readShard } from "./shard-file.ts";
 
 interface BuiltInReporter {
@@ -199,8 +201,9 @@ export async function runWithReports(
     return await run();
   }
   replaceReports(folder, name, options, UNFINISHED);
+  const written = [options.out, join(options.out, "traces"), SAVED_FOLDER].map((each) => resolve(folder, each));
   try {
-    return await run();
+    return await runWithCleanUp(written, run);
   } catch (failure) {
     replaceReports(folder, name, options, failure);
     reportFailure(terminal, name, options, failure);
