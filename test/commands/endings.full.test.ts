@@ -1,13 +1,29 @@
 // Functions and modules that never return. These tests wait for real timers.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { ended, start } from "../support/started.ts";
 import { careless, expectOneError, folder, reports } from "./careless.ts";
 
 test("reports a function that never returns and keeps the results of the other models", async () => {
   const message = /^error SYN019 in b-spins: action count has not returned after \d s\n/;
   await expectOneError("spins", ["--time", "1"], message);
+});
+
+test.each(["check", "simulate"])("%s: names a function that never returns, without a limit", async (command) => {
+  const child = start([command, careless, "--out", folder], { CARELESS: "spins" });
+  onTestFinished(() => void child.kill("SIGKILL"));
+  let stderr = "";
+  child.stderr?.on("data", (text) => (stderr += text));
+  await expect.poll(() => stderr).toMatch(/^waiting [\d.]+ s for action count in b-spins to return$/m);
+});
+
+test("a function that is only slow is named once, and is no error", async () => {
+  const child = start(["check", `${careless}/b-dawdles/`, "--workers", "1", "--out", folder], { CARELESS: "dawdles" });
+  let stderr = "";
+  child.stderr?.on("data", (text) => (stderr += text));
+  expect((await ended(child)).code).toBe(0);
+  expect(stderr.match(/^waiting .* for action count/gm)).toHaveLength(1);
 });
 
 test.each(["check", "simulate"])("%s: an interrupt stops a function that never returns", async (command) => {

@@ -3,6 +3,7 @@ import { actorSystem, bag, defineNode, type Faults } from "synod";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { SilenceMonitor } from "../../src/base/silence.ts";
 import { formatHelp } from "../../src/commands/commands.ts";
+import { WaitingNotice } from "../../src/commands/entry/waiting-notice.ts";
 import { COMMAND_NAMES, readOptions } from "../../src/commands/shared/cli/options.ts";
 import { StatusLine } from "../../src/commands/shared/cli/status-line.ts";
 import { createLayout, type Terminal } from "../../src/commands/shared/cli/terminal.ts";
@@ -102,6 +103,19 @@ test("work that prints nothing says so at least every 30 seconds, counted from t
     silence.printIfSilent("still working");
   }
   expect(write.mock.calls).toEqual([["still working after 35.0 s\n"], ["still working after 60.0 s\n"]]);
+});
+
+test("a slow call replaces the status line until it returns, and stays below other output", () => {
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  onTestFinished(() => void vi.restoreAllMocks());
+  const readScreen = () => screenOf(write.mock.calls.map(([text]) => text).join(""));
+  const notice = new WaitingNotice({ isLive: true, preventsSilence: true });
+  notice.update({ subject: "raft", what: "node 0: step", seconds: 3 });
+  notice.print("stderr", "a result\n");
+  notice.print("stderr", `${ERASE}raft  7 states`);
+  expect(readScreen()).toBe("a result\nwaiting 3.00 s for node 0: step in raft to return");
+  notice.update(undefined);
+  expect(readScreen()).toBe("a result\n");
 });
 
 test("a terminal shows the configurations that have ended above the progress line, until their report", () => {

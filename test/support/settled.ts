@@ -5,7 +5,7 @@ const fixtures = join(import.meta.dirname, "../fixtures");
 
 /** The lines that say how far a check has got. Their order depends on the threads, and their number on the machine. */
 export const CHECK_PROGRESS =
-  /^(?:Checking .+: \d.*|\[ *\d+\/\d+\] .+|\S+ {2}.* of [\d,]+ done {2}.*|still working after \d.*)\n/gm;
+  /^(?:Checking .+: \d.*|\[ *\d+\/\d+\] .+|\S+ {2}.* of [\d,]+ done {2}.*|still (?:working|in .+) after \d.*|waiting \d.* to return)\n/gm;
 
 /** Apart from those, a command prints these lines only if it is slow or the machine is busy. */
 const PROGRESS = [

@@ -1,6 +1,7 @@
 /** The command-line entry point. Every failure is reported as a single message and an exit code. */
 import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
+import { escapeWorkflowCommands } from "../../base/printable.ts";
 import { recordCurrentModel, setMemoryLimit } from "../../base/thread-status.ts";
 import { SynodError } from "../../errors.ts";
 import { forgetWarnings } from "../../modelling/define/fields.ts";
@@ -26,7 +27,7 @@ const LONG_COMMANDS = ["check", "simulate", "shrink", "mutants"];
 
 /** Runs a command line and returns the exit code. */
 export async function main(args: readonly string[], rawTerminal: Terminal): Promise<number> {
-  const terminal = escapeWorkflowCommands(rawTerminal);
+  const terminal = escapeOutput(rawTerminal);
   const outputOptions = { verbose: args.includes("--verbose"), noColor: args.includes("--no-color") };
   try {
     const exitCode = await runCommandLine(args, terminal);
@@ -77,8 +78,9 @@ async function runCommandLine(args: readonly string[], terminal: Terminal): Prom
     if (!isContinued(terminal)) stderr.write(`warning: ${sentence}\n`);
   });
   const options = { ...parsedOptions, words: parsedOptions.words.flatMap((word) => expandWildcard(folder, word)) };
-  // Without a live status line, as in CI, have the supervisor print "still working" during long silences.
-  if (LONG_COMMANDS.includes(command.name) && !options.quiet && !isLive(terminal)) terminal.preventSilence?.();
+  // With `--debug`, a function is meant to stand still.
+  if (!options.quiet && options.debug === undefined)
+    terminal.showWaiting?.({ isLive: isLive(terminal), preventsSilence: LONG_COMMANDS.includes(command.name) });
   const runCommand = await command.load();
   // An earlier thread has died of an error that would only happen again.
   if (previous?.fatal !== undefined) throw previous.fatal;
@@ -106,17 +108,14 @@ function expandWildcard(folder: string, word: string): readonly string[] {
   return names.length === 0 ? [word] : names.sort().map((name) => join(dirname(word), name));
 }
 
-/**
- * The GitHub runner interprets `::error::…` at the start of a line (after any spaces) and `##[error]…` anywhere as
- * workflow commands. To stop text from a model from injecting them, escape them in a way that is also valid JSON.
- */
-function escapeWorkflowCommands(terminal: Terminal): Terminal {
-  if (terminal.env.GITHUB_ACTIONS !== "true") return terminal;
-  const { stdout, stderr } = terminal;
+/** Returns a terminal on which only `commands` can print workflow commands. */
+function escapeOutput(terminal: Terminal): Terminal {
+  const { stdout, stderr, env } = terminal;
+  if (env.GITHUB_ACTIONS !== "true") return terminal;
   // Callers must write whole lines, or a workflow command could be split across two writes.
   const escapeStream = (stream: OutputStream): OutputStream => ({
     ...stream,
-    write: (text) => stream.write(text.replace(/^([^\S\n]*):(?=:)/gm, "$1\\u003a").replaceAll("##[", "##\\u005b")),
+    write: (text) => stream.write(escapeWorkflowCommands(text, env)),
   });
   return { ...terminal, stdout: escapeStream(stdout), stderr: escapeStream(stderr), commands: stdout };
 }

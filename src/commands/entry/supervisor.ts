@@ -14,7 +14,6 @@
 import { writeSync } from "node:fs";
 import { relative } from "node:path";
 import { clearInterval, clearTimeout, setInterval, setTimeout } from "node:timers";
-import { SilenceMonitor } from "../../base/silence.ts";
 import {
   acquireSlot,
   createStatusMemory,
@@ -28,8 +27,10 @@ import type { AnyOutcome } from "../../report/run.ts";
 import { packBuffers } from "../../threads/buffers.ts";
 import { resolveThreadFile, Thread } from "../../threads/thread.ts";
 import { getSignalExitCode, type StopSignal } from "../shared/cli/exit.ts";
+import type { NoticeOptions } from "../shared/cli/terminal.ts";
 import { FileWatcher, type WatchedFiles } from "../shared/threads/file-watcher.ts";
 import { createWatchdog, type StuckThread, type ThreadLossCause } from "../shared/threads/watchdog.ts";
+import { ERASE_LINE, WaitingNotice } from "./waiting-notice.ts";
 
 const getWindow = ({ isTTY = false, columns = 0, rows = 0 }: NodeJS.WriteStream) => ({ isTTY, columns, rows });
 
@@ -63,7 +64,7 @@ export interface OutcomeMessage {
 export type CommandMessage =
   | { readonly kind: "print"; readonly to: "stdout" | "stderr"; readonly text: string }
   | OutcomeMessage
-  | { readonly kind: "preventSilence" }
+  | { readonly kind: "showWaiting"; readonly options: NoticeOptions }
   | { readonly kind: "watch"; readonly watched: WatchedFiles }
   | { readonly kind: "failures"; readonly failures: readonly Trace[] }
   | { readonly kind: "ended"; readonly exitCode: number }
@@ -80,9 +81,6 @@ const TERMINATION_TIMEOUT_MS = 5000;
  * terminal or server sends.
  */
 const DUPLICATE_SIGNAL_SECONDS = 1;
-
-/** Erases a thread's status line. */
-const ERASE_LINE = "\r\u001b[2K";
 
 /**
  * Starts the command. `onReady` is called whenever a thread has loaded Synod, before it loads any model. `exitCode`
@@ -120,15 +118,15 @@ export function startCommand(onReady: () => void) {
 
   /** Runs one thread and returns its exit code, or the reason it died. Rejects if the thread fails to load. */
   const runThread = (): Promise<number | ThreadLoss | "stale"> => {
-    const findStuck = createWatchdog(memory);
+    // Set if the command wants progress to be shown.
+    let notice: WaitingNotice | undefined;
+    const findStuck = createWatchdog(memory, (slow) => notice?.update(slow));
     let killTimer: NodeJS.Timeout | undefined;
     // The exit code or the loss. It is recorded as soon as it is known, and returned once the thread has exited.
     let end: number | ThreadLoss | undefined;
     // The latest outcome that the thread has sent before shrinking its failure.
     let unshrunk: AnyOutcome | undefined;
     let staleSince: number | undefined;
-    // Set if the command has asked for a "still working" line during long silences.
-    let silence: SilenceMonitor | undefined;
     const interruptIfStale = () => {
       if (staleSince !== undefined || ending !== undefined || !watcher.hasChanges()) return;
       staleSince = Date.now();
@@ -156,9 +154,9 @@ export function startCommand(onReady: () => void) {
       }
       if (staleSince !== undefined) return;
       if (message.kind === "print") {
-        process[message.to].write(message.text);
-        silence?.recordOutput();
-      } else if (message.kind === "preventSilence") silence = new SilenceMonitor();
+        if (notice === undefined) process[message.to].write(message.text);
+        else notice.print(message.to, message.text);
+      } else if (message.kind === "showWaiting") notice = new WaitingNotice(message.options);
       else if (message.kind === "found") found.push(message.outcome);
       else if (message.kind === "unshrunk") unshrunk = message.outcome;
       else if (message.kind === "lost") recordLoss(message.by);
@@ -175,6 +173,7 @@ export function startCommand(onReady: () => void) {
         onEnd: (error: NodeJS.ErrnoException | undefined, hasLoaded: boolean) => {
           clearInterval(pollTimer);
           clearTimeout(killTimer);
+          notice?.erase();
           if (staleSince !== undefined) return resolve("stale");
           if (!hasLoaded) return reject(error ?? new Error("the command thread failed to load"));
           const isFull = error?.code === "ERR_WORKER_OUT_OF_MEMORY";
@@ -199,8 +198,6 @@ export function startCommand(onReady: () => void) {
           return;
         }
         if (end !== undefined) return;
-        // The command thread prints no progress while a function of the model is busy, or while it compares revisions.
-        silence?.printIfSilent("still working");
         const stuck = findStuck(ending !== undefined);
         if (stuck === undefined) return;
         recordLoss(stuck, stuck.subject);

@@ -9,6 +9,8 @@
  */
 import { LOADING_PREFIX, readMemoryLimit, readThreadStatuses, type ThreadStatus } from "../../../base/thread-status.ts";
 
+/** A call into user code is reported as slow after this many milliseconds, even if no limit has passed. */
+const SLOW_CALL_MS = 3000;
 /** The grace period for a call into user code once its time is up or a signal has arrived, in milliseconds. */
 const GRACE = 2000;
 /** The grace period for a module that is loading, provided the process is not idle. */
@@ -41,6 +43,11 @@ export interface StuckThread extends ThreadLossCause {
   readonly subject: string;
 }
 
+/** A call of a user function that has not returned for a while. */
+export interface SlowCall extends Pick<ThreadStatus, "subject" | "what"> {
+  readonly seconds: number;
+}
+
 /** A thread's state at the previous check. Times are Unix timestamps in milliseconds. */
 interface ThreadObservation extends ThreadStatus {
   /** When the thread was first seen in its current call of a user function. */
@@ -52,8 +59,14 @@ interface ThreadObservation extends ThreadStatus {
   readonly silence: number;
 }
 
-/** Returns a function that detects a stuck thread. Call it regularly, with `isEnding` set once a signal has arrived. */
-export function createWatchdog(memory: SharedArrayBuffer): (isEnding: boolean) => StuckThread | undefined {
+/**
+ * Returns a function that detects a stuck thread. Call it regularly, with `isEnding` set once a signal has arrived.
+ * Each time, it tells `onCheck` whether a call is slow.
+ */
+export function createWatchdog(
+  memory: SharedArrayBuffer,
+  onCheck?: (slow: SlowCall | undefined) => void,
+): (isEnding: boolean) => StuckThread | undefined {
   // Each check updates these for the next one. `threads` is indexed by the thread's slot in the shared memory.
   let threads: readonly (ThreadObservation | undefined)[] = [];
   let cpu = process.cpuUsage();
@@ -117,6 +130,8 @@ export function createWatchdog(memory: SharedArrayBuffer): (isEnding: boolean) =
       const spentLate = isLate(running, now) ? spent : 0;
       return observeThread(running, threads[slot], now, usedMemory, spentLate);
     });
+    const slow = threads.find((thread) => thread && thread.what !== "" && now - thread.callSince >= SLOW_CALL_MS);
+    onCheck?.(slow && { subject: slow.subject, what: slow.what, seconds: (now - slow.callSince) / 1000 });
     return threads
       .map((thread) => thread && (checkDeadline(thread, now, usedMemory) ?? checkMemory(thread, usedMemory)))
       .find(Boolean);
