@@ -12,11 +12,12 @@ import { paxosStalls, raftStalls } from "../../test/edits/stalls.ts";
 import { matching } from "../lib/arguments.ts";
 import { main, type Settings } from "../lib/main.ts";
 import { table } from "../lib/markdown.ts";
+import { runIn } from "../lib/project.ts";
 import { ROOT } from "../lib/root.ts";
 import { median } from "../lib/statistics.ts";
 import { digits } from "../lib/units.ts";
 import { checkMutants } from "./mutants.ts";
-import { newProject, runIn } from "./project.ts";
+import { newProject } from "./project.ts";
 import { measureSpeed } from "./speed.ts";
 
 interface Job {

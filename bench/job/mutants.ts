@@ -16,7 +16,8 @@ import {
 import { getPlaceholder } from "../../src/tools/mutants/source/mutators.ts";
 import { BenchFailure } from "../lib/failure.ts";
 import type { Settings } from "../lib/main.ts";
-import { newProject, runIn, SYNOD } from "./project.ts";
+import { runIn, SYNOD } from "../lib/project.ts";
+import { newProject } from "./project.ts";
 
 const TESTS = "vitest run --bail 1";
 const CHECK = "synod check --bail --shrink-time 0 --time 5m";

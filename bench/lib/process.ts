@@ -24,7 +24,7 @@ export interface Command {
   readonly args: readonly string[];
 }
 
-interface Conditions {
+export interface Conditions {
   /** Any other exit code aborts the benchmark. The default is 0 alone. */
   readonly exitCodes?: readonly number[];
   /** Stops the command after this many CPU seconds, which depend less on the load of the machine than wall time. */

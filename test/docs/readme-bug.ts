@@ -2,7 +2,8 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { newProject, SYNOD } from "../../bench/job/project.ts";
+import { newProject } from "../../bench/job/project.ts";
+import { SYNOD } from "../../bench/lib/project.ts";
 import { applyEdits } from "../edits/paxos-edits.ts";
 
 const EDIT = {
