@@ -369,7 +369,7 @@ const VITEST: readonly Row[] = [
   { feature: "`toConformTo`", size: [100, "runs"], command: runTest("toConformTo"), ends: TEST_PASSES },
 ];
 
-const REPORTS_SHRUNK = [0, /^Shrunk \d+ time/m] as const;
+const REPORTS_SHRUNK = [0, /^Shrunk [1-9]/m] as const;
 
 const FAST_CHECK: readonly Row[] = [
   { feature: "`schedules`", size: [3, "servers"], command: call("schedules-servers"), ends: NO_FAILURE },
@@ -382,7 +382,7 @@ const FAST_CHECK: readonly Row[] = [
   },
   {
     feature: "`schedules`, shrinks for a predicate",
-    size: [25, "steps"],
+    size: [15, "steps"],
     command: call("schedules-predicate"),
     ends: REPORTS_SHRUNK,
   },

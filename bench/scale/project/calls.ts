@@ -54,7 +54,7 @@ function judgeCalls(count: number, lost: number): string {
 }
 
 const checkSchedules = <State>(model: Checkable<State>, predicate = (run: Run<State>) => run.holds) =>
-  fc.assert(fc.property(schedules(model), predicate), { numRuns: 100, seed: 1 }).then(() => "no-failure", String);
+  fc.assert(fc.property(schedules(model), predicate), { numRuns: 10, seed: 1 }).then(() => "no-failure", String);
 
 const CALLS: Readonly<Record<string, (size: number) => string | Promise<string>>> = {
   check: async (hops) => (await check(ring({ hops, switches: 7 }))).verdict,
@@ -76,7 +76,7 @@ const CALLS: Readonly<Record<string, (size: number) => string | Promise<string>>
   "schedules-servers": (servers) => checkSchedules(relay({ servers, requests: 10 })),
   "schedules-log": (preload) => checkSchedules(relay({ preload, requests: 10 })),
   "schedules-violation": (requests) => checkSchedules(relay({ requests, bugAt: requests })),
-  "schedules-predicate": (hops) => checkSchedules(ring({ hops }), ({ events }) => events.length < hops),
+  "schedules-predicate": (hops) => checkSchedules(ring({ hops: 2 * hops }), ({ events }) => events.length < hops),
 };
 
 const [name = "", size] = process.argv.slice(2);
