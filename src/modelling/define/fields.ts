@@ -3,6 +3,7 @@
  * silently ignoring a field would make a check weaker than the user intended.
  */
 
+import { escapeWorkflowCommands } from "../../base/printable.ts";
 import { createWarning } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
 import { type DefinitionValueKind, isKind, requireKind } from "../values/value.ts";
@@ -101,7 +102,7 @@ export function emitWarnings(warnings: readonly string[]): void {
     for (const listener of listeners) listener(text);
     if (emitted.has(text) || emitted.size >= MAX_EMITTED) continue;
     emitted.add(text);
-    process.emitWarning(stripControlCharacters(text), "SynodWarning");
+    process.emitWarning(escapeWorkflowCommands(stripControlCharacters(text)), "SynodWarning");
   }
 }
 
