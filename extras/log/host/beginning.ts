@@ -67,7 +67,8 @@ export function identityAfter(
 /** Returns the record of a replacement, or of a node whose journal is from a release that did not name disks. */
 function assumeDisks(kind: Beginning, { nodes, state }: HostedNode, { self, listMembers }: HostOptions): Disks {
   if (kind === "replace") return assumeFounded(self, nodes);
-  return assumeStarted([self, ...listFirstMembers(nodes), ...(listMembers?.(state as never) ?? [])]);
+  const started = [self, ...listFirstMembers(nodes), ...(listMembers?.(state as never) ?? [])];
+  return { ...assumeStarted(started), isInherited: true };
 }
 
 /** Returns the versions that the node has run, including this one. Throws SYN024 if they had another name. */

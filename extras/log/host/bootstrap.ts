@@ -20,6 +20,8 @@ export interface Disks {
   readonly names: Readonly<Record<Address, string>>;
   /** Whether this node may exchange messages. */
   readonly isConfirmed: boolean;
+  /** Set if the node has run under an earlier release, whose system may have no identity. */
+  readonly isInherited?: true;
 }
 
 /** The name of a disk that an earlier release has used, or that has been lost. No new disk has it. */
@@ -28,7 +30,8 @@ export const UNNAMED = "unnamed";
 /** The last of an even number of nodes is a spare. */
 export const listFirstMembers = (nodes: readonly Address[]) => (nodes.length % 2 === 0 ? nodes.slice(0, -1) : nodes);
 
-const listFounders = (nodes: readonly Address[]) => nodes.slice(0, Math.ceil(nodes.length / 2));
+/** Of two nodes, the spare is a founder too, since nobody else could vouch for the member. */
+const listFounders = (nodes: readonly Address[]) => nodes.slice(0, Math.max(2, Math.ceil(nodes.length / 2)));
 
 export const nameNewDisk = (self: Address, nodes: readonly Address[]): Disks => ({
   names: { [self]: randomBytes(8).toString("hex") },
@@ -74,13 +77,17 @@ export function addNames({ disks, peers }: Survey): Disks | undefined {
 export type Standing =
   { readonly kind: "first start" | "lost disk" } | { readonly kind: "waiting"; readonly reason: string };
 
+/** Returns whether a node belongs to a system that may have decided something. */
+const isInUse = (theirs: Peer | undefined) => theirs?.identity !== undefined || theirs?.disks?.isInherited === true;
+
 /**
- * Returns whether all first members have answered, and no node has an identity. Nothing has been decided then, so the
+ * Returns whether all first members have answered, and no node is in use. Nothing has been decided then, so the
  * first node may go ahead even if a founder has lost its disk in the meantime.
  */
 function isUnfounded({ self, nodes, origin, peers }: Survey): boolean {
-  const isEmpty = (theirs: Peer) => theirs.disks && !theirs.identity && (theirs.origin ?? origin) === origin;
-  return listFirstMembers(nodes).every((each) => each === self || peers.has(each)) && peers.values().every(isEmpty);
+  const isEmpty = (theirs: Peer) => theirs.disks && !isInUse(theirs) && (theirs.origin ?? origin) === origin;
+  const needed = [...listFirstMembers(nodes), ...listFounders(nodes)];
+  return needed.every((each) => each === self || peers.has(each)) && peers.values().every(isEmpty);
 }
 
 /** Decides whether a node that is not confirmed yet starts for the first time. */
@@ -98,8 +105,8 @@ export function judgeStart(survey: Survey): Standing {
   if (witness !== undefined) {
     // A single witness may belong to another system, which a wrong endpoint leads to.
     const { identity } = peers.get(witness) as Peer;
-    const agreeing = others.filter((each) => identity !== undefined && peers.get(each)?.identity === identity);
-    if (agreeing.length > nodes.length / 2) return { kind: "lost disk" };
+    const agreeing = others.filter((each) => isInUse(peers.get(each)) && peers.get(each)?.identity === identity);
+    if (agreeing.length > nodes.length / 2 || agreeing.length === others.length) return { kind: "lost disk" };
     const missing = others.filter((each) => each !== witness && !agreeing.includes(each));
     const reason = `${witness} knows an earlier disk of this server, or belongs to another log`;
     return { kind: "waiting", reason: missing.length > 0 ? `${reason}; it needs ${missing.join(", ")}` : reason };

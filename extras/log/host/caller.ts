@@ -94,6 +94,11 @@ export class Caller {
     else if (letter !== "") call.kept = [...call.kept, letter].slice(-MAX_BUFFERED);
   }
 
+  /** Drops the messages that wait for a connection. */
+  discardBuffered(): void {
+    for (const call of this.called.values()) call.kept = [];
+  }
+
   /** Stops sending to nodes with an earlier protocol version, for as long as they have it. */
   requireVersion(neededVersion: number): void {
     if (neededVersion <= this.neededVersion) return;
@@ -163,7 +168,7 @@ export class Caller {
     socket.on("close", () => {
       call.isReached = false;
       this.greetingDue.set(to, 0);
-      identity?.lose();
+      identity?.noteDisconnection();
       this.paused.set(to, callAgain);
       setTimeout(callAgain, PAUSE).unref();
       if (connection.isOpen && !this.isClosed) this.events.onLost?.(to);

@@ -136,8 +136,8 @@ export class Identity {
     this.options.onNews?.();
   }
 
-  /** Takes note that the connection to a node is closed. */
-  lose(): void {
+  /** A closed connection ends the wait for its greeting. */
+  noteDisconnection(): void {
     this.options.onNews?.();
   }
 

@@ -57,7 +57,9 @@ export class Joining {
     if (survey.disks.isConfirmed) return void (disks && this.save(disks));
     const standing = judgeStart(survey);
     this.reason = standing.kind === "waiting" ? standing.reason : "";
-    if (standing.kind === "lost disk" && node.definition.replace !== undefined) this.replace(survey.self);
+    if (standing.kind === "lost disk" && node.definition.replace === undefined)
+      this.reason = "it has run before with another disk, and its node has no `replace`";
+    else if (standing.kind === "lost disk") void this.replace(survey.self);
     // A node that the quorum does not need may be the last to know of an earlier disk.
     else if (standing.kind === "first start" && !wire.awaitsGreeting)
       void this.save({ ...(disks ?? survey.disks), isConfirmed: true });
@@ -86,8 +88,14 @@ export class Joining {
     this.review();
   }
 
-  private replace(self: Address): void {
-    const { node, identity, recorder, outbox, compactor, dispatcher, log } = this.parts;
+  private async replace(self: Address): Promise<void> {
+    const { node, identity, wire, recorder, outbox, compactor, dispatcher, log } = this.parts;
+    // The messages of the false start must not leave. The others would take them for those of an old copy of the disk.
+    this.isSaving = true;
+    await outbox.syncAll();
+    this.isSaving = false;
+    if (this.hasEnded()) return;
+    wire.discardBuffered();
     log("has run before with another disk, so it ignores isFirstStart", process.emitWarning);
     const disks = assumeFounded(self, node.nodes);
     recorder.disks = disks;

@@ -3,7 +3,7 @@ import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { followJournals } from "../../../extras/log/host/index.ts";
-import { journalsOf } from "../../../extras/log/index.ts";
+import { journalsOf, replicatedLog } from "../../../extras/log/index.ts";
 import { temporaryFolder } from "../../support/folder.ts";
 import { closeAll, clustersIn, dataOf, STORED_JOURNALS, store, until } from "./cluster.ts";
 
@@ -52,6 +52,46 @@ test("two lost disks do not found a new log beside the third server", async () =
   await closeAll(hosts.slice(0, 2));
   for (const self of [0, 1]) log.start(self, { ...script, folder: `${log.folderOf(self)}-empty` });
   for (const self of [0, 1]) await log.logged(`server ${self} waits to join: server 2 knows an earlier disk`);
+});
+
+test("of two members, one that has lost its disk waits for the other", async () => {
+  const log = await cluster("pair", 2);
+  const hosts = [0, 1].map((self) => log.start(self, script));
+  const client = log.client();
+  await client.members([0, 1]);
+  await client.put("12a", "Ada");
+  await closeAll([client, ...hosts]);
+  rmSync(log.folderOf(0), { recursive: true });
+  log.start(0, script);
+  await log.logged("server 0 waits to join");
+  log.start(1, script);
+  await log.logged("server 0 has run before with another disk");
+});
+
+test("a second lost disk is not mistaken for an old copy", async () => {
+  const log = await cluster("twice");
+  let [first] = log.create();
+  await log.client().put("12a", "Ada");
+  for (const folder of ["second", "third"]) {
+    await first?.close();
+    const replacement = log.start(0, { ...script, folder: `${log.folderOf(0)}-${folder}` });
+    await log.client().put(folder, "Grace");
+    await until(() => replacement.metrics().unheard === 0 && folder in dataOf(replacement));
+    first = replacement;
+  }
+  expect(log.lines.filter((line) => line.includes("ignores server"))).toEqual([]);
+});
+
+test("server 0 recovers in a log that is older than identities", async () => {
+  const log = await cluster("oldest");
+  for (const self of [1, 2])
+    cpSync(join(STORED_JOURNALS, `format-1/slow-disk/server-${self}.ndjson`), log.journalOf(self));
+  const counter = replicatedLog({
+    initial: 0,
+    commands: { draw: (drawn) => ({ state: drawn + 1, reply: drawn + 1 }) },
+  });
+  for (const self of [1, 2, 0]) log.start(self, script, counter as never);
+  await log.logged("server 0 has run before with another disk");
 });
 
 test("a spare joins while a member is gone, but not a second time", async () => {
