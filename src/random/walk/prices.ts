@@ -44,7 +44,7 @@ const SIMULATOR_PRICE_WITH_OBJECTS = { run: 800, step: 80, crash: 1200 };
 export const getSimulatorPrice = (system: System<unknown>) =>
   hasObjects(system) ? SIMULATOR_PRICE_WITH_OBJECTS : SIMULATOR_PRICE;
 
-/** The prices of copying and drafting a state in the simulator. They are charged only if the state is large. */
+/** The prices of copying and drafting a state in the simulator. `step` covers those of a usual state. */
 export const COPY_PRICE = {
   object: 0.04,
   /** An item of an array. */

@@ -55,6 +55,14 @@ test.each<[string, Handler]>([
     },
   ],
   [
+    "returns an object that it has stored, with a field of the state",
+    (self) => {
+      const row = { writes: ++self.writes };
+      self.rows.push(row as never);
+      return row as never;
+    },
+  ],
+  [
     "changes bytes in place",
     (self) => {
       self.bytes ??= new Uint8Array(1);
@@ -104,9 +112,10 @@ test("a step shares the rows that it leaves alone, and an earlier state keeps it
   expect(counted.states.slice(4).map(({ bytes }) => bytes?.[0])).toEqual(createRows(96).map(({ id }) => id + 5));
 });
 
-test("a handler that scans the state costs little more than copies of it", () => {
+test("only a very large state raises the price of a step, and a scan costs little more than a copy", () => {
   const copies = writeOften(1000, (self) => void Object.assign(self, { bytes: new Uint8Array(1) })).work;
-  expect(writeOften(1000, append).work).toBeLessThan(copies / 3);
-  expect(writeOften(1000, scan).work).toBeLessThan(copies * 1.3);
+  expect(writeOften(1000, append).work).toBe(0);
+  expect(writeOften(10_000, append).work).toBeGreaterThan(0);
+  expect(writeOften(1000, scan).work).toBeLessThan(copies * 1.5);
   expect(writeOften(10, scan).work).toBe(0);
 });

@@ -22,7 +22,6 @@ import { handlesAtOnce, MAX_INLINE_MESSAGES } from "../../../modelling/actors/re
 import { computeStateAfterCrash, isOtherVariant } from "../../../modelling/actors/variants.ts";
 import type { Address, Message } from "../../../modelling/define/event.ts";
 import type { Duration, Timer } from "../../../modelling/define/node.ts";
-import { areBytesInUse } from "../../../modelling/values/bytes.ts";
 import { type ReturnedObject, resolveNextState } from "../../../modelling/values/purity/return-values.ts";
 import { sameValue, type Value } from "../../../modelling/values/value.ts";
 import type { Random } from "../../walk/random.ts";
@@ -221,10 +220,9 @@ export class LiveNode {
     // A faulty handler must not change the history, which the walk has to repeat.
     const returned = this.steps.shared.deferred.during(label, () => call(this.state, deepCopy(message)));
     const returnedObject = this.mayBeState(returned) ? { itself: returned, copy: working.detach(returned) } : undefined;
-    this.assign(working.close(this.state, reducer));
+    this.assign(working.finish(this.state));
     if (returnedObject !== undefined) this.assign(this.resolveReturnedState(returnedObject, before));
-    // The handler may reuse a buffer that it has stored. The changes of a draft have been copied already.
-    if (areBytesInUse() && !working.isDrafting) this.state = deepCopy(this.state);
+    this.assign(working.close(this.state, reducer));
   }
 
   /** Returns whether a handler's result may be a new state. Concise arrow functions return other things by accident. */

@@ -9,14 +9,15 @@
 
 import { Immer } from "immer";
 import { countDrafts, makeDraftPrintable } from "../../../modelling/define/display.ts";
+import { areBytesInUse } from "../../../modelling/values/bytes.ts";
 import { detached } from "../../../modelling/values/purity/return-values.ts";
 import type { Value, ValueRecord } from "../../../modelling/values/value.ts";
 import { COPY_PRICE } from "../../walk/prices.ts";
-import { Copier } from "./copy.ts";
+import { Copier, deepCopy } from "./copy.ts";
 
 const immer = new Immer({ autoFreeze: false });
 
-/** A state is large if a copy costs this much work. */
+/** A state is large if a copy costs this much work. The price of a step covers that much. */
 const LARGE_STATE_WORK = 20;
 /** Each copy pays off this share of its work, which therefore limits what a handler can lose by trying drafts. */
 const REPAID_SHARE = 1 / 16;
@@ -34,9 +35,9 @@ interface MeasuredState {
   readonly hasBytes: boolean;
 }
 
-/** Serves one node. Call `open` before each handler, and `close` after it. */
+/** Serves one node. Call `open` before each handler, and `finish` and `close` after it. */
 export class WorkingState {
-  /** The counted work of the steps on large states. The price of a step covers the copy of a small one. */
+  /** The counted work that the price of its steps has not covered. */
   work = 0;
   private readonly copier = new Copier();
   /** What the latest step was given, or what its draft has become. */
@@ -64,14 +65,21 @@ export class WorkingState {
     return makeDraftPrintable(immer.createDraft(this.latest.state));
   }
 
-  /** Returns the state into which a handler has changed the result of `open`. */
-  close(self: object, handler: Debtor): object {
+  /** Returns what a handler has made of the result of `open`. The objects that it has stored keep their identity. */
+  finish(self: object): object {
     if (!this.isDrafting) return self;
+    this.copier.work += COPY_PRICE.draftedStep + COPY_PRICE.draft * countDrafts(self);
+    return immer.finishDraft(self);
+  }
+
+  /** Returns the state to keep, given the result of `finish` or the state that the handler has returned. */
+  close(next: object, handler: Debtor): object {
+    // The handler may reuse a buffer that it has stored.
+    if (!this.isDrafting) return areBytesInUse() ? deepCopy(next) : next;
     const { copier, latest } = this;
-    const draftWork = COPY_PRICE.draftedStep + COPY_PRICE.draft * countDrafts(self);
-    const state = copier.copy(immer.finishDraft(self), latest.state);
-    const work = draftWork + copier.work;
-    this.work += work;
+    const state = copier.copy(next, latest.state);
+    const { work } = copier;
+    this.charge(work);
     handler.draftDebt = Math.max(0, work - latest.work);
     this.latest = { state, work: latest.work, hasBytes: copier.hasBytes };
     this.source = state;
@@ -79,7 +87,7 @@ export class WorkingState {
   }
 
   /** Whether the latest handler has got a draft. */
-  get isDrafting(): boolean {
+  private get isDrafting(): boolean {
     return this.source !== undefined;
   }
 
@@ -105,8 +113,12 @@ export class WorkingState {
     copier.reset();
     const state = copier.copy(original);
     const { work, hasBytes } = copier;
-    if (work >= LARGE_STATE_WORK) this.work += work;
+    this.charge(work);
     return { state, work, hasBytes };
+  }
+
+  private charge(work: number): void {
+    this.work += Math.max(0, work - LARGE_STATE_WORK);
   }
 }
 
