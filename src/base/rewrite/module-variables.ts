@@ -8,7 +8,15 @@
  */
 import type { Node } from "@babel/types";
 import { isProjectFile, type LazyCallStack, listDefiningSites, listStackFiles, type Site } from "../site.ts";
-import { type AstPath, findAstPaths, getFieldName, isCall, isFunction, isMember } from "./ast-path.ts";
+import {
+  type AstPath,
+  findAstPaths,
+  getFieldName,
+  isCall,
+  isFunction,
+  isMember,
+  unwrapExpression,
+} from "./ast-path.ts";
 import { isDeclaration, isReference } from "./bindings.ts";
 import { contains } from "./later-uses.ts";
 import { collectWithImports, loadSyntaxTree, readSourceText, resolveImport } from "./source-files.ts";
@@ -54,8 +62,10 @@ export function findAssignedVariables(definedAt: LazyCallStack): AssignedVariabl
 function mayChangeVariables(source: string): boolean {
   if (/^(export )?(let|var)\s/m.test(source)) return true;
   const constants = new Set(source.matchAll(/^(?:export )?const (\w+)/gm).map(([, name]) => name));
+  for (const [, alias, name] of source.matchAll(/\b(?:const|let) (\w+) = (\w+)[.[]/g))
+    if (constants.has(name)) constants.add(alias);
   const changes = source.matchAll(
-    /(?<![.\w])(\w+)(?:\.\w+)+?(?:\s*[-+?|&]*=[^=>]|\+\+|--|(?<=delete|clear|shift|pop|splice|set)\()/g,
+    /(?<![.\w])(\w+)(?:\.(?:get|at|find)\(.*?\)|[?!]?\.\w+|!?\[[^\]\n]*\])+?(?:\s*[-+?|&]*=[^=>]|\+\+|--|(?<=delete|clear|shift|pop|splice|set)\()/g,
   );
   return changes.some(([, name]) => constants.has(name));
 }
@@ -97,13 +107,23 @@ class VariableTracer {
   private recordUse({ file, path }: Occurrence, variable: Node, phase: Phase): void {
     const uses = this.variables.getOrInsertComputed(variable, (): VariableUses => ({ isRead: false, writes: [] }));
     const assignment = findAssignment(path);
-    const change = assignment ?? (phase === "step" ? findMutation(path) : undefined);
+    const change =
+      assignment ?? (phase === "step" ? (findMutation(path) ?? this.findAliasMutation(file, path)) : undefined);
     uses.isRead ||= change === undefined || path[path.indexOf(change) + 1]?.type !== "ExpressionStatement";
     if (change === undefined || phase === "loading") return;
     // After `+=` or `??=`, the value still depends on earlier builds.
     const keepsOldValue = phase === "every build" && assignment?.operator !== "=";
     const line = change.loc?.start.line ?? 0;
     uses.writes.push({ file, line, name: readName(variable), path, phase: keepsOldValue ? "some builds" : phase });
+  }
+
+  /** Returns a change that is made through a local name for a part of an identifier's object. */
+  private findAliasMutation(file: string, path: AstPath): Node | undefined {
+    const [declarator, , block] = path.slice(findChainEnd(path));
+    if (declarator?.type !== "VariableDeclarator" || declarator.id.type !== "Identifier" || !block) return undefined;
+    const { name } = declarator.id;
+    const uses = this.listIdentifiers(file).filter((each) => readName(each[0]) === name && each.includes(block));
+    return uses.map(findMutation).find((change) => change !== undefined);
   }
 
   private listIdentifiers(file: string): AstPath[] {
@@ -149,13 +169,22 @@ function findAssignment(path: AstPath) {
   return node?.type === "AssignmentExpression" && node.left === path[at - 1] ? node : undefined;
 }
 
-/** Returns the expression that assigns a named field of an identifier's object, or removes or replaces an entry. */
+/** Returns the position after the longest expression that selects a part of an identifier's object. */
+function findChainEnd(path: AstPath): number {
+  const selectsPart = (node: Node, inner: Node) => {
+    if (isMember(node)) return node.object === inner;
+    if (isCall(node)) return node.callee === inner && /^(get|at|find)$/.test(getFieldName(inner) ?? "");
+    return unwrapExpression(node) !== node;
+  };
+  return path.findIndex((node, at) => at > 0 && !selectsPart(node, path[at - 1] as Node));
+}
+
+/** Returns the expression that assigns a fixed field in an identifier's object, or removes or replaces an entry. */
 function findMutation(path: AstPath): Node | undefined {
-  const end = path.findIndex(
-    (node, at) => at > 0 && !(isMember(node) && !node.computed && node.object === path[at - 1]),
-  );
+  const end = findChainEnd(path);
   const [member, node] = [path[end - 1], path[end]];
-  if (!isMember(member)) return undefined;
+  if (!isMember(member) || (member.computed && !/^(String|Numeric)Literal$/.test(member.property.type)))
+    return undefined;
   if (node?.type === "UpdateExpression" || (node?.type === "AssignmentExpression" && node.left === member)) return node;
   if (!isCall(node)) return undefined;
   const method = node.callee === member ? getFieldName(member) : undefined;

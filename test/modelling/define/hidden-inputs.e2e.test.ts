@@ -230,6 +230,10 @@ const tally = { calls: 0 };
 const locks = new Map<string, number>();
 const jobs = [1];
 const cache = new Map<number, number>();
+const switches = [{ isOn: true }];
+const lamps = new Map([["hall", { isOn: true }]]);
+const digits = new Uint8Array(1);
+const templates = [{ isOn: true }];
 
 const isRare = () => ++requests % 1e9 === 0;
 
@@ -283,6 +287,19 @@ describe("module-variable", () => {
       return store.owner + job + Number(cache.get(count)) >= 0;
     });
     expect((await listVariables(modelOf(system, anything))).sort()).toEqual(["jobs", "locks", "store"]);
+  });
+
+  test("a step changes a part of the object in one, but may change a copy", async () => {
+    const { system } = createCounter((count) => {
+      const first = switches[count * 0] as { isOn: boolean };
+      first.isOn = true;
+      (lamps.get("hall") as { isOn: boolean }).isOn = true;
+      digits[0] = 0;
+      const copy = { ...templates[0] };
+      copy.isOn = false;
+      return switches.length + lamps.size + digits.length > 0;
+    });
+    expect((await listVariables(modelOf(system, anything))).sort()).toEqual(["digits", "lamps", "switches"]);
   });
 
   test("only some builds set one", async () => {
