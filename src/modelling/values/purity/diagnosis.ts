@@ -14,7 +14,7 @@
 import { formatUserSite, type LazyCallStack } from "../../../base/site.ts";
 import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
 import { SynodError } from "../../../errors.ts";
-import { isComposite, listChildren, listKeys, locateDifference, type ValuePart } from "../parts.ts";
+import { isComposite, listChildren, listKeys, locateDifference } from "../parts.ts";
 import { mapParts, sameValue, toShortText, type Value } from "../value.ts";
 import {
   type AmbientRead,
@@ -284,7 +284,7 @@ function* generateReorderings(input: Value): Generator<Reordering> {
   const orders = listOrders(measureLargestCollection(input));
   for (const order of orders) {
     let count = 0;
-    for (const single of generateSingleReorderings({ path: "", value: input }, order)) {
+    for (const single of generateSingleReorderings(input, order)) {
       if (++count > MAX_SINGLE_REORDERINGS) break;
       yield { ...single, whole: freeze(single.whole, true) };
     }
@@ -292,24 +292,32 @@ function* generateReorderings(input: Value): Generator<Reordering> {
   for (const order of orders) yield { subject: "the entries of its state", whole: reorderValue(input, order) };
 }
 
-/** Yields a copy of a part for each collection within it, in which only that collection is reordered. */
-function* generateSingleReorderings(part: ValuePart, order: EntryOrder): Generator<Reordering> {
-  const { path, value } = part;
-  if (!isComposite(value)) return;
-  if (!Array.isArray(value) && listKeys(value).length > 1) {
-    const whole = reorderCollection(value, order);
-    yield {
-      subject: describeCollection(value, path || "its state"),
-      labels: [describeOrder(value), describeOrder(whole)],
-      whole,
-    };
-  }
-  for (const [at, child] of listChildren(part).entries())
-    for (const inner of generateSingleReorderings(child, order)) {
-      // Equal children may be one object, so only the position identifies this one.
-      let position = 0;
-      yield { ...inner, whole: mapParts(value, (each) => (position++ === at ? inner.whole : each)) };
+/**
+ * Yields a copy of the input for each collection within it, in which only that collection is reordered. The outer ones
+ * come first, so that the rows of one table do not use up the limit.
+ */
+function* generateSingleReorderings(input: Value, order: EntryOrder): Generator<Reordering> {
+  const queue = [{ part: { path: "", value: input }, replace: (replacement: Value) => replacement }];
+  for (const { part, replace } of queue) {
+    const { path, value } = part;
+    if (!isComposite(value)) continue;
+    if (!Array.isArray(value) && listKeys(value).length > 1) {
+      const reordered = reorderCollection(value, order);
+      yield {
+        subject: describeCollection(value, path || "its state"),
+        labels: [describeOrder(value), describeOrder(reordered)],
+        whole: replace(reordered),
+      };
     }
+    for (const [at, child] of listChildren(part).entries()) {
+      const replaceChild = (replacement: Value) => {
+        // Equal children may be one object, so only the position identifies this one.
+        let position = 0;
+        return replace(mapParts(value, (each) => (position++ === at ? replacement : each)));
+      };
+      queue.push({ part: child, replace: replaceChild });
+    }
+  }
 }
 
 function describeCollection(collection: object, name: string): string {
