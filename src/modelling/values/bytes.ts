@@ -24,8 +24,8 @@ interface BytesRegistry {
   areInUse: boolean;
   /** The canonical string that each snapshot had when it was taken. */
   readonly snapshots: WeakMap<object, string>;
-  /** The snapshots that the running function of the model can reach. */
-  readonly watched: Set<Uint8Array>;
+  /** The values that the running function of the model has read, each with the snapshots in it. */
+  readonly watched: Map<object, readonly Uint8Array[]>;
 }
 
 /**
@@ -33,7 +33,7 @@ interface BytesRegistry {
  */
 const REGISTRY = Symbol.for("synod.bytes");
 const shared: typeof globalThis & { [REGISTRY]?: BytesRegistry } = globalThis;
-shared[REGISTRY] ??= { areInUse: false, snapshots: new WeakMap(), watched: new Set() };
+shared[REGISTRY] ??= { areInUse: false, snapshots: new WeakMap(), watched: new Map() };
 const registry = shared[REGISTRY];
 
 export const watchedBytes = registry.watched;

@@ -56,6 +56,9 @@ export const COPY_PRICE = {
   /** An entry of a Map or a Set. */
   entry: 0.04,
   bytes: 0.3,
+  /** A longer byte array lies outside the heap, and costs `buffer` instead. */
+  mostBytes: 64,
+  buffer: 3,
   byte: 0.0002,
   draftedStep: 4,
   /** Each object that a handler reads through a draft. */

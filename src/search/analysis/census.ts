@@ -50,12 +50,13 @@ class FieldTree {
   private readonly children = new Map<string, FieldTree>();
   /** In the root, the number of paths below it. */
   private paths = 0;
-  /** The items of the last array whose paths were all added. Successive states share most of theirs. */
+  /** The last object, and the items of the last array, whose paths were all added. Successive states share most. */
+  private added: object | undefined;
   private addedItems: readonly unknown[] = [];
 
   /** Adds the paths of a value. Returns whether one is new, or leads to a collection that had always been empty. */
   add(value: unknown, traversal: Traversal = { root: this, ancestors: [], partsLeft: LIMITS.parts }): boolean {
-    if (value === undefined) return false;
+    if (value === undefined || value === this.added) return false;
     const isNew = !this.exists;
     this.exists = true;
     if (typeof value !== "object" || value === null) return isNew;
@@ -65,6 +66,8 @@ class FieldTree {
     ancestors.push(value);
     const hasNewPart = this.addParts(value, traversal);
     ancestors.pop();
+    // A root may be a view whose getters read another state next time.
+    if (traversal.partsLeft > 0 && traversal.root !== this) this.added = value;
     return hasNewPart || isNew;
   }
 

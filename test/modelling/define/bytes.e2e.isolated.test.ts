@@ -20,7 +20,7 @@ import {
   transitionSystem,
   violation,
 } from "synod";
-import { describe, expect, expectTypeOf, test } from "vitest";
+import { describe, expect, expectTypeOf, test, vi } from "vitest";
 import { bytesSystem, isolated, summed } from "../../fixtures/bytes.ts";
 import { modelOf } from "../../support/model-of.ts";
 
@@ -181,6 +181,22 @@ describe("a function that may only read gets SYN011 for changing bytes", () => {
     await expect(check(model(), { engine: "diagrams" })).rejects.toMatchObject(error);
     await expect(simulate(model(), { runs: 50, seed: 1 })).rejects.toMatchObject(error);
   });
+});
+
+test("a property that reads an array of bytes in a loop looks for them only once", async () => {
+  const blocks = Array.from({ length: 200 }, (_, at) => Uint8Array.of(at));
+  const system = transitionSystem({ initial: { blocks }, actions: [] });
+  const countLookups = async (reads: number) => {
+    const isView = vi.spyOn(ArrayBuffer, "isView");
+    const filled = always<{ blocks: Uint8Array[] }>("filled", (state) =>
+      Array.from({ length: reads }, () => state.blocks.length).includes(0) ? violation("empty") : undefined,
+    );
+    await check(modelOf(system, filled), { engine: "explicit" });
+    const { length } = isView.mock.calls;
+    isView.mockRestore();
+    return length;
+  };
+  expect(await countLookups(50)).toBeLessThan((await countLookups(1)) + 49 * blocks.length);
 });
 
 test("the bytes of a draft can be passed to a library", () => {

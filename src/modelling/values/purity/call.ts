@@ -70,7 +70,7 @@ const COPY_BYTES_HINT = "Only a handler may change bytes in place. Change a copy
 /** Undoes the changes to the stored bytes that a function has read, and returns whether there were any. */
 function restoreWatchedBytes(): boolean {
   if (watchedBytes.size === 0) return false;
-  const changed = [...watchedBytes].filter(restoreSnapshot);
+  const changed = [...watchedBytes.values()].flatMap((snapshots) => snapshots.filter(restoreSnapshot));
   watchedBytes.clear();
   return changed.length > 0;
 }

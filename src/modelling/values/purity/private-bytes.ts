@@ -99,12 +99,16 @@ export function toSnapshotBytes<T extends Value>(value: T, originals?: PrivateCo
 
 /** Returns a value that a function of the model is about to read. `callUserCode` then verifies its snapshots. */
 export function watchBytes<T extends Value>(value: T): T {
-  if (areBytesInUse()) watchSnapshots(value);
+  // A loop may read the same field once for each of its items.
+  if (areBytesInUse() && hasSnapshots(value))
+    watchedBytes.getOrInsertComputed(value, () => [...collectSnapshots(value, new Set())]);
   return value;
 }
 
-function watchSnapshots(value: Value): void {
-  if ((computeContentFlags(value) & SNAPSHOTS) === 0) return;
-  if (isBytes(value)) watchedBytes.add(value);
-  else for (const part of listParts(value as object)) watchSnapshots(part);
+const hasSnapshots = (value: Value): value is object => (computeContentFlags(value) & SNAPSHOTS) !== 0;
+
+function collectSnapshots(value: object, found: Set<Uint8Array>): Set<Uint8Array> {
+  if (ArrayBuffer.isView(value)) return found.add(value as Uint8Array);
+  for (const part of listParts(value)) if (hasSnapshots(part)) collectSnapshots(part, found);
+  return found;
 }

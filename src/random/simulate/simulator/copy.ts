@@ -47,7 +47,8 @@ export class Copier {
     if (shape === "map") return this.copyMap(value as Map<Value, Value>, old instanceof Map ? old : undefined);
     if (shape === "set") return this.copySet(value as Set<Value>);
     this.hasBytes = true;
-    this.work += COPY_PRICE.bytes + COPY_PRICE.byte * (value as Uint8Array).length;
+    const { length } = value as Uint8Array;
+    this.work += (length > COPY_PRICE.mostBytes ? COPY_PRICE.buffer : COPY_PRICE.bytes) + COPY_PRICE.byte * length;
     return copyBytes(value as Uint8Array);
   }
 
