@@ -22,7 +22,7 @@ const PROGRESS = [
 
 export const withoutProgress = (text: string): string => PROGRESS.reduce((rest, line) => rest.replace(line, ""), text);
 
-/** Masks everything that varies between runs: times, rates, memory, threads, the directory and the version. */
+/** Masks what varies between runs: times, rates, memory and how far it lasts, threads, the directory and the version. */
 export function settled(text: string, folder: string): string {
   return withoutProgress(text)
     .replaceAll(folder, "/project")
@@ -31,6 +31,10 @@ export function settled(text: string, folder: string): string {
     .replaceAll(/\b\d+\.\d+(\s+)s\b/g, "0.00$1s")
     .replaceAll(/[\d.]+[kMG]? (states|steps)\/s/g, "N $1/s")
     .replaceAll(/[\d,]+ MB/g, "N MB")
+    .replaceAll(
+      /[\d,]+ states, depth \d+, [\d,]+ left(?=.*\n.*\n +stopped by the memory limit)/g,
+      "N states, depth N, N left",
+    )
     .replaceAll(/(Expected|Unexpected|Unterminated|Bad) [^\n]*?JSON at position \d+(?: \(line \d+ column \d+\))?/g, "…")
     .replaceAll(/"(seconds|statesPerSecond|stepsPerSecond|memory)": [\d.e-]+/g, '"$1": 0')
     .replaceAll(/ time="[\d.]+"/g, ' time="0"')
