@@ -207,7 +207,7 @@ const OTHER_COMMANDS: readonly Row[] = [
   },
   {
     feature: "`simulate`, fails and shrinks",
-    size: [2, "servers"],
+    size: [5, "servers"],
     command: (servers) => simulateRelay({ servers, bugAt: 3 }),
     ends: FAILS,
   },

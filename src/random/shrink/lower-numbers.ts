@@ -144,22 +144,34 @@ export function isLower(steps: readonly ShrinkStep[], others: readonly ShrinkSte
   return (compareLengthAndFaults(steps, others) || computeWeight(steps) - computeWeight(others)) < 0;
 }
 
-/** Returns every swap of two nodes in the same role, up to the highest-numbered node that occurs in the steps. */
+/** Only this many nodes of a role are swapped with each other, since the pairs grow quadratically. */
+const MAX_SWAPPED_NODES = 8;
+
+type NodeSwap = readonly [one: number, other: number];
+
+/**
+ * Returns swaps of nodes in the same role, up to the highest-numbered node that occurs in the steps: every swap among
+ * the first nodes, and those of the later nodes with the lowest ones that do not occur, together and one by one.
+ */
 function listTranspositions(steps: readonly ShrinkStep[]): Map<Address, Address>[] {
-  const highestByRole = new Map<string, number>();
-  for (const address of steps.flatMap(({ event }) => listEventAddresses(event))) {
-    const role = roleOf(address);
-    highestByRole.set(role, Math.max(parseNodeIndex(address), highestByRole.get(role) ?? 0));
-  }
-  const pairs: Map<Address, Address>[] = [];
-  for (const [role, last] of highestByRole)
-    for (let b = 1; b <= last; b++)
-      for (let a = 0; a < b; a++) {
-        const one: Address = `${role} ${a}`;
-        const other: Address = `${role} ${b}`;
-        pairs.push(new Map([[one, other] as const, [other, one] as const]));
-      }
-  return pairs;
+  const addresses = new Set(steps.flatMap(({ event }) => listEventAddresses(event)));
+  return [...Map.groupBy(addresses, roleOf)].flatMap(([role, nodes]) => {
+    const used = nodes.map(parseNodeIndex).sort((a, b) => b - a);
+    const all = Array.from({ length: used[0]! + 1 }, (_, at) => at);
+    const unused = all.filter((at) => !addresses.has(`${role} ${at}`));
+    const ofFirst = all.slice(0, MAX_SWAPPED_NODES).flatMap((b) => all.slice(0, b).map((a): NodeSwap => [a, b]));
+    const ofLater = unused
+      .map((a, at): NodeSwap => [a, used[at] ?? 0])
+      .filter(([a, b]) => a < b && b >= MAX_SWAPPED_NODES);
+    const singles = [...ofLater, ...ofFirst].map((swap) => [swap]);
+    return (ofLater.length > 1 ? [ofLater, ...singles] : singles).map((swaps) => toPermutation(role, swaps));
+  });
+}
+
+function toPermutation(role: string, swaps: readonly NodeSwap[]): Map<Address, Address> {
+  const names = new Map<Address, Address>();
+  for (const [a, b] of swaps) names.set(`${role} ${a}`, `${role} ${b}`).set(`${role} ${b}`, `${role} ${a}`);
+  return names;
 }
 
 /**
@@ -167,13 +179,11 @@ function listTranspositions(steps: readonly ShrinkStep[]): Map<Address, Address>
  * own server, clients and servers can only be permuted together.
  */
 function listRotations(nodes: readonly Address[]): Map<Address, Address>[] {
-  const listPeers = (node: Address) => nodes.filter((peer) => roleOf(peer) === roleOf(node));
-  const rotateBy = (places: number) => (node: Address) => {
-    const peers = listPeers(node);
-    return [node, peers[(peers.indexOf(node) + places) % peers.length]!] as const;
-  };
-  const maxRoleSize = Math.max(...nodes.map((node) => listPeers(node).length), 1);
-  return Array.from({ length: maxRoleSize - 1 }, (_, at) => new Map(nodes.map(rotateBy(at + 1))));
+  const roles = [...Map.groupBy(nodes, roleOf).values()];
+  const rotateBy = (places: number) => (peers: readonly Address[]) =>
+    peers.map((node, at) => [node, peers[(at + places) % peers.length]!] as const);
+  const maxRoleSize = Math.max(...roles.map(({ length }) => length), 1);
+  return Array.from({ length: maxRoleSize - 1 }, (_, at) => new Map(roles.flatMap(rotateBy(at + 1))));
 }
 
 function listEventAddresses(event: Event): Address[] {
