@@ -46,8 +46,10 @@ export function torturable<State, All extends Commands<State>>(
   const object = objectOf(log, partOf);
   if (!Number.isInteger(ballast) || ballast < 0)
     throw new SynodError("badParameter", `\`ballast\` must be a number of bytes, not ${ballast}`);
+  // Clients need the servers' definition too, or they would be taken for those of another log.
+  const served = ballast === 0 ? log : (withBallast(log, ballast) as unknown as typeof log);
   return {
-    ...(ballast === 0 ? serversOf(log) : serversOf(withBallast(log, ballast))),
+    ...serversOf(served),
     // With fewer servers there is only one member.
     recovery: { fewestServers: 3, isComplete: (server: Host) => server.metrics().unheard === 0 },
     async use({ servers, clients, signal }: Usage): Promise<Used> {
@@ -61,7 +63,7 @@ export function torturable<State, All extends Commands<State>>(
       };
 
       async function operationsOf(random: () => number, number: number): Promise<TimedOperation<Call<All>, unknown>[]> {
-        let client = connect(log, { servers });
+        let client = connect(served, { servers });
         const operations: TimedOperation<Call<All>, unknown>[] = [];
         let isClosed = false;
         const close = () => {
@@ -83,7 +85,7 @@ export function torturable<State, All extends Commands<State>>(
           while (members.length > 3) members.splice(Math.floor(members.length * random()), 1);
           if (servers.length > 3) await client.members(members).catch(() => undefined);
           await client.close();
-          client = connect(log, { servers });
+          client = connect(served, { servers });
         }
         clearTimeout(drainTimer);
         await close();
