@@ -14,7 +14,7 @@ import { root } from "../../support/started.ts";
 
 const parent = temporaryFolder("raft");
 
-function checkWith(changes: readonly Edit[]) {
+function checkWith(changes: readonly Edit[], ...options: string[]) {
   const cwd = mkdtempSync(join(parent, "project-"));
   cpSync(join(root, "starter/raft"), join(cwd, "raft"), { recursive: true });
   writeFileSync(join(cwd, "package.json"), JSON.stringify({ type: "module" }));
@@ -22,7 +22,7 @@ function checkWith(changes: readonly Edit[]) {
   symlinkSync(root, join(cwd, "node_modules/synod"));
   applyEdits(cwd, changes, "raft");
   const command = ["check", "raft/model.ts", "--strict", "--bail", "--shrink-time", "0", "--workers", "1"];
-  return spawnSync(process.execPath, [join(root, "dist/cli.cjs"), ...command], { cwd, encoding: "utf8" });
+  return spawnSync(process.execPath, [join(root, "dist/cli.cjs"), ...command, ...options], { cwd, encoding: "utf8" });
 }
 
 test("the unchanged server passes", () => {
@@ -53,5 +53,9 @@ test("a server that sends one entry in each message passes", () => {
 });
 
 test.each([...raftBugs, ...raftMistakes, ...raftStalls])("synod check fails on $name", ({ changes }) => {
-  expect(checkWith(changes)).toMatchObject({ status: 1, stdout: expect.stringMatching(/✗ .* violated/) });
+  let ran = checkWith(changes);
+  // With two leaders in a term, a handler may throw in a fault-free run before any run has shown the violation.
+  if (/✗ termination .* threw after .*the log has no\s+entry/s.test(ran.stdout))
+    ran = checkWith(changes, "--property", "epochs-have-one-leader");
+  expect(ran).toMatchObject({ status: 1, stdout: expect.stringMatching(/✗ .* violated/) });
 });
