@@ -27,11 +27,14 @@ export function truncate(text: string, length: number): string {
 /** Like `toPrintable`, without a limit. */
 export const escapeText = (text: string): string => toPrintable(text, Number.POSITIVE_INFINITY);
 
+/** Declared here because the browser code imports types that lead to this file, and lacks Node's typings. */
+declare const process: { readonly env: Partial<Record<string, string>> };
+
 /**
  * The runner of GitHub Actions interprets `::error::…` at the start of a line (after any spaces) and `##[error]…`
  * anywhere as workflow commands. This escapes them there, in a way that is also valid JSON.
  */
-export function escapeWorkflowCommands(text: string, env: Partial<Record<string, string>> = process.env): string {
+export function escapeWorkflowCommands(text: string, env = process.env): string {
   if (env.GITHUB_ACTIONS !== "true") return text;
   return text.replace(/^([^\S\n]*):(?=:)/gm, "$1\\u003a").replaceAll("##[", "##\\u005b");
 }
