@@ -22,7 +22,7 @@ const PROGRESS = [
 
 export const withoutProgress = (text: string): string => PROGRESS.reduce((rest, line) => rest.replace(line, ""), text);
 
-/** Masks what varies between runs: times, rates, memory and how far it lasts, threads, the directory and the version. */
+/** Masks what varies between runs: times, rates, memory and its limit, threads, the directory and the version. */
 export function settled(text: string, folder: string): string {
   return withoutProgress(text)
     .replaceAll(folder, "/project")
