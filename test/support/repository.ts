@@ -6,7 +6,7 @@ const root = join(import.meta.dirname, "../..");
 
 /** Installed and built files, and the output in reports/, which other tests write to concurrently. */
 const GENERATED =
-  /^(?:(?:(?:.*\/)?node_modules|dist|coverage|\.git)$|reports\/(?!(?:bench|bugs|conformance|job|libraries|log|near|shrinking)\.md$))/;
+  /^(?:(?:(?:.*\/)?node_modules|dist|coverage|\.git)$|reports\/(?!(?:bench|bugs|conformance|job|libraries|log|near|scale|shrinking)\.md$))/;
 
 /** Copies the repository to a new directory that shares the installed packages, and returns that directory. */
 export function copyRepository(to: string, { withTests = false } = {}): string {
