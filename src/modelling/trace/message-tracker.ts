@@ -157,15 +157,12 @@ function createMessageNumbering(): (message: Message) => number {
 export const toMessageColumns = ({ show }: System<unknown>, { from, to, message }: AddressedMessage): EventColumns =>
   toEventColumns(toDisplayedEvent({ kind: "deliver", node: to, from, message }, show));
 
-/**
- * Describes the messages that a node sends in a step, such as `sends granted to server 0, server 1`. By default, fields
- * are omitted after a delivery, because the delivered message already explains them.
- */
+/** Describes the messages that a node sends in a step, such as `sends granted to server 0, server 1`. */
 export function describeSends(
   system: System<unknown>,
   event: Event,
   sent: readonly MessageCopy[],
-  hasFields = event.kind !== "deliver",
+  hasFields: boolean,
 ): string[] {
   if (actsOn(event, "message") || event.kind === "action") return [];
   const own = sent.filter(({ from }) => from === event.node);

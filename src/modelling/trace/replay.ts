@@ -58,7 +58,7 @@ export interface ReplayedStep extends TraceStep, RequestAttribution {
    * The step that sent the message, or 0 for the initial state. Set only if the sender has sent another message since.
    */
   readonly sentIn?: number;
-  /** Descriptions of the messages sent. Set only if the step changes nothing else, or if a crash interrupts it. */
+  /** Descriptions of the messages sent. */
   readonly sends?: readonly string[];
   /** The messages that the step sends over cut links. */
   readonly blocked?: readonly AddressedMessage[];
@@ -164,8 +164,9 @@ export function replay(
     const senderHasSentSince = copy !== undefined && (lastSent.get(copy.from) ?? 0) > copy.sentIn;
     if (event.kind !== "duplicate") for (const { from } of sent) lastSent.set(from, steps.length + 1);
     const changes = diffStates(components, before, after);
-    const isInterruptedByCrash = "within" in event;
-    const sends = changes.length === 0 || isInterruptedByCrash ? describeSends(system, event, sent) : [];
+    // The fields of a message are worth their room only if nothing else tells what a timeout or a crash did.
+    const hasFields = event.kind !== "deliver" && (changes.length === 0 || "within" in event);
+    const sends = describeSends(system, event, sent, hasFields);
     const drops = describeDrops(system, blocked, dropped);
     const messages = {
       ...(senderHasSentSince && { sentIn: copy.sentIn }),

@@ -14,7 +14,7 @@ import { explainMissingGoal, isExempt, isGoal, isTriggered } from "../define/eva
 import { type Event, stripOutcome } from "../define/event.ts";
 import { type Evidence, listFollowUpSections } from "../define/evidence.ts";
 import { type Ending, type Eventual, findStarvedEvent, type GoalProperty, type Possible } from "../define/liveness.ts";
-import { findZoneComponent, listCutOffs, type System } from "../define/system.ts";
+import { listCutOffs, type System } from "../define/system.ts";
 import { canonicalText, sameValue } from "../values/value.ts";
 import { describeEvent } from "./describe.ts";
 import { suggestFairness } from "./fairness-advice.ts";
@@ -54,23 +54,24 @@ export function checkGoalReachable<State>(
   return createDeadEndEvidence(property, createStateView(system, from), seen.size - 1, {
     missing,
     bounds: [...bounds],
+    repeating: describeRepeatingStep(system, from),
   });
 }
 
 /**
  * Builds the evidence for a state from which the goal is unreachable. `reachableCount` is the number of states
- * reachable from it. If that count is exact, `all` gives what is missing in the last of them and the bounds that cut
- * off further states.
+ * reachable from it. If that count is exact, `all` gives what is missing in the last of them, the bounds that cut off
+ * further states, and a step that changes nothing.
  */
 export function createDeadEndEvidence<State>(
   property: Possible<State>,
   state: State,
   reachableCount: number,
-  all?: { readonly missing: string; readonly bounds: readonly string[] },
+  all?: { readonly missing: string; readonly bounds: readonly string[]; readonly repeating: string | undefined },
 ): Evidence {
   const missing = describeMissing(property, state);
   const isCounted = all !== undefined;
-  const { missing: last = "", bounds = [] } = all ?? {};
+  const { missing: last = "", bounds = [], repeating = "no step is enabled" } = all ?? {};
   const details = {
     goal: property.name,
     following: reachableCount,
@@ -79,7 +80,7 @@ export function createDeadEndEvidence<State>(
   };
   const cutOffBy = bounds.length === 0 ? "" : `cut off by the bound ${bounds.join(" and ")}`;
   if (reachableCount === 0) {
-    const problem = appendReason("no step is enabled, and the goal is not reached", missing);
+    const problem = appendReason(`${repeating}, and the goal is not reached`, missing);
     return { message: `${problem}${cutOffBy && ` (further steps are ${cutOffBy})`}`, details };
   }
   const beyond = [
@@ -100,8 +101,9 @@ export function checkDeadlock<State>(
   const state = createStateView(system, values);
   if (isGoal(property, state) || !new TerminalStateDetector(system).isTerminal(values)) return undefined;
   if (listCutOffs(system, values).length > 0) return undefined;
-  const problem =
-    listEnabledSteps(system, values).length === 0 ? "no step is enabled" : "no step can change anything any more";
+  const repeating = describeRepeatingStep(system, values);
+  const standstill = `no step can change anything any more${repeating === undefined ? "" : ` (${repeating})`}`;
+  const problem = listEnabledSteps(system, values).length === 0 ? "no step is enabled" : standstill;
   return {
     message: appendReason(problem, describeMissing(property, state)),
     details: { ...explainMissingGoal(property, state)?.details },
@@ -204,12 +206,16 @@ function collectEnabledEvents(system: System<unknown>, values: StateVector): Rea
   return new Map(events.map((event) => [canonicalText(event), event]));
 }
 
-/** Describes a step that changes nothing and still counts as progress: a choice, or a timer that lets time pass. */
+/**
+ * Names a step that is enabled but changes nothing, such as a failed attempt to take a lock. It prefers a choice or a
+ * timeout, since repeating one of those satisfies fairness, and so explains why the run may stay here.
+ */
 function describeRepeatingStep(system: System<unknown>, values: StateVector): string | undefined {
-  const counts = ({ chose, kind }: Event) =>
-    chose !== undefined || (kind === "timeout" && findZoneComponent(system) >= 0);
-  const step = listEnabledSteps(system, values).find(({ event, after }) => counts(event) && sameValue(after, values));
-  return step && describeEvent(toDisplayedEvent(step.event, system.show));
+  const events = listEnabledSteps(system, values).flatMap(({ event, after }) =>
+    sameValue(after, values) ? event : [],
+  );
+  const event = events.find(({ chose, kind }) => chose !== undefined || kind === "timeout") ?? events[0];
+  return event && `${describeEvent(toDisplayedEvent(event, system.show))} can repeat forever without a change`;
 }
 
 /** Describes how a run ends, given the length of its loop and the number of events that are never taken. */
@@ -222,7 +228,7 @@ function describeRunEnd(
   // A run may well have reached a persistent goal, and lost it.
   const [inLoop, atEnd] = isPersistent ? ["does not stay true", "is false"] : ["is never reached", "is not reached"];
   if (loopLength > 0) return `this loop repeats forever, and the goal ${inLoop}`;
-  if (repeating !== undefined) return `${repeating} can repeat forever without a change, and the goal ${atEnd}`;
+  if (repeating !== undefined) return `${repeating}, and the goal ${atEnd}`;
   const last = neverDone === 0 ? "no step is enabled" : "no further step is guaranteed to happen";
   return `${last}, and the goal ${atEnd}`;
 }

@@ -1,9 +1,10 @@
 /**
- * Formats each step of a trace on one line. step-table.ts uses this form when the full one (full-steps.ts) would wrap.
+ * Formats the steps of a trace briefly. step-table.ts uses this form when the full one (full-steps.ts) would wrap.
  *
  * A line has the step's label, its event, and then its effects, which start in a common column if possible. The
  * relevant effects are those that matter most for the failure, and the event is shortened to make room for them. Other
- * effects only fill the space that is left. A key step, such as the cause or the last step, may take several lines.
+ * effects only fill the space that is left, and an ellipsis stands for the rest. If no effect fits, they get a second
+ * line, since the step would seem to do nothing. A key step, such as the cause or the last step, may take several.
  */
 
 import { escapeText } from "../../base/printable.ts";
@@ -34,8 +35,10 @@ const EFFECT_SHARE = 0.4;
 const COLUMN_SHARE = 0.63;
 /** The maximum number of lines for the event of a key step, and again for its effects. */
 const MAX_KEY_STEP_LINES = 2;
-/** An effect is omitted rather than shortened to fewer columns than this. */
+/** Effects move to a line of their own rather than being shortened to fewer columns than this. */
 const MIN_EFFECT_WIDTH = 12;
+/** Stands for the effects that do not fit. */
+const MORE = "; …";
 
 interface BriefStepEffects extends RankedEffects {
   /** The long strings in the step's text, which may be abbreviated. */
@@ -54,7 +57,7 @@ export function renderBriefSteps(
   const events = steps.map(({ start, step }) => start + formatFullEvent(step) + GAP);
   const column = measureWidest(events, Math.floor(layout.width * COLUMN_SHARE));
   return steps.map((each) => {
-    const { step, number, start, source } = each;
+    const { step, number, start, below, source } = each;
     const { relevant, others } = rankEffects(step);
     const strings = getStrings(step);
     const effects = { relevant: relevant.map(escapeText), others: others.map(escapeText), strings };
@@ -64,7 +67,8 @@ export function renderBriefSteps(
     // Every clause of a crash within a step is needed to understand it.
     const isKey = keySteps.includes(number) || "within" in step.shown;
     const main = effects.relevant.join("; ") || (effects.others[0] ?? "");
-    if (isKey && !fitsIn(room)(padToWidth(fullEvent, eventColumnWidth) + GAP + main))
+    const more = relevant.length + others.length > Math.max(relevant.length, 1) ? MORE : "";
+    if (isKey && !fitsIn(room)(padToWidth(fullEvent, eventColumnWidth) + GAP + main + more))
       return renderKeyStep(each, effects, layout);
 
     // The step gets one line. The event is shortened to its column if omitting constant fields is enough for that.
@@ -78,7 +82,10 @@ export function renderBriefSteps(
       fitsIn(eventColumnWidth)(formatEventWithout(getShownEvent(step), constantFields));
     const eventRoom = isAligned ? eventColumnWidth : room - effectRoom;
     const event = padToWidth(isKey ? fullEvent : fitEvent(eventRoom, step, constantFields, strings), eventColumnWidth);
-    return [(start + event + GAP + fitEffects(room - measureWidth(event + GAP), effects, layout)).trimEnd()];
+    const roomBeside = room - measureWidth(event + GAP);
+    if (main === "" || roomBeside >= Math.min(measureWidth(main + more), MIN_EFFECT_WIDTH))
+      return [(start + event + GAP + fitEffects(roomBeside, effects, layout)).trimEnd()];
+    return [(start + event).trimEnd(), " ".repeat(below) + fitEffects(layout.width - below, effects, layout)];
   });
 }
 
@@ -96,27 +103,28 @@ function renderKeyStep({ step, start, below }: LabelledStep, effects: BriefStepE
       effects.strings,
     ) + sent;
   const room = width - below;
-  const relevant = shortenToFit(effects.relevant.join("; "), fitsIn(room, MAX_KEY_STEP_LINES), effects.strings);
-  const effectLines = fitsIn(room)(effects.relevant.join("; "))
+  const relevant = effects.relevant.join("; ") + (effects.others.length > 0 ? MORE : "");
+  const effectLines = fitsIn(room)(relevant)
     ? compact(fitEffects(room, effects, layout))
-    : wrapText(relevant, room).map(style.cyan);
+    : wrapText(shortenToFit(relevant, fitsIn(room, MAX_KEY_STEP_LINES), effects.strings), room).map(style.cyan);
   return [...wrapAfter(start, event, width), ...effectLines.map((line) => " ".repeat(below) + line)];
 }
 
-/** Formats the relevant effects within `room` columns, followed by as many of the others as fit. */
+/** Formats the relevant effects, or else one of the others, within `room` columns, followed by the rest that fit. */
 function fitEffects(room: number, { relevant, others, strings }: BriefStepEffects, { style }: TextLayout): string {
-  const all = relevant.join("; ");
-  const hasRoom = room >= MIN_EFFECT_WIDTH || (all !== "" && fitsIn(room)(all));
-  const main = hasRoom ? shortenToFit(all, fitsIn(room), strings) : "";
-  // The other effects are added only if the relevant ones are complete. Only one that stands alone is shortened.
-  const extras = main === all ? others : [];
+  const fits = fitsIn(room);
+  const hasFittingForm = (text: string) => findFittingForm(text, (form) => fits(form + MORE), strings) !== undefined;
+  const main = relevant.join("; ") || (others.find(hasFittingForm) ?? others[0] ?? "");
+  const extras = others.filter((other) => other !== main).map((other) => `; ${other}`);
+  const paint = (first: string, rest: string) =>
+    (first && (relevant.length > 0 ? style.cyan : style.dim)(first)) + (rest && style.dim(rest));
+  if (fits(main + extras.join(""))) return paint(main, extras.join(""));
+  // A text that has been cut off already ends with an ellipsis.
+  const getMore = (form: string) => (extras.length === 0 || form.endsWith("…") ? "" : MORE);
+  const shown = shortenToFit(main, (form) => fits(form + getMore(form)), strings);
   let rest = "";
-  for (const other of extras) {
-    const soFar = main + rest;
-    if (soFar === "") rest = findFittingForm(other, fitsIn(room), strings) ?? "";
-    else if (fitsIn(room)(`${soFar}; ${other}`)) rest += `; ${other}`;
-  }
-  return (main && style.cyan(main)) + (rest && style.dim(rest));
+  if (shown === main) for (const extra of extras) if (fits(main + rest + extra + MORE)) rest += extra;
+  return paint(shown, rest + getMore(shown));
 }
 
 /**

@@ -48,12 +48,14 @@ export function renderStepTable(
     const rows = indices.flatMap((at) => all[at] ?? []);
     return rows.map((row) => (row.number === focus?.cause ? { ...row, start: row.start.replace(/^ /, "▶") } : row));
   };
-  // Try the full form first. If any step then takes several lines, use the brief form for all.
+  // Try the full form, and then the same without its messages. If a step still takes several lines, use the brief form.
   const rows = labelRows("whole");
-  const full = renderFullSteps(rows, layout);
-  const isAbridged = focus !== undefined && full.some(({ length }) => length > 1);
+  const isTooLong = (lines: readonly string[][]) => focus !== undefined && lines.some(({ length }) => length > 1);
+  const whole = renderFullSteps(rows, layout);
+  const full = isTooLong(whole) ? renderFullSteps(rows.map(elideSends), layout) : whole;
+  const isAbridged = isTooLong(full);
   const labels = isAbridged ? labelRows("narrow") : rows;
-  const lines = isAbridged ? renderBriefSteps(labels, [focus.cause ?? 0, steps.length], layout) : full;
+  const lines = isAbridged ? renderBriefSteps(labels, [focus?.cause ?? 0, steps.length], layout) : full;
 
   const listed: RenderedStep[] = rows.map((row, at) => ({
     lines: [...(lines[at] ?? []), ...renderPrintedOutput(row, layout)],
@@ -65,6 +67,13 @@ export function renderStepTable(
   const shown = rows.map(({ step }) => step);
   const heading = hasHeading ? renderStepHeading(labels, layout) : [];
   return [...renderLaneLegend(shown, layout), ...heading, ...appendSources(listed, layout)];
+}
+
+/** Replaces the messages of a step that also changes the state with an ellipsis. Later steps show their deliveries. */
+function elideSends(row: LabelledStep): LabelledStep {
+  const { sends, changes, shown } = row.step;
+  const isKept = sends === undefined || changes.length === 0 || "within" in shown;
+  return isKept ? row : { ...row, step: { ...row.step, sends: ["…"] } };
 }
 
 /** Returns the indices of the steps to print, and the descriptions of the gaps between them. */

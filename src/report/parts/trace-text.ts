@@ -239,5 +239,5 @@ export function renderCommand(purpose: string, command: string | undefined, widt
 }
 
 function formatLoop(steps: number, loop: number): string {
-  return loop === steps ? "   ■  no further steps" : `   ↺  repeats forever from step ${loop + 1}`;
+  return loop === steps ? "   ■  no further changes" : `   ↺  repeats forever from step ${loop + 1}`;
 }

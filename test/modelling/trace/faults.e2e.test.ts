@@ -58,7 +58,7 @@ describe("the text of a run", () => {
 
   test("shows the messages that are dropped", () => {
     expect(stepsText(runOf(links(), CUT).steps, 100).split("\n")).toEqual([
-      "   1  sender 0  post chooses red                sent: 0 → 1",
+      "   1  sender 0  post chooses red                sent: 0 → 1; sends note to reader 0",
       "   2  network   partition sender 0 ↮ reader 0   drops note from sender 0 to reader 0",
       "   3  sender 0  post chooses blue               sent: 1 → 2; cut link drops note to reader 0",
       "   4  network   heals",

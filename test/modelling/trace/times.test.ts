@@ -46,7 +46,7 @@ describe("a counterexample", () => {
     expect(report).toContain(`
    1  t=0     holder 0            pauses
    2  t=89.1  holder 0            lease is overdue
-   3  t=99    rival 0             takeover      holds: false → true
+   3  t=99    rival 0             takeover      holds: false → true; …
    4  t=99    holder 0            resumes
    5  t=99    rival 0 → holder 0  use           hasUsed: false → true
 `);
