@@ -5,7 +5,7 @@
  */
 import { extendNode, type NodeDefinition } from "synod";
 import { type Fact, replicatedStateMachine } from "synod/properties";
-import { type Client, type client, history, letterOf } from "./client.ts";
+import { type Client, type client, letterOf } from "./client.ts";
 import { type Message, UNWRITTEN } from "./messages.ts";
 import type { Server, server } from "./server.ts";
 
@@ -15,12 +15,6 @@ export const guarantees = replicatedStateMachine({
   // Servers copy the whole value. They neither execute slots nor discard them.
   without: ["in-order-execution", "gc-safety"],
 });
-
-/** The view still shows the history, which must ignore the facts. */
-const observe: typeof history.observe = (seen, event, node) =>
-  "kind" in event ? history.observe(seen, event, node) : seen;
-
-export const observersWithFacts = { history: { ...history, observe }, ...guarantees.observers };
 
 type Recording<Local> = NodeDefinition<Local, Message, Fact>;
 

@@ -3,10 +3,10 @@
  * safety, so it is checked with drifting clocks and process pauses. Messages may take any time. Read server.ts first.
  */
 import { type Address, actorSystem, bag, choice, defineModel, flag, integer, over } from "synod";
-import { linearizable, register } from "synod/properties";
+import { linearizability, register } from "synod/properties";
 import { type BugName, bugs } from "./bugs.ts";
-import { client, history } from "./client.ts";
-import { clientWithFacts, guarantees, observersWithFacts, serverWithFacts } from "./facts.ts";
+import { client } from "./client.ts";
+import { clientWithFacts, guarantees, serverWithFacts } from "./facts.ts";
 import { UNWRITTEN } from "./messages.ts";
 import { SERVERS, server, soundRules } from "./server.ts";
 import {
@@ -19,6 +19,8 @@ import {
 } from "./view.ts";
 
 export type { LeaseView as LeaderLeaseView };
+
+const calls = linearizability(register(UNWRITTEN));
 
 const parameters = {
   lease: integer({ default: 9500, min: 1, max: 1e9, about: "how long a leader serves, in milliseconds" }),
@@ -69,11 +71,7 @@ export const leaderLease = defineModel({
     const oneClient = facts ? clientWithFacts(client(candidates)) : client(candidates);
     const isPauseUnlimited = pauses > 0 && longestPause === 0;
     const ofSuccessors = [aSuccessorInheritsAWrite, ...(isPauseUnlimited ? [aDeposedLeaderIsStale] : [])];
-    const own = over<LeaseState, LeaseView>(viewOf, [
-      linearizable(register(UNWRITTEN)),
-      aWriteIsReadLocally,
-      ...(epochs > 1 ? ofSuccessors : []),
-    ]);
+    const witnesses = over<LeaseState, LeaseView>(viewOf, [aWriteIsReadLocally, ...(epochs > 1 ? ofSuccessors : [])]);
     return {
       system: actorSystem({
         nodes: {
@@ -83,11 +81,11 @@ export const leaderLease = defineModel({
         network: bag({ noop: "leave" }),
         time: { drift: ppm / 1e6 },
         faults: { pause: { times: pauses, only: candidates, atMost: longestPause === 0 ? undefined : longestPause } },
-        observers: facts ? observersWithFacts : { history },
+        observers: { ...calls.observers, ...(facts && guarantees.observers) },
       }),
       view: viewOf,
       // The state has the observer of the guarantees only with `facts`.
-      properties: facts ? (guarantees.properties as never) : own,
+      properties: facts ? (guarantees.properties as never) : [...calls.properties, ...witnesses],
       idle: epochs > 1 ? [] : ["server: campaign", "server: ask", "server: grant"],
       startsFrom: elected ? "the election of server 0" : undefined,
     };

@@ -1,7 +1,7 @@
 /** The view that properties read, and the witnesses that the search reaches the cases which the lease exists for. */
 import { type ActorState, sometimes } from "synod";
-import type { HistoryView, RegisterCall, RegisterResult } from "synod/properties";
-import type { client, history } from "./client.ts";
+import type { HistoryView, LinearizabilityChecks, RegisterCall, RegisterResult } from "synod/properties";
+import type { client } from "./client.ts";
 import { UNWRITTEN } from "./messages.ts";
 import type { server } from "./server.ts";
 
@@ -10,7 +10,7 @@ type Nodes = {
   readonly client: readonly ReturnType<typeof client>[];
 };
 
-export type LeaseState = ActorState<Nodes, { readonly history: typeof history }>;
+export type LeaseState = ActorState<Nodes, LinearizabilityChecks<RegisterCall, RegisterResult>["observers"]>;
 
 export interface Leader {
   readonly name: string;

@@ -4,7 +4,7 @@
  * so the history has at most one outstanding operation per client.
  */
 import { defineNode } from "synod";
-import type { Recorded } from "./history.ts";
+import type { CallEvent, RegisterCall, RegisterResult } from "synod/properties";
 import type { Message } from "./messages.ts";
 
 export interface Client {
@@ -16,14 +16,14 @@ const PUT = 1;
 const GET = 2;
 
 export function client(servers: number) {
-  return defineNode<Client, Message, Recorded>({
+  return defineNode<Client, Message, CallEvent<RegisterCall, RegisterResult>>({
     name: "client",
 
     initial: () => ({ awaiting: PUT }),
 
     start(_, { index, send, record }) {
       const value = String.fromCharCode("A".charCodeAt(0) + index);
-      record({ kind: "invoked", call: { kind: "write", value } });
+      record({ type: "invoked", id: PUT, call: { kind: "write", value } });
       send(`server ${index % servers}`, { type: "put", request: PUT, value });
     },
 
@@ -31,8 +31,8 @@ export function client(servers: number) {
       putOk(me, { request }, { index, send, record }) {
         if (me.awaiting !== request) return;
         me.awaiting = GET;
-        record({ kind: "returned", result: { kind: "written" } });
-        record({ kind: "invoked", call: { kind: "read" } });
+        record({ type: "returned", id: PUT, result: { kind: "written" } });
+        record({ type: "invoked", id: GET, call: { kind: "read" } });
         send(`server ${(index + 1) % servers}`, { type: "get", request: GET });
       },
 
@@ -40,7 +40,7 @@ export function client(servers: number) {
         if (me.awaiting !== request) return;
         me.awaiting = null;
         // Otherwise reads would never be checked.
-        record({ kind: "returned", result: { kind: "read", value } });
+        record({ type: "returned", id: GET, result: { kind: "read", value } });
       },
     },
   });

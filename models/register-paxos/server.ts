@@ -3,7 +3,6 @@
  * receives. Once it knows the decision, it only answers gets.
  */
 import { type Address, defineNode } from "synod";
-import type { Recorded } from "./history.ts";
 import { type Ballot, compareBallots, type Message, type Proposal, type Vote } from "./messages.ts";
 
 export interface Server {
@@ -24,12 +23,12 @@ export interface Server {
  * Stateright counts a delivery as a step whenever the handler takes mutable access to the state, even if it writes back
  * the same values.
  */
-const HANDLED: Recorded = { kind: "handled" };
+const HANDLED = { kind: "handled" };
 
 export function server(servers: number) {
   const majority = Math.floor(servers / 2) + 1;
 
-  return defineNode<Server, Message, Recorded>({
+  return defineNode<Server, Message, unknown>({
     name: "server",
 
     initial: () => ({

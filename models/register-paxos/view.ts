@@ -2,9 +2,8 @@
  * The view of register Paxos that properties read. It uses getters so that a property depends only on what it reads.
  */
 import { type ActorState, sometimes } from "synod";
-import type { DecisionsView, HistoryView, RegisterCall, RegisterResult } from "synod/properties";
+import type { DecisionsView, HistoryView, LinearizabilityChecks, RegisterCall, RegisterResult } from "synod/properties";
 import type { client } from "./client.ts";
-import type { history } from "./history.ts";
 import type { server } from "./server.ts";
 
 /** The register's initial value. No client writes it. */
@@ -15,7 +14,7 @@ type Nodes = {
   readonly client: readonly ReturnType<typeof client>[];
 };
 
-export type RegisterState = ActorState<Nodes, { readonly history: typeof history }>;
+export type RegisterState = ActorState<Nodes, LinearizabilityChecks<RegisterCall, RegisterResult>["observers"]>;
 
 export interface RegisterView extends DecisionsView, HistoryView<RegisterCall, RegisterResult> {
   /** The values in the replies to gets that are in flight. */

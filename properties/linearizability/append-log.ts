@@ -2,7 +2,7 @@
  * An append-only log. Each append returns the whole log, so every result shows which appends preceded it and in what
  * order. No other object reveals more about the order of its calls.
  */
-import type { SequentialObject } from "./sequential-object.ts";
+import type { PrintableObject } from "./sequential-object.ts";
 
 /** A call to `appendLog`. */
 export type LogCall = { readonly kind: "append"; readonly item: string } | { readonly kind: "read" };
@@ -10,7 +10,7 @@ export type LogCall = { readonly kind: "append"; readonly item: string } | { rea
 export type LogResult = readonly string[];
 
 /** The sequential specification of an append-only log whose calls return the whole log. */
-export const appendLog: SequentialObject<readonly string[], LogCall, LogResult> = {
+export const appendLog: PrintableObject<readonly string[], LogCall, LogResult> = {
   initial: [],
   apply(log, call) {
     switch (call.kind) {

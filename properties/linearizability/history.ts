@@ -3,50 +3,128 @@
  * linearizability depends on. Recording the exact order of invocations and completions would distinguish states that no
  * property can tell apart.
  */
-import type { Address } from "synod";
+import { type Address, SynodError, sameValue } from "synod";
+import { formatValue } from "../state-machine/text.ts";
 
-/** An operation by one client. Clients issue one operation at a time, so only the last can be pending. */
+/** Identifies a call among those of its client. */
+export type CallId = string | number;
+
+/** An operation by one client. It precedes another one exactly if its `until` is less than the other's `after`. */
 export interface Operation<Call, Result> {
+  readonly id?: CallId;
   readonly call: Call;
-  /** The result. Absent while the operation is pending. */
+  /** The result. Absent while the operation is outstanding, which it stays forever if its client gives up. */
   readonly result?: Result;
   /** Marks an operation that returned `undefined`, since a state treats an undefined field as absent. */
   readonly isVoid?: true;
-  /** How many operations each other client had completed when this one was invoked. Zero counts are omitted. */
-  readonly after: Readonly<Record<Address, number>>;
+  /** Marks an operation that has failed without any effect. */
+  readonly refused?: true;
+  /** Marks an operation whose client has since lost all its state, so that it may use the id again. */
+  readonly isForgotten?: true;
+  /** How many operations, of all clients, had returned when this one was invoked. */
+  readonly after: number;
+  /** The highest `after` of any operation when this one returned. */
+  readonly until?: number;
 }
 
-/** The operations of each client, in program order. */
+/** The operations of each client, in the order of their invocation. */
 export type History<Call, Result> = Readonly<Record<Address, readonly Operation<Call, Result>[]>>;
 
-/** Returns whether an operation has completed. */
+/** Returns whether an operation has completed with a result. */
 export function hasReturned<Call, Result>({ result, isVoid }: Operation<Call, Result>): boolean {
   return result !== undefined || isVoid === true;
 }
 
-/** Returns the history extended by an invocation from `client`. */
+const isOutstanding = (operation: Operation<unknown, unknown>) => !hasReturned(operation) && !operation.refused;
+
+const listOperations = <Call, Result>(history: History<Call, Result>) => Object.values(history).flat();
+
+/**
+ * Returns the history extended by an invocation from `client`. A client that gives up on calls, or has several
+ * outstanding, must give each an `id`. Throws SYN006 if the client has used that id before.
+ */
 export function invoked<Call, Result>(
   history: History<Call, Result>,
   client: Address,
   call: Call,
+  id?: CallId,
 ): History<Call, Result> {
-  const after = Object.fromEntries(
-    Object.entries(history)
-      .map(([other, operations]) => [other, operations.filter(hasReturned).length] as const)
-      .filter(([other, count]) => other !== client && count > 0),
-  );
-  return { ...history, [client]: [...(history[client] ?? []), { call, after }] };
+  const operations = history[client] ?? [];
+  // Taking a retry for a new call would hide a double execution, and the reverse would report one.
+  if (id !== undefined && operations.some((each) => each.id === id && !each.isForgotten))
+    throw new SynodError("badDefinition", `${client} records a second call with the id ${formatValue(id)}`, {
+      hint: "Do not record a retry. Give a new call a new id, from a counter that is `durable` if the client can crash.",
+    });
+  const after = listOperations(history).filter(hasReturned).length;
+  return { ...history, [client]: [...operations, { ...(id !== undefined && { id }), call, after }] };
 }
 
-/** Returns the history with the pending operation of `client` completed. */
+/**
+ * Returns the history with a call of `client` completed: the one with that `id`, or else its only outstanding one. A
+ * repeated result changes nothing. Throws SYN006 if there is no such call, or if it has another result.
+ */
 export function returned<Call, Result>(
   history: History<Call, Result>,
   client: Address,
   result: Result,
+  id?: CallId,
+): History<Call, Result> {
+  const until = listOperations(history).reduce((highest, { after }) => Math.max(highest, after), 0);
+  return complete(history, client, id, result === undefined ? { isVoid: true, until } : { result, until });
+}
+
+/** Like `returned`, for a call that has had no effect and never will. */
+export function markRefused<Call, Result>(history: History<Call, Result>, client: Address, id: CallId) {
+  return complete(history, client, id, { refused: true });
+}
+
+/** Returns the history after `client` has lost all its state. Its outstanding calls may still take effect. */
+export function markForgotten<Call, Result>(history: History<Call, Result>, client: Address): History<Call, Result> {
+  const operations = history[client];
+  if (operations === undefined) return history;
+  return { ...history, [client]: operations.map((each) => ({ ...each, isForgotten: true })) };
+}
+
+type OperationOutcome<Result> = Pick<Operation<unknown, Result>, "result" | "isVoid" | "refused" | "until">;
+
+function complete<Call, Result>(
+  history: History<Call, Result>,
+  client: Address,
+  id: CallId | undefined,
+  outcome: OperationOutcome<Result>,
 ): History<Call, Result> {
   const operations = history[client] ?? [];
-  const pending = operations.at(-1);
-  if (pending === undefined || hasReturned(pending)) throw new Error(`${client} has no pending operation`);
-  const outcome = result === undefined ? { isVoid: true as const } : { result };
-  return { ...history, [client]: [...operations.slice(0, -1), { ...pending, ...outcome }] };
+  const operation = findOperation(operations, client, id);
+  if (isOutstanding(operation))
+    return { ...history, [client]: operations.with(operations.lastIndexOf(operation), { ...operation, ...outcome }) };
+  if (operation.refused === outcome.refused && sameValue(operation.result, outcome.result)) return history;
+  const both = [operation, outcome].map(({ refused, result }) => (refused ? "a refusal" : formatValue(result)));
+  throw new SynodError(
+    "badDefinition",
+    `${client} records two results of call ${formatValue(id)}: ${both.join(" and ")}`,
+    {
+      hint: "Record only the reply that the client accepts.",
+    },
+  );
+}
+
+/** Returns the latest operation with this id, or without an id the only outstanding one. Throws SYN006 otherwise. */
+export function findOperation<Call, Result>(
+  operations: readonly Operation<Call, Result>[],
+  client: Address,
+  id: CallId | undefined,
+): Operation<Call, Result> {
+  if (id !== undefined) {
+    const operation = operations.findLast((each) => each.id === id);
+    if (operation !== undefined) return operation;
+    throw new SynodError("badDefinition", `${client} records a result of call ${formatValue(id)}, but no such call`, {
+      hint: "The same node must first record the call, with the same id.",
+    });
+  }
+  const [operation, ...others] = operations.filter(isOutstanding);
+  if (operation === undefined) throw new SynodError("badDefinition", `${client} has no pending operation`);
+  if (others.length === 0) return operation;
+  throw new SynodError("badDefinition", `${client} has several outstanding calls, but its result names none of them`, {
+    hint: "Pass the id of the call as the last argument of `invoked` and `returned`.",
+  });
 }

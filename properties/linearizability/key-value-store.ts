@@ -2,7 +2,7 @@
  * A key-value store, in which a get returns the value most recently put under its key. Keys are independent, so a
  * history is checked one key at a time.
  */
-import type { SequentialObject } from "./sequential-object.ts";
+import type { PrintableObject } from "./sequential-object.ts";
 
 /** A call to `keyValueStore`. */
 export type StoreCall =
@@ -17,7 +17,7 @@ export type StoreResult = { readonly kind: "done" } | { readonly kind: "got"; re
 export type Store = Readonly<Record<string, string>>;
 
 /** The sequential specification of a key-value store with put, get and delete. */
-export const keyValueStore: SequentialObject<Store, StoreCall, StoreResult> = {
+export const keyValueStore: PrintableObject<Store, StoreCall, StoreResult> = {
   initial: {},
   apply(store, call) {
     switch (call.kind) {

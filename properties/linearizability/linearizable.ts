@@ -2,12 +2,13 @@
  * Linearizability (Herlihy and Wing, 1990): every operation appears to take effect atomically between its invocation
  * and its completion. This file provides a model property, and functions for histories recorded elsewhere.
  */
-import { alwaysEach, violation } from "synod";
-import { hasReturned } from "./history.ts";
+import { type Always, alwaysEach, sameValue, violation } from "synod";
 import { type HistoryLimits, settledHistory, type Unexplained } from "./judge-history.ts";
+import { describeMinimalViolation } from "./minimal-violation.ts";
 import type { SequentialObject } from "./sequential-object.ts";
-import { hasResult, type RecordedHistory, type TimedOperation } from "./timed-operation.ts";
-import { validateHistory } from "./validate-history.ts";
+import { tryOrUndefined } from "./speculation.ts";
+import { hasResult, type RecordedHistory, type TimedOperation, timed } from "./timed-operation.ts";
+import { validateHistory, validateResult } from "./validate-history.ts";
 
 /** The view read by `linearizable`. */
 export interface HistoryView<Call, Result> {
@@ -15,36 +16,53 @@ export interface HistoryView<Call, Result> {
 }
 
 /**
- * Returns an invariant that the history is linearizable with respect to `object`. Time and memory grow with the number
- * of possible orders, which in the worst case is exponential in the number of concurrent operations. If a history
- * reaches one of the limits, the property throws SYN025.
+ * Returns an invariant that the history is linearizable with respect to `object`. It is vacuous unless some
+ * result reveals the state. For an actor system, use `linearizability`, which also keeps the history.
+ *
+ * Time and memory grow with the number of possible orders, which in the worst case is exponential in the number of
+ * concurrent operations. If a history reaches one of the limits, the property throws SYN025.
  */
 export function linearizable<State, Call, Result>(
   object: SequentialObject<State, Call, Result>,
   limits?: Pick<HistoryLimits, "steps" | "memory">,
-) {
-  return alwaysEach<HistoryView<Call, Result>, RecordedHistory<Call, Result>>(
+): Always<HistoryView<Call, Result>> {
+  // The history counts as a member once a result could have exposed a wrong order, or has.
+  const listMembers = ({ history }: HistoryView<Call, Result>) => {
+    validateHistory(history);
+    const completed = timed(history).filter(hasResult);
+    if (completed.length === 0) return [];
+    return completed.some((each) => revealsState(each, object)) || explain(history, object, limits) ? [history] : [];
+  };
+  const invariant = alwaysEach(
     "linearizable",
-    // Use a possibly empty array, so that the property is reported as vacuous if no operation ever completes.
-    ({ history }) => (hasAnyResult(history) ? [history] : []),
+    listMembers,
     (history) => {
       const found = explain(history, object, limits);
-      return found && violation(found.message, { ...found, history });
+      if (found === undefined) return undefined;
+      validateResult(found, object);
+      const message = describeMinimalViolation(found, timed(history), object) ?? found.message;
+      return violation(message, { ...found, message, history });
     },
     {
       about: "Every operation appears to take effect atomically between its invocation and its completion.",
       source: "Herlihy and Wing 1990",
     },
   );
+  return Object.assign(invariant, { emptyReason: "no client records the result of a read" });
 }
 
-function hasAnyResult<Call, Result>(history: RecordedHistory<Call, Result>): boolean {
-  const found = Array.isArray(history)
-    ? history.some(hasResult)
-    : Object.values(history ?? {}).some((operations) => Array.isArray(operations) && operations.some(hasReturned));
-  // A history that has results is validated later, when it is checked.
-  if (!found) validateHistory(history);
-  return found;
+/** Returns whether a result may depend on earlier calls. The acknowledgements of writes alone fit every order. */
+function revealsState<State, Call, Result>(
+  { call, result }: TimedOperation<Call, Result>,
+  object: SequentialObject<State, Call, Result>,
+): boolean {
+  const isPlainWrite = tryOrUndefined(() => {
+    if (object.overwrites?.(call)) return true;
+    const first = object.apply(object.initial, call);
+    const second = object.apply(first.state, call);
+    return !sameValue(first.state, object.initial) && [first, second].every((each) => sameValue(each.result, result));
+  });
+  return !isPlainWrite;
 }
 
 /**

@@ -1,5 +1,5 @@
 /** A read/write register, the simplest object to use with `linearizable`. */
-import type { SequentialObject } from "./sequential-object.ts";
+import type { PrintableObject } from "./sequential-object.ts";
 
 /** A call to a `register`. */
 export type RegisterCall = { readonly kind: "write"; readonly value: string } | { readonly kind: "read" };
@@ -7,7 +7,7 @@ export type RegisterCall = { readonly kind: "write"; readonly value: string } | 
 export type RegisterResult = { readonly kind: "written" } | { readonly kind: "read"; readonly value: string };
 
 /** Returns the sequential specification of a register, in which a read returns the most recently written value. */
-export function register(initial: string): SequentialObject<string, RegisterCall, RegisterResult> {
+export function register(initial: string): PrintableObject<string, RegisterCall, RegisterResult> {
   return {
     initial,
     apply: applyToRegister,

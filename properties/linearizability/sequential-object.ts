@@ -10,8 +10,8 @@ export interface SequentialObject<State, Call, Result> {
    * call, for example one that was recorded with a misspelled name.
    */
   apply(state: State, call: Call): { readonly state: State; readonly result: Result };
-  /** Formats an operation briefly, for use in messages. */
-  show(call: Call, result: Result | undefined): string;
+  /** Formats an operation briefly, for use in messages. By default, they show the call and the result as data. */
+  show?(call: Call, result: Result | undefined): string;
   /**
    * Returns the part of the object that a call accesses, if the object consists of independent parts such as the keys
    * of a store. Each part is then checked separately from the same initial state. This is sound (Herlihy and Wing call
@@ -28,3 +28,7 @@ export interface SequentialObject<State, Call, Result> {
   /** Returns the fields that a call must have. A history is rejected if one of its calls lacks a required field. */
   requiredFields?(call: Call): readonly string[];
 }
+
+/** A sequential specification that formats its own operations. */
+export type PrintableObject<State, Call, Result> = SequentialObject<State, Call, Result> &
+  Required<Pick<SequentialObject<State, Call, Result>, "show">>;

@@ -3,8 +3,8 @@
  * operations outstanding. The times only establish which operations completed before others were invoked, so a history
  * that records just that order can be converted to this form.
  */
-import { type Address, SynodError } from "synod";
-import { type History, hasReturned, type Operation } from "./history.ts";
+import { SynodError } from "synod";
+import { type History, hasReturned } from "./history.ts";
 
 /** An operation with its invocation and completion times. */
 export interface TimedOperation<Call, Result> {
@@ -46,9 +46,9 @@ export function hasResult<Call, Result>(operation: TimedOperation<Call, Result>)
 /** The history observed by clients, in either ordered or timestamped form. */
 export type RecordedHistory<Call, Result> = History<Call, Result> | readonly TimedOperation<Call, Result>[];
 
-/** Converts a history to timestamped form. Throws SYN006 if its times or its order are invalid. */
+/** Converts a history to timestamped form. Throws SYN006 if its times are invalid. */
 export function timed<Call, Result>(history: RecordedHistory<Call, Result>): readonly TimedOperation<Call, Result>[] {
-  return isTimed(history) ? history.map(validateTimes) : new HistoryTimestamper(history).assignTimestamps();
+  return (isTimed(history) ? history : assignTimestamps(history)).map(validateTimes);
 }
 
 function isTimed<Call, Result>(
@@ -66,73 +66,16 @@ function validateTimes<Call, Result>(operation: TimedOperation<Call, Result>): T
   throw new SynodError("badDefinition", `an operation returned at ${returnedAt}, before it was called at ${invokedAt}`);
 }
 
-/** How many of a client's operations have been invoked and completed so far, while a history is being serialised. */
-interface ClientPosition<Call, Result> {
-  readonly client: Address;
-  readonly operations: readonly Operation<Call, Result>[];
-  called: number;
-  returned: number;
-}
-
-/**
- * Assigns timestamps by replaying a history. Each operation is invoked when exactly the operations recorded as
- * preceding it have completed.
- */
-class HistoryTimestamper<Call, Result> {
-  private readonly clients: readonly ClientPosition<Call, Result>[];
-  private readonly timedByClient: TimedOperation<Call, Result>[][];
-  private now = 0;
-
-  constructor(history: History<Call, Result>) {
-    const entries = Object.entries(history) as [Address, readonly Operation<Call, Result>[]][];
-    this.clients = entries.map(([client, operations]) => ({ client, operations, called: 0, returned: 0 }));
-    this.timedByClient = this.clients.map(() => []);
-  }
-
-  assignTimestamps(): readonly TimedOperation<Call, Result>[] {
-    while (this.clients.some((client) => this.hasMore(client))) {
-      const before = this.now;
-      for (const [index, client] of this.clients.entries()) this.advance(client, index);
-      if (this.now === before)
-        throw new SynodError("badDefinition", "the order of operations in this history is contradictory");
-    }
-    return this.timedByClient.flat().sort((a, b) => a.invokedAt - b.invokedAt);
-  }
-
-  private hasMore({ operations, called, returned }: ClientPosition<Call, Result>): boolean {
-    return (
-      called < operations.length ||
-      (returned < called && operations[returned] !== undefined && hasReturned(operations[returned]))
-    );
-  }
-
-  /** Completes the client's pending operation, or else invokes its next one, if the recorded order allows that now. */
-  private advance(client: ClientPosition<Call, Result>, index: number): void {
-    const { operations, called, returned } = client;
-    const seen = this.timedByClient[index] ?? [];
-    const next = operations[called];
-    const pending = seen[returned];
-    if (pending !== undefined) {
-      if (!("result" in pending) || !this.canReturn(client)) return;
-      seen[returned] = { ...pending, returnedAt: this.now++ };
-      client.returned++;
-    } else if (next !== undefined && this.canInvoke(next, client)) {
-      const { call } = next;
-      const outcome = hasReturned(next) && { result: next.result as Result };
-      seen.push({ client: client.client, call, invokedAt: this.now++, ...outcome });
-      client.called++;
-    }
-  }
-
-  private canInvoke({ after }: Operation<Call, Result>, caller: ClientPosition<Call, Result>): boolean {
-    return this.clients.every((other) => other === caller || other.returned === (after[other.client] ?? 0));
-  }
-
-  /** Returns false while another client still has to invoke an operation that does not follow this completion. */
-  private canReturn({ client, returned }: ClientPosition<Call, Result>): boolean {
-    return this.clients.every((other) => {
-      const next = other.operations[other.called];
-      return other.client === client || next === undefined || (next.after[client] ?? 0) > returned;
-    });
-  }
+/** The clients are sorted, because equal histories must give the same message. */
+function assignTimestamps<Call, Result>(history: History<Call, Result>): TimedOperation<Call, Result>[] {
+  return Object.entries(history)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .flatMap(([client, operations]) =>
+      operations.map((operation) => {
+        const { call, result, refused, after, until } = operation;
+        const outcome = hasReturned(operation) ? { result: result as Result } : refused && { refused };
+        return { client, call, invokedAt: after, ...outcome, ...(until !== undefined && { returnedAt: until }) };
+      }),
+    )
+    .sort((a, b) => a.invokedAt - b.invokedAt);
 }

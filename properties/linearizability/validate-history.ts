@@ -3,8 +3,10 @@
  * with misnamed fields would be linearizable regardless of what the clients observed.
  */
 import { canonicalText, type Fields, SynodError, validateFields } from "synod";
+import type { Culprit } from "./find-order.ts";
 import { hasReturned, type Operation } from "./history.ts";
 import type { SequentialObject } from "./sequential-object.ts";
+import { tryOrUndefined } from "./speculation.ts";
 import { hasResult, isRefused, type RecordedHistory, type TimedOperation } from "./timed-operation.ts";
 
 /** The times are checked by `timed`. `call` may be `undefined` if the object has only one operation. */
@@ -15,10 +17,21 @@ const TIMED_FIELDS: Fields = {
 };
 
 const ORDERED_FIELDS: Fields = {
-  required: { after: "an object" },
-  optional: { call: "a value", result: "a value" },
-  harmless: ["isVoid"],
+  required: { after: "a number" },
+  optional: { call: "a value", result: "a value", until: "a number" },
+  harmless: ["id", "isVoid", "refused", "isForgotten"],
 };
+
+const OBJECT_FIELDS: Fields = {
+  required: { apply: "a function" },
+  optional: { initial: "a value", partOf: "a function", isRead: "a function", overwrites: "a function" },
+  harmless: ["show", "partOf", "isRead", "overwrites", "requiredFields"],
+};
+
+/** Throws SYN006 if a sequential specification is malformed. It may have additional fields and methods. */
+export function validateObject(object: unknown): void {
+  validateFields("the sequential object", object, OBJECT_FIELDS);
+}
 
 /** Returns warnings about a history. Throws SYN006 if it is malformed or its fields appear to be misnamed. */
 export function validateHistory<Call, Result>(history: RecordedHistory<Call, Result>): string[] {
@@ -61,6 +74,22 @@ export function validateCall<State, Call, Result>(call: Call, object: Sequential
   if (missing === undefined) return;
   throw new SynodError("badDefinition", `the call ${canonicalText([call]).slice(1, -1)} has no field ${missing}`);
 }
+
+/** Throws SYN006 if a result that no order explains has a misspelled field, which is no fault of the protocol. */
+export function validateResult<State, Call, Result>(
+  { operation: { call, result, client = "a client" }, expected }: Culprit<Call, Result>,
+  object: SequentialObject<State, Call, Result>,
+): void {
+  if (!isPlainObject(result) || !isPlainObject(expected)) return;
+  // The keys of a result may be data, as in a scan, so only those that the call has in the initial state too count.
+  const atFirst = tryOrUndefined(() => object.apply(object.initial, call).result);
+  const fields = Object.keys(expected).filter((name) => name in Object(atFirst));
+  const harmless = Object.keys({ ...atFirst, ...expected }).filter((name) => !fields.includes(name));
+  const optional = Object.fromEntries(fields.map((name) => [name, "a value" as const]));
+  validateFields(`a result that ${client} records`, result, { optional, harmless });
+}
+
+const isPlainObject = (value: unknown): value is object => Object(value).constructor === Object && value != null;
 
 /**
  * Detects results stored under the wrong name, by looking for unknown fields that appear only on operations without a

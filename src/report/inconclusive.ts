@@ -18,7 +18,7 @@ import { NEVER_WAITED } from "../modelling/define/fault-free-tally.ts";
 import { formatDidYouMean } from "../modelling/define/names.ts";
 import { ROUND_LENGTH } from "../random/simulate/runner.ts";
 import { type CheckResult, listSampled } from "../search/analysis/result.ts";
-import { ALWAYS_EMPTY } from "../search/analysis/unexercised.ts";
+import { describeEmpty } from "../search/analysis/unexercised.ts";
 import { isLeftToMerge } from "../verdict/ledger.ts";
 import type { CutOffRun, PropertyResult } from "../verdict/result.ts";
 import { compact, toPrintable } from "./parts/layout.ts";
@@ -146,8 +146,9 @@ function listVacuityReasons(vacuous: VacuousInconclusive, result: ConfigurationR
   if (missing) return [{ message: `the trace needs ${missing}, which the model lacks, so no fix is confirmed` }];
   // `witnesses` also names the properties that could not have failed.
   const explainVacuous = (name: string) => {
-    const { isEmpty, saysNothing: reason, down } = findByName(result.properties, name) ?? {};
-    if (isEmpty) return `${name} is vacuous: ${ALWAYS_EMPTY}`;
+    const property = findByName(result.properties, name);
+    const { saysNothing: reason, down } = property ?? {};
+    if (property?.isEmpty) return `${name} is vacuous: ${describeEmpty(property)}`;
     if (reason === NEVER_WAITED && down)
       return `${name} is vacuous: ${reason}, or too many nodes are recovering or needed`;
     if (reason !== undefined) return `${name} is vacuous: ${reason}`;

@@ -51,7 +51,7 @@ function findFailingPart<State>(system: System<State>, whole: Property<State>, s
     const parts: readonly StateOrStepProperty<State>[] = whole.parts ?? [whole];
     const property = parts.find((part) => evaluateSpan(part, ALL_MEMBERS, views) !== undefined);
     const index = property && findFailingIndex(property, views);
-    if (property === undefined || index === undefined) return { property };
+    if (property === undefined || index === undefined || property.emptyReason) return { property };
     return { property, member: findMemberNode(system, after, (state) => property.each?.at?.(index, state)) ?? index };
   } catch {
     // The run may end in an exception of this property.

@@ -16,7 +16,7 @@ import { type FoundFailure, listFailures } from "../job/result/failures.ts";
 import type { ConfigurationResult } from "../job/result/outcome.ts";
 import { countRunsMade, type SimulationResult, summariseGoalTimes } from "../random/simulate/results/result.ts";
 import { type CheckResult, type Growth, isFromDiagrams } from "../search/analysis/result.ts";
-import { ALWAYS_EMPTY } from "../search/analysis/unexercised.ts";
+import { describeEmpty } from "../search/analysis/unexercised.ts";
 import { isLeftToMerge, UNEXERCISED } from "../verdict/ledger.ts";
 import type { Counterexample, PropertyResult, WitnessResult } from "../verdict/result.ts";
 import { describeCutOff } from "./inconclusive.ts";
@@ -190,7 +190,7 @@ function formatRemark(property: PropertyResult, result: ConfigurationResult): st
   if (inconclusive?.kind === "warning") return "no verdict";
   if (replayOf !== undefined) return status === "held" ? "in the saved run" : "unknown";
   if (property.timeStoppedAt !== undefined) return "not violated before time stops";
-  if (status !== "unknown" && property.isEmpty) return `vacuous: ${ALWAYS_EMPTY}`;
+  if (status !== "unknown" && property.isEmpty) return `vacuous: ${describeEmpty(property)}`;
   if (result.method === "runs") return status === "unknown" ? "not violated so far" : formatRunsRemark(property);
   if (property.isSampled) return formatSampledRemark(result);
   if (status === "held") return formatPassCaveat(property, result.bounds);

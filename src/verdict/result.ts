@@ -104,6 +104,7 @@ export interface PropertyResult {
   readonly restsOn?: readonly string[];
   /** Set for a per-member property whose array was empty in every state. */
   readonly isEmpty?: true;
+  readonly emptyReason?: string;
   /** Set if the bounds are too small for the property to fail, so that holding says nothing. */
   readonly isOutOfReach?: true;
   /** Set for an `endsOnlyWhen` property if no state is terminal. */

@@ -1,7 +1,7 @@
 /** Explores register Paxos with the reference interpreter for actors. */
 import type { Network } from "synod";
+import { linearizability, register } from "synod/properties";
 import { client } from "../../models/register-paxos/client.ts";
-import { history } from "../../models/register-paxos/history.ts";
 import { server } from "../../models/register-paxos/server.ts";
 import { Actors } from "./actors.ts";
 import { explore } from "./explorer.ts";
@@ -11,5 +11,5 @@ export function registerPaxos(clients: number, network: Network) {
     server: Array.from({ length: 3 }, () => server(3)),
     client: Array.from({ length: clients }, () => client(3)),
   };
-  return explore(new Actors({ nodes, network, observers: { history } }));
+  return explore(new Actors({ nodes, network, observers: linearizability(register("")).observers }));
 }

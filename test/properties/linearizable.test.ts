@@ -20,6 +20,7 @@ import {
   type TimedOperation,
 } from "synod/properties";
 import { describe, expect, test } from "vitest";
+import type { PrintableObject } from "../../properties/linearizability/sequential-object.ts";
 
 type Happening =
   readonly [client: number, call: RegisterCall] | readonly [client: number, returns: "returns", result: RegisterResult];
@@ -50,7 +51,7 @@ test("a read after a write may return the written value", () => {
 
 test("a read after a write must not return the old value", () => {
   expect(findingIn([0, write("A")], [0, "returns", written], [1, read], [1, "returns", got("")])).toBe(
-    'no order of the operations explains read → "" by client 1; there is one for read → "A": write A by client 0, read → "A" by client 1',
+    'no order of the operations explains read → "" by client 1 after write A by client 0; there is one for read → "A"',
   );
 });
 
@@ -84,7 +85,7 @@ test("a client's operations take effect in program order", () => {
   ];
   expect(findingIn(...wrote, [0, "returns", got("B")])).toBeUndefined();
   expect(findingIn(...wrote, [0, "returns", got("A")])).toMatch(
-    'there is one for read → "B": write A by client 0, write B by client 0, read → "B" by client 0',
+    'after write A by client 0, then write B by client 0; there is one for read → "B"',
   );
 });
 
@@ -106,10 +107,9 @@ test("an operation that was never invoked cannot return", () => {
   expect(() => findingIn([0, "returns", written])).toThrow("client 0 has no pending operation");
 });
 
-test("throws on a history with a cycle in its real-time order", () => {
-  const a = { call: write("A"), result: written, after: { "client 1": 1 } };
-  const b = { call: write("B"), result: written, after: { "client 0": 1 } };
-  expect(() => findOrder({ "client 0": [a], "client 1": [b] }, register(""))).toThrow("is contradictory");
+test("throws on a history in which an operation precedes itself", () => {
+  const impossible = { call: write("A"), result: written, after: 1, until: 0 };
+  expect(() => findOrder({ "client 0": [impossible] }, register(""))).toThrow("before it was called");
 });
 
 describe("timestamped histories", () => {
@@ -249,7 +249,7 @@ describe("undefined as a result", () => {
   test("is supported in model histories too", () => {
     const wrote = returned(invoked<Call, string | undefined>({}, "client 0", { put: "a" }), "client 0", undefined);
     const asked = invoked(wrote, "client 1", "get");
-    expect(asked["client 1"]).toEqual([{ call: "get", after: { "client 0": 1 } }]);
+    expect(asked["client 1"]).toEqual([{ call: "get", after: 1 }]);
     expect(findOrder(asked, cell)).toHaveLength(1);
     expect(findOrder(returned(asked, "client 1", "a"), cell)).toHaveLength(2);
     expect(findOrder(returned(asked, "client 1", undefined), cell)).toBeUndefined();
@@ -259,7 +259,7 @@ describe("undefined as a result", () => {
 
 describe("sequential objects", () => {
   /** Runs the calls sequentially and returns their printed results. */
-  function used<State, Call, Result>(object: SequentialObject<State, Call, Result>, ...calls: Call[]): string[] {
+  function used<State, Call, Result>(object: PrintableObject<State, Call, Result>, ...calls: Call[]): string[] {
     let state = object.initial;
     return calls.map((call) => {
       const { state: after, result } = object.apply(state, call);

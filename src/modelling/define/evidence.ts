@@ -88,6 +88,8 @@ export interface PropertyMetadata extends Applicability {
    * Set if the model's bounds are too small to exercise the property. It is still evaluated, but a pass means nothing.
    */
   readonly isOutOfReach?: true;
+  /** Says what has not happened if an `alwaysEach` never has a member. That is then no pass, and reports name none. */
+  readonly emptyReason?: string;
   /** Where the property was requested. Synod records this only for a property that may not apply everywhere. */
   readonly origin?: "definition" | "--with";
   /** Set if `withProperties` has added it to a model. */

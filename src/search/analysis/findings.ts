@@ -9,6 +9,7 @@
 
 import { dedupe, findByName, listNames } from "../../base/lists.ts";
 import type { LimitKind } from "../../base/long-work.ts";
+import { omitUndefined } from "../../base/records.ts";
 import { attachDefinedAt, type LazyCallStack } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
 import { isErrorOfKind } from "../../errors.ts";
@@ -261,9 +262,9 @@ export function buildPropertyResult<State>(
   evaluations: number | undefined,
   outcome: PropertyStatusFields,
 ): PropertyResult {
-  const { name, about, source, role, isOutOfReach, definedAt } = property;
+  const { name, about, source, role, isOutOfReach, emptyReason, definedAt } = property;
   const kind = property.kind as PropertyResult["kind"];
-  const traits = { ...(role && { role }), ...(isOutOfReach && { isOutOfReach }), ...getKindFields(property) };
+  const traits = { ...omitUndefined({ role, isOutOfReach, emptyReason }), ...getKindFields(property) };
   return attachDefinedAt(
     { name, kind, about, source, evaluations: evaluations ?? 0, ...outcome, ...traits },
     definedAt,

@@ -34,7 +34,7 @@ import { EACH, formatFieldPath } from "./field-paths.ts";
 import { markMisspelt } from "./misspelt-fields.ts";
 import { inspectProperties, type SampledProperty } from "./tentative-warnings.ts";
 
-export const ALWAYS_EMPTY = "its list was always empty";
+export const describeEmpty = ({ emptyReason = "its list was always empty" }: ExaminedProperty): string => emptyReason;
 
 /** What an engine hands over at the end of its search. */
 interface FinishedSearch<State> {
@@ -171,8 +171,8 @@ export function findIneffectiveProperties<State>(
 }
 
 function warnIfNoMembers<State>({ property, isEmpty }: TrackedProperty<State>): TentativeWarning[] {
-  const { name, mayBeEmpty, definedAt } = property;
-  if (!isEmpty || mayBeEmpty?.includes("members") || !isProjectDefinition(definedAt)) return [];
+  const { name, mayBeEmpty, emptyReason, definedAt } = property;
+  if (!isEmpty || emptyReason || mayBeEmpty?.includes("members") || !isProjectDefinition(definedAt)) return [];
   const sentence = `property ${name} never has a member to check; if that is intended, pass { mayBeEmpty: ["members"] }`;
   const lacks = [{ facts: [FACTS.members(name)] }];
   return [{ of: "property", name, warning: createWarning("no-members", [name], sentence), lacks }];
@@ -217,7 +217,7 @@ function warnAboutConstantFields<State>(space: StateSpace<State>, tracked: Track
   return [{ of: "property", name, warning: createWarning("constant-field", [name], sentence), lacks }];
 }
 
-type ExaminedProperty = Pick<PropertyResult, "name" | "saysNothing" | "isEmpty">;
+type ExaminedProperty = Pick<PropertyResult, "name" | "saysNothing" | "isEmpty" | "emptyReason">;
 
 /** Returns fatal warnings for the properties that were never triggered, or had nothing to wait for. */
 export function warnAboutUntriggered(properties: readonly ExaminedProperty[]): TentativeWarning[] {
@@ -228,12 +228,16 @@ export function warnAboutUntriggered(properties: readonly ExaminedProperty[]): T
 
 /**
  * Returns fatal warnings if every property checks the members of an array that was always empty, so that nothing was
- * checked. One such array is normal in a small configuration.
+ * checked. One such array is normal in a small configuration, unless its property has an `emptyReason`.
  */
 export function warnIfAllEmpty(properties: readonly ExaminedProperty[]): TentativeWarning[] {
   const facts = properties.map(({ name }) => FACTS.members(name));
   const isAllEmpty = properties.every(({ isEmpty }) => isEmpty);
-  return isAllEmpty ? properties.map(({ name }) => createFatalWarning(name, ALWAYS_EMPTY, facts)) : [];
+  return properties
+    .filter(({ isEmpty, emptyReason }) => isAllEmpty || (isEmpty && emptyReason))
+    .map((each) =>
+      createFatalWarning(each.name, describeEmpty(each), each.emptyReason ? [FACTS.members(each.name)] : facts),
+    );
 }
 
 /**

@@ -175,7 +175,7 @@ function aggregate(outline: SimulationOutline, totals: readonly RoundTotals[], f
   const failures = inOrder.filter((failure) => failure === findFailure(failure.counterexample.property));
   const extent = { failures, runs: sum(totals.map(({ runs }) => runs)) };
   const properties = outline.properties.map((property): PropertyResult => {
-    const { name, kind, about, source, role, isOutOfReach, isRecovery, down, definedAt } = property;
+    const { name, kind, about, source, role, isOutOfReach, emptyReason, isRecovery, down, definedAt } = property;
     const violated = findFailure(name) !== undefined;
     const evaluations = findings.evaluations.get(name) ?? 0;
     const times = violated || decisiveFailure ? undefined : findings.goalTimes.get(name);
@@ -194,7 +194,7 @@ function aggregate(outline: SimulationOutline, totals: readonly RoundTotals[], f
     const tracked = {
       evaluations,
       ...(isEmpty && { isEmpty }),
-      ...omitUndefined({ isOutOfReach, role, isRecovery, down }),
+      ...omitUndefined({ isOutOfReach, emptyReason, role, isRecovery, down }),
       ...(times && { goalTimes: { met: times.met, open: times.open } }),
     };
     return attachDefinedAt(

@@ -5,6 +5,7 @@
  */
 
 import { dedupe, dedupeBy, dedupeWith, findByName, includesName, listNames } from "../../../base/lists.ts";
+import { omitUndefined } from "../../../base/records.ts";
 import type { LazyCallStack } from "../../../base/site.ts";
 import type { Checkable } from "../../../modelling/define/model.ts";
 import { getRecoveryFields, isEvaluable, isWitness, type Property } from "../../../modelling/define/property.ts";
@@ -17,7 +18,7 @@ export type InventoryItem = { readonly name: string; readonly definedAt?: LazyCa
 
 export interface SimulationInventory {
   readonly properties: readonly (InventoryItem &
-    Pick<PropertyResult, "about" | "source" | "role" | "isOutOfReach" | "isRecovery" | "down"> & {
+    Pick<PropertyResult, "about" | "source" | "role" | "isOutOfReach" | "emptyReason" | "isRecovery" | "down"> & {
       readonly kind: string;
     })[];
   readonly witnesses: readonly (InventoryItem & Pick<PropertyResult, "about">)[];
@@ -35,8 +36,8 @@ export const needsSearch = <State>(property: Property<State>): boolean =>
 export function buildInventory<State>(model: Checkable<State>): SimulationInventory {
   const { properties, system, idle = [], exempted = [] } = model;
   const all = [...properties.filter(isEvaluable), ...properties.filter(isRunProperty)].map((property) => {
-    const { name, kind, about, source, role, isOutOfReach } = property;
-    const traits = { ...(role && { role }), ...(isOutOfReach && { isOutOfReach }) };
+    const { name, kind, about, source, role, isOutOfReach, emptyReason } = property;
+    const traits = omitUndefined({ role, isOutOfReach, emptyReason });
     return { name, kind, about, source, ...traits, ...getRecoveryFields(property) };
   });
   return {

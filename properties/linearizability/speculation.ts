@@ -1,0 +1,13 @@
+/**
+ * Messages and validation try calls that the search has not applied, such as one that was refused because it is
+ * invalid. A sequential specification may then throw, which must not hide the verdict.
+ */
+
+/** Returns undefined if `attempt` throws. */
+export function tryOrUndefined<Value>(attempt: () => Value): Value | undefined {
+  try {
+    return attempt();
+  } catch {
+    return undefined;
+  }
+}
