@@ -1,6 +1,6 @@
 /**
  * Reduces a violation to the few results that contradict each other. A result is unnecessary if the history is still
- * not linearizable without it. Its call stays, since a read of a write that was removed would be a violation of its own.
+ * not linearizable without it. Its call stays, since the read of a removed write would be a violation of its own.
  */
 import { sameValue } from "synod";
 import { describeCulprit, describeOperation, MAX_SHOWN_OPERATIONS } from "./describe-violation.ts";

@@ -1,5 +1,5 @@
-// Runs docs/guides/linearizability.md in an empty project and compares the output. After an intentional change, update the
-// page with `-u` and review the diff.
+// Runs docs/guides/linearizability.md in an empty project and compares the output. After an intentional change,
+// update the page with `-u` and review the diff.
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "vitest";

@@ -128,7 +128,7 @@ describe("recorded events", () => {
     const verdicts = { linearizable: 0, "not linearizable": 0, unknown: 0 };
     const compare = fc.property(moves, (all) => {
       const operations: TimedOperation<RegisterCall, RegisterResult>[] = [];
-      const script = all.flatMap(([{ client, answers, isRead }, value], time) => {
+      const script = all.flatMap<unknown>(([{ client, answers, isRead }, value], time) => {
         const open = operations.filter((each) => each.returnedAt === undefined);
         const answered = answers === null ? undefined : open[answers % open.length];
         if (answered === undefined) {
@@ -205,7 +205,11 @@ function createRegister({ losesWrites = false, omits = [], durable }: RegisterOp
   });
   // Another property that holds must not turn a vacuous check into a pass.
   const other = always<ReturnType<typeof system.state>>("other", ({ nodes }) => void nodes.client[0]?.calls);
-  return defineModel({ name: "register", build: () => ({ system, properties: [...properties, other] }) })();
+  return defineModel({
+    name: "register",
+    about: "one server",
+    build: () => ({ system, properties: [...properties, other] }),
+  })();
 }
 
 describe("a model whose clients do not wait", () => {
