@@ -3,6 +3,7 @@
  * and its completion. This file provides a model property, and functions for histories recorded elsewhere.
  */
 import { type Always, alwaysEach, sameValue, violation } from "synod";
+import { hasReturned } from "./history.ts";
 import { type HistoryLimits, settledHistory, type Unexplained } from "./judge-history.ts";
 import { describeMinimalViolation } from "./minimal-violation.ts";
 import type { SequentialObject } from "./sequential-object.ts";
@@ -28,8 +29,7 @@ export function linearizable<State, Call, Result>(
 ): Always<HistoryView<Call, Result>> {
   // The history counts as a member once a result could have exposed a wrong order, or has.
   const listMembers = ({ history }: HistoryView<Call, Result>) => {
-    validateHistory(history);
-    const completed = timed(history).filter(hasResult);
+    const completed = listCompleted(history);
     if (completed.length === 0) return [];
     return completed.some((each) => revealsState(each, object)) || explain(history, object, limits) ? [history] : [];
   };
@@ -51,9 +51,22 @@ export function linearizable<State, Call, Result>(
   return Object.assign(invariant, { emptyReason: "no client records the result of a read" });
 }
 
+/** Returns the operations that have a result. It runs in every step, so it does not convert the history. */
+function listCompleted<Call, Result>(history: RecordedHistory<Call, Result>): CallWithResult<Call, Result>[] {
+  if (Array.isArray(history) && history.some(hasResult)) return history.filter(hasResult);
+  const completed: CallWithResult<Call, Result>[] = [];
+  for (const operations of Object.values(history ?? {}))
+    if (Array.isArray(operations)) completed.push(...operations.filter(hasReturned));
+  // A history that has results is validated later, when it is checked.
+  if (completed.length === 0) validateHistory(history);
+  return completed;
+}
+
+type CallWithResult<Call, Result> = Pick<TimedOperation<Call, Result>, "call" | "result">;
+
 /** Returns whether a result may depend on earlier calls. The acknowledgements of writes alone fit every order. */
 function revealsState<State, Call, Result>(
-  { call, result }: TimedOperation<Call, Result>,
+  { call, result }: CallWithResult<Call, Result>,
   object: SequentialObject<State, Call, Result>,
 ): boolean {
   const isPlainWrite = tryOrUndefined(() => {
