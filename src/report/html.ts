@@ -36,6 +36,7 @@ export function createHtmlReport(run: CommandRun): Report {
     tool,
     verdict: getOverallVerdict(exitCode, run),
     seconds,
+    date: Date.now(),
     error: error ? `${error.code}: ${error.message}` : listRunProblems(run)[0]?.messages[0],
     configurations: outcomes.map(toCheckPageConfiguration),
     models: dedupe(outcomes.map(({ name }) => getModelName(name))).map((model) => toCheckPageModel(model, outcomes)),
@@ -52,11 +53,11 @@ function toCheckPageConfiguration(outcome: AnyOutcome): CheckPageConfiguration {
   const subject = { name, about, command, troubles };
   if (!isCompleted(outcome)) {
     const { error, exception } = outcome;
-    const { code, message, property = "error", steps = 0 } = error;
+    const { code, message, property = "a step", steps = 0 } = error;
     const violations =
       exception === undefined ? [] : [{ property, message, steps, page: toPageUrl(exception.picture) }];
     const emptyLists = { changed: [], warnings: [], accepted: [], omissions: [], points: [] };
-    return { ...subject, status: "failed", words: `error ${code}`, violations, ...emptyLists };
+    return { ...subject, status: "failed", words: `error ${code}`, hasThrown: true, violations, ...emptyLists };
   }
   const { result } = outcome;
   // `points` has the verdict of each property and witness. Below, a `picture` is the path of a trace's page.

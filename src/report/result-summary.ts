@@ -239,7 +239,8 @@ function createWitnessVerdict(witness: WitnessResult, result: ConfigurationResul
 }
 
 function formatWitnessRemark({ reached, steps, run, runs }: WitnessResult, result: ConfigurationResult): string {
-  if (!reached) return result.inconclusive?.kind === "limit" ? "has not happened so far" : "never happened";
+  const mayHaveStopped = result.inconclusive?.kind === "limit" || result.verdict === "violated";
+  if (!reached) return mayHaveStopped ? "has not happened so far" : "never happened";
   // `inPlace` is set if the fast simulator made runs. A whole batch of those counts as one, so this is a lower bound.
   if (runs !== undefined) return `reached in ${"inPlace" in result ? "at least " : ""}${pluralise(runs, "run")}`;
   if (run !== undefined) return `reached in run ${formatCount(run)}`;

@@ -6,7 +6,7 @@ import { action, always, scenario, transitionSystem, violation } from "synod";
 import { afterEach, expect, test } from "vitest";
 import { primaryBackup } from "../../models/primary-backup/index.ts";
 import { Explorer } from "../../src/commands/explore/explorer.ts";
-import { describeLookahead, type ExploredState } from "../../src/report/page/exploring.ts";
+import { describeLookahead, type ExploredState, type LookaheadResult } from "../../src/report/page/exploring.ts";
 import type { RunPageData } from "../../src/report/page/run-page-data.ts";
 import { resolveLimits } from "../../src/search/engine/limits.ts";
 import { temporaryFolder } from "../support/folder.ts";
@@ -39,9 +39,9 @@ async function ask<T>(address: string, question: string): Promise<T> {
 }
 
 /** Waits until the whole state space has been explored. */
-async function knownIn(address: string, path: string): Promise<ExploredState> {
+async function knownIn(address: string, path: string): Promise<Required<ExploredState>> {
   for (;;) {
-    const here = await ask<ExploredState>(address, `here?path=${path}`);
+    const here = await ask<Required<ExploredState>>(address, `here?path=${path}`);
     if (here.outlook.extent !== "yet") return here;
   }
 }
@@ -50,7 +50,7 @@ test("each step shows its distance to a violation, and following the distances r
   const address = await explored("primary-backup", "--set", "backups=1");
   const { outlook, choices } = await knownIn(address, "0");
   expect(outlook.extent).toBe("whole");
-  const stepsIn = ({ aims }: ExploredState["outlook"]) => aims.find(({ name }) => name === "agreement")?.steps;
+  const stepsIn = ({ aims }: LookaheadResult) => aims.find(({ name }) => name === "agreement")?.steps;
   expect([stepsIn(outlook), ...choices.map((choice) => stepsIn(choice.outlook))]).toEqual([6, 6, 6]);
   const way = await ask<number[]>(address, "way?path=0&to=agreement");
   expect(way).toHaveLength(7);
@@ -70,14 +70,8 @@ test("a condition on a field leads to the nearest matching state, or reports tha
   expect(await to("backup 0.value != –", way.join("."))).toEqual(way);
   const wrong = ["backup 0.value = z", "backup 0.vale = a", "backup 7 = 1", "backup 0.value =", "x"];
   expect(await Promise.all(wrong.map((each) => to(each)))).toEqual([
-    {
-      problem:
-        "none of the 20 states reachable from here satisfies backup 0.value = z. backup 0.value is one of –, a, b.",
-    },
-    {
-      problem:
-        "none of the 20 states reachable from here satisfies backup 0.vale = a. There is no backup 0.vale. Did you mean value?",
-    },
+    { problem: "backup 0.value has not been z in the model's 20 states. It has been –, a, b." },
+    { problem: "backup 0.vale has not appeared in the model's 20 states. Did you mean value?" },
     { problem: "no part of the state is called backup 7. The parts are primary 0, primary 1, backup 0." },
     { problem: expect.stringMatching(/^a value is missing after "backup 0\.value ="\. /) },
     { problem: expect.stringMatching(/^x is neither a property nor a condition on a field\. There are /) },
@@ -97,11 +91,11 @@ test("supports the usual logical and comparison operators and rejects invalid co
   expect(differ).toBe(4);
   const same = [
     "backup 0.value == \"a\" && backup 1.value === 'b'",
-    "(backup 0.value = a) AND (backup 1.value = b or backup 1.value = z)",
+    "(backup 0.value = a) AND (backup 1.value = b or backup 0.value = b)",
     "backup 0.value != null and backup 0.value != backup 1.value and backup 1.value != undefined",
   ];
   expect(await Promise.all(same.map(stepsTo))).toEqual(same.map(() => differ));
-  expect(await stepsTo("backup 0.value = z or backup 1.value = b")).toBe(2);
+  expect(await stepsTo("primary 0.stored != none or backup 1.value = b")).toBe(2);
   expect(await stepsTo("primary 0.stored != none")).toBe(3);
   const wrong = [
     "backup 0.value = a, backup 1.value = b",
@@ -296,7 +290,7 @@ test("the search ahead skips a `simulateOnly` property and says so, but it can b
   const model = { ...primaryBackup({ backups: 1 }), properties: [always("slow", fails, { simulateOnly: true })] };
   const explorer = new Explorer(model);
   await explorer.lookahead.search(resolveLimits({}), stop.signal);
-  expect(describeLookahead(explorer.describePosition([0]).outlook)).toMatch(
+  expect(describeLookahead(explorer.describePosition([0]).outlook as LookaheadResult)).toMatch(
     /states\. Not searched ahead \(`simulateOnly`\): slow\.$/,
   );
   expect(evaluations).toBe(0);

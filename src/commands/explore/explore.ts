@@ -36,9 +36,10 @@ export async function exploreCommand(terminal: Terminal, givenOptions: CommandOp
     givenOptions.words.length === 0 && readLatestFailure(terminal.folder, givenOptions.out) !== undefined;
   const options = usesLatestFailure ? defaultToLatestFailure(terminal, givenOptions) : givenOptions;
   const { signal, stdout } = terminal;
-  const { model, about, trace } = await loadExploredModel(terminal.folder, options);
+  const { model, about, trace, file } = await loadExploredModel(terminal.folder, options);
   recordCurrentModel(model.name);
-  const explorer = new Explorer(model, `${about} ${formatBriefParameters(pickParameterFields(model))}`.trim(), trace);
+  const description = `${about} ${formatBriefParameters(pickParameterFields(model))}`.trim();
+  const explorer = new Explorer(model, description, trace, { file, with: options.with });
   const stop = new AbortController();
   const ended = AbortSignal.any([signal, stop.signal]);
   // Stop if the parent process exits, which changes the parent's id.
@@ -67,10 +68,10 @@ async function loadExploredModel(folder: string, options: CommandOptions) {
     });
   if (word.endsWith(".json") && existsSync(resolve(folder, word))) {
     const { whole, trace } = await loadTraceWithModel("explore", folder, options);
-    return { model: whole, about: "", trace };
+    return { model: whole, about: "", trace, file };
   }
   const [item] = (await selectItems(folder, { ...options, full: true }, "search")) as [JobItem];
   const model = item.build();
   requireFixed("explore", model);
-  return { model, about: item.about?.findLast((text) => text !== "") ?? "", trace: undefined };
+  return { model, about: item.about?.findLast((text) => text !== "") ?? "", trace: undefined, file: item.file };
 }

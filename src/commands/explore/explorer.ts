@@ -6,11 +6,13 @@
  */
 
 import { dedupeWith, findByName } from "../../base/lists.ts";
-import { SynodError } from "../../errors.ts";
+import { SynodError, summariseError } from "../../errors.ts";
 import { stripConfiguration } from "../../modelling/define/configuration.ts";
 import { toDisplayedEvent } from "../../modelling/define/display.ts";
 import { isSameEvent } from "../../modelling/define/event.ts";
 import { type Checkable, listAddedNames } from "../../modelling/define/model.ts";
+import type { System } from "../../modelling/define/system.ts";
+import { createCatchingSystem, findException, removeExceptions } from "../../modelling/trace/catching-system.ts";
 import { describeChanges } from "../../modelling/trace/change-text.ts";
 import { showValue, toEventColumns } from "../../modelling/trace/describe.ts";
 import { diffStates } from "../../modelling/trace/difference.ts";
@@ -21,23 +23,18 @@ import {
   listStepsWithChoices,
   type StateVector,
 } from "../../modelling/trace/interpret.ts";
-import {
-  describeInitialState,
-  evaluateAtEnd,
-  type Replay,
-  replay,
-  type TraceStep,
-} from "../../modelling/trace/replay.ts";
+import { describeInitialState, type Replay, replay, type TraceStep } from "../../modelling/trace/replay.ts";
 import type { MatchingRun } from "../../modelling/trace/replay-to-violation.ts";
 import { generateScenarioSource } from "../../modelling/trace/scenario.ts";
-import { parseTrace, type Trace } from "../../modelling/trace/trace-file.ts";
+import { parseTrace, type Trace, type TraceSourceFiles } from "../../modelling/trace/trace-file.ts";
 import { sameValue } from "../../modelling/values/value.ts";
 import { buildRunPageData, listStateParts, toShownValue } from "../../report/page/build-run-page-data.ts";
-import { evaluateAlongRun } from "../../report/page/evaluations.ts";
 import type { ExploredState, LookaheadResult } from "../../report/page/exploring.ts";
 import type { RunPageData } from "../../report/page/run-page-data.ts";
 import { formatParameters } from "../../report/parts/trace-text.ts";
 import { buildTrace } from "../../report/trace/build-trace.ts";
+import { readCondition } from "./condition-search.ts";
+import { findRunFailure } from "./failure.ts";
 import { findNearestMatch, Lookahead } from "./lookahead.ts";
 import { generatePropertySource } from "./property-source.ts";
 
@@ -58,30 +55,37 @@ export class Explorer<State> {
   readonly lookahead: Lookahead<State>;
   /** The description of the model. */
   readonly about: string;
-  /** The run to show when the page opens. */
+  /** The run to show when the page opens. Its last step may be impossible (see `extendPath`). */
   readonly start: ExplorerPath;
+  readonly files: TraceSourceFiles;
+  /** The model's system, in which a step that throws ends the run. */
+  private readonly catchingSystem: System<unknown>;
+  /** The traces that have been opened, keyed by path. */
+  private readonly savedTraces = new Map<string, Trace>();
   /** Cached runs, keyed by path. */
   private readonly cachedRuns = new Map<string, MatchingRun>();
   private initialDescriptions: readonly string[] | undefined;
 
-  constructor(model: Checkable<State>, about = "", saved?: Trace) {
+  constructor(model: Checkable<State>, about = "", saved?: Trace, files: TraceSourceFiles = {}) {
     this.model = model;
     this.about = about;
+    this.files = files;
+    this.catchingSystem = createCatchingSystem(model.system);
     this.lookahead = new Lookahead(model);
-    this.start = saved === undefined ? [0] : this.extendPath([saved.initial], saved.steps);
+    this.start = saved === undefined ? [0] : this.openTrace(saved);
   }
 
   buildPageData(path: ExplorerPath): RunPageData {
-    const run = this.replayPath(path);
-    const { property = { name: "", about: this.about }, evidence } = this.findFinalViolation(run) ?? {};
-    const verdict = evidence === undefined ? "holds" : "violated";
-    return buildRunPageData({ model: this.model, run, property, verdict, evidence, isExplored: true });
+    const { run, failure } = this.replayPath(path);
+    const noFailure = { property: { name: "", about: this.about }, verdict: "holds", evidence: undefined } as const;
+    return buildRunPageData({ model: this.model, run, isExplored: true, ...(failure ?? noFailure) });
   }
 
   /** Returns the enabled steps at the end of a path, with the lookahead result for each. */
   describePosition(path: ExplorerPath): ExploredState {
     const { system } = this.model;
     const end = this.getLastState(path);
+    if (findException(end) !== undefined) return { choices: [] };
     const enabled = this.listEnabledSteps(end);
     const { here, afterStep } = this.lookahead.computeOutlooks(end, enabled);
     return {
@@ -89,8 +93,11 @@ export class Explorer<State> {
       ...(path.length === 1 && system.initial.length > 1 && { starts: this.describeInitialStates() }),
       choices: enabled.map(({ event, after }, at) => {
         const shown = toDisplayedEvent(event, system.show);
-        const changes = describeChanges(shown, diffStates(system.components, end, after));
-        return { kind: event.kind, ...toEventColumns(shown), changes, outlook: afterStep[at] as LookaheadResult };
+        const exception = findException(after);
+        const changes = exception ? [] : describeChanges(shown, diffStates(system.components, end, after));
+        const throws = exception && (exception.reason || summariseError(exception.failure));
+        const outlook = afterStep[at] as LookaheadResult;
+        return { kind: event.kind, ...toEventColumns(shown), changes, throws, outlook };
       }),
     };
   }
@@ -108,9 +115,11 @@ export class Explorer<State> {
    * if `wanted` is none of these, and SYN022 if no path is found.
    */
   async findPathTo(wanted: string, from: ExplorerPath, signal: AbortSignal): Promise<ExplorerPath> {
+    if (findException(this.getLastState(from)) !== undefined)
+      throw new SynodError("stepNotEnabled", "an exception has ended this run, so go back a step first");
     const known = this.followDistances(wanted, from);
     if (known !== undefined) return known;
-    const steps = await findNearestMatch(this.model, this.getLastState(from), wanted, signal);
+    const steps = await findNearestMatch(this.model, this.listStates(from), wanted, signal);
     return this.extendPath(from, steps);
   }
 
@@ -119,7 +128,8 @@ export class Explorer<State> {
    * it knows no way there. Its distances may reach further than an on-demand search would.
    */
   private followDistances(name: string, from: ExplorerPath): ExplorerPath | undefined {
-    const getDistance = ({ aims }: LookaheadResult) => findByName(aims, name)?.steps ?? Number.POSITIVE_INFINITY;
+    const getDistance = (outlook?: LookaheadResult) =>
+      findByName(outlook?.aims ?? [], name)?.steps ?? Number.POSITIVE_INFINITY;
     let path = from;
     for (;;) {
       const { outlook, choices } = this.describePosition(path);
@@ -134,16 +144,18 @@ export class Explorer<State> {
     }
   }
 
-  /** Converts a run to a trace, including the violation at its end if there is one. */
+  /** Converts a run to a trace, including its failure if it has one. */
   toTrace(path: ExplorerPath): Trace {
-    const run = this.replayPath(path);
-    const violated = this.findFinalViolation(run);
+    const { run, failure } = this.replayPath(path);
     // A trace must name a property, so a run without a violation gets the first one, and is marked `wasFine`.
-    const property = violated?.property.name ?? this.model.properties[0]?.name ?? "";
-    const evidence = violated?.evidence ?? { message: "holds at the end of this run", details: {} };
-    const failure = { ...run, initial: this.followPath(path).initial, property, evidence };
-    if (violated === undefined) return { ...buildTrace(this.model, failure), wasFine: true };
-    return buildTrace(this.model, failure, { addedNames: listAddedNames(this.model) });
+    const property = failure?.property.name ?? this.model.properties[0]?.name ?? "";
+    const evidence = failure?.evidence ?? { message: "holds at the end of this run", details: {} };
+    const origin = {
+      ...(this.files.with?.length && { with: this.files.with }),
+      addedNames: failure && listAddedNames(this.model),
+    };
+    const trace = buildTrace(this.model, { ...run, initial: path[0] ?? 0, property, evidence }, origin);
+    return failure === undefined ? { ...trace, wasFine: true } : { ...trace, verdict: failure.savedVerdict };
   }
 
   generateScenario(path: ExplorerPath): string {
@@ -155,13 +167,15 @@ export class Explorer<State> {
   describeState(path: ExplorerPath): readonly (readonly [name: string, value: string])[] {
     const { system } = this.model;
     const parts = listStateParts(system.components);
-    const end = this.getLastState(path);
+    const end = this.listStates(path).at(-1) ?? [];
     return parts.map(({ name, component }) => [name, showValue(toShownValue(system, component, end[component]))]);
   }
 
   /** Generates the source code of a property from a condition. Throws SYN002 or SYN030. */
-  generateProperty(text: string, path: ExplorerPath): string {
-    return generatePropertySource(this.model.system, text, this.followPath(path).states);
+  async generateProperty(text: string, path: ExplorerPath, signal: AbortSignal): Promise<string> {
+    const condition = await readCondition(this.model.system, text, this.listStates(path), signal);
+    if (condition === undefined) throw new SynodError("unknownProperty", `${text} is not a condition on a field`);
+    return generatePropertySource(this.model.system, text, condition);
   }
 
   /**
@@ -169,16 +183,34 @@ export class Explorer<State> {
    * invalid.
    */
   parseTrace(text: string): ExplorerPath {
-    const { model, parameters, initial, steps } = parseTrace("this file", text);
+    const trace = parseTrace("this file", text);
+    const { model, parameters } = trace;
     const { name, parameters: modelParameters } = this.model;
     if (stripConfiguration(model) !== stripConfiguration(name))
       throw new SynodError("unknownModel", `this is a run of ${model}, not of ${name}`);
     const differing = Object.entries(parameters).filter(
       ([each, value]) => each in modelParameters && value !== modelParameters[each],
     );
-    if (differing.length === 0) return this.extendPath([initial], steps);
+    if (differing.length === 0) return this.openTrace(trace);
     const settings = formatParameters(Object.fromEntries(differing));
     throw new SynodError("unknownModel", `this is a run with ${settings}: open it with synod explore TRACE`);
+  }
+
+  private openTrace(trace: Trace): ExplorerPath {
+    const path = this.extendPath([trace.initial], trace.steps);
+    this.savedTraces.set(path.join("."), trace);
+    return path;
+  }
+
+  /** Returns as much of a path as is possible. A link or a trace may be older than the model. */
+  findPossiblePrefix([initial = 0, ...choices]: ExplorerPath): ExplorerPath {
+    if (initial >= this.model.system.initial.length) return [0];
+    const path = [initial];
+    for (const choice of choices.slice(0, MAX_STEPS - 1)) {
+      if (choice >= this.listEnabledSteps(this.getLastState(path)).length) break;
+      path.push(choice);
+    }
+    return path;
   }
 
   /** Returns the run for a path. Runs with a common prefix share its states. Throws SYN022 for an invalid choice. */
@@ -200,6 +232,10 @@ export class Explorer<State> {
     return this.followPath(path).states.at(-1) ?? [];
   }
 
+  private listStates(path: ExplorerPath): readonly StateVector[] {
+    return removeExceptions(this.followPath(path).states);
+  }
+
   private startRun(initial: number): MatchingRun {
     return { initial, steps: [], states: [getInitialValues(this.model.system, initial)] };
   }
@@ -214,37 +250,35 @@ export class Explorer<State> {
 
   /** Returns the enabled steps, with duplicates removed. */
   private listEnabledSteps(values: StateVector) {
-    const all = listStepsWithChoices(this.model.system, values);
-    return dedupeWith(all, isSameStep);
+    if (findException(values) !== undefined) return [];
+    return dedupeWith(listStepsWithChoices(this.catchingSystem, values), isSameStep);
   }
 
-  /** Extends a path with the given steps. Throws SYN022 if one of them is not enabled. */
+  /**
+   * Extends a path with the given steps. If one of them is not enabled, the path ends with an index that no step has,
+   * just like an outdated link.
+   */
   private extendPath(from: ExplorerPath, steps: readonly TraceStep[]): ExplorerPath {
     const path = [...from];
     for (const { event, choice } of steps) {
       const end = this.getLastState(path);
       // A trace numbers a step among those with the same event, whereas a path numbers it among all enabled steps.
-      const wanted = listStepsForEvent(this.model.system, end, event)[choice];
-      const at = this.listEnabledSteps(end).findIndex((each) => wanted !== undefined && isSameStep(each, wanted));
-      if (at < 0) throw new SynodError("stepNotEnabled", `step ${path.length} of the trace is no longer possible`);
+      const wanted = listStepsForEvent(this.catchingSystem, end, event)[choice];
+      const enabled = this.listEnabledSteps(end);
+      const at = enabled.findIndex((each) => wanted !== undefined && isSameStep(each, wanted));
+      if (at < 0) return [...path, enabled.length];
       path.push(at);
     }
     return path;
   }
 
   /** Replays a path. Reuses the states from `followPath`, because property evaluations are cached by state identity. */
-  private replayPath(path: ExplorerPath): Replay {
+  private replayPath(path: ExplorerPath) {
     const { initial, steps, states } = this.followPath(path);
-    return { ...replay(this.model.system, initial, steps), states };
-  }
-
-  /** Returns the first property that is violated at the end of a run, with its evidence (the violation's message). */
-  private findFinalViolation(run: Replay) {
-    const { system, properties } = this.model;
-    const violated = evaluateAlongRun(this.model, run.states).find(({ statuses }) => statuses.at(-1) === "violated");
-    const property = findByName(properties, violated?.name);
-    const evidence = property && evaluateAtEnd(system, property, run);
-    return property && evidence && { property, evidence };
+    const saved = this.savedTraces.get(path.join("."));
+    const run: Replay = { ...replay(this.catchingSystem, initial, steps), states: removeExceptions(states) };
+    const failure = findRunFailure(this.model, run, findException(states.at(-1) ?? [])?.failure, saved);
+    return { run: { ...run, loop: failure?.loop }, failure };
   }
 }
 

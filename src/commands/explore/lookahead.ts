@@ -7,39 +7,68 @@
  */
 
 import { performance } from "node:perf_hooks";
-import { setImmediate } from "node:timers";
+import { setImmediate } from "node:timers/promises";
 import { exclude, findByName, includesName, listNames } from "../../base/lists.ts";
 import { pluralise } from "../../base/numbers.ts";
 import { checkWithin } from "../../check/check.ts";
-import { SynodError } from "../../errors.ts";
+import { SynodError, summariseError } from "../../errors.ts";
 import { includeInSearch, skipSimulateOnly } from "../../modelling/define/applicability.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { suggestName } from "../../modelling/define/names.ts";
-import {
-  always,
-  type EvaluableProperty,
-  isEvaluable,
-  type Property,
-  step,
-  violation,
-} from "../../modelling/define/property.ts";
+import { type EvaluableProperty, isEvaluable, type Property } from "../../modelling/define/property.ts";
 import { type System, startSystemAt } from "../../modelling/define/system.ts";
-import { showValue } from "../../modelling/trace/describe.ts";
 import type { EnabledTransition, StateVector } from "../../modelling/trace/interpret.ts";
-import type { Value } from "../../modelling/values/value.ts";
-import { listStateParts, toShownValue } from "../../report/page/build-run-page-data.ts";
-import { isConditionMet, parseCondition, readFirstField } from "../../report/page/condition.ts";
 import type { LookaheadResult } from "../../report/page/exploring.ts";
 import { negateWitness } from "../../search/analysis/counterexample.ts";
 import { DistanceMap, NEVER } from "../../search/analysis/distances.ts";
 import { type ResolvedLimits, resolveLimits } from "../../search/engine/limits.ts";
 import { ExplicitSearch } from "../../search/engine/search.ts";
+import { ON_DEMAND_LIMITS, readCondition, SLICE_MS } from "./condition-search.ts";
 
-/** How long to search before yielding to requests, in milliseconds. */
-const SLICE_MS = 30;
 /** The limits of a local search, and the milliseconds spent on it per request. */
 const LOCAL_SEARCH_LIMITS = { maxStates: 20_000, time: 10 };
 const LOCAL_SEARCH_MS = 300;
+
+/** A search, and the computation of its distances, which proceeds in slices so that requests are served in between. */
+class DistanceSearch<State> {
+  /** Set once the distances have been computed. */
+  distances: DistanceMap<State> | undefined;
+  /** What the model has thrown, if that has ended the search. */
+  error: string | undefined;
+  hasEnded = false;
+  readonly search: ExplicitSearch<State>;
+  private readonly work: Generator<void, void>;
+
+  constructor(
+    model: Checkable<State>,
+    initial: readonly StateVector[],
+    limits: ResolvedLimits,
+    needs: "whole" | "part",
+  ) {
+    // The search has no properties, so that it does not stop at a violation. Distances need the whole graph, so a model
+    // with time must not skip the states that others subsume.
+    this.search = new ExplicitSearch({ ...model.system, initial }, [], { keepsAllZones: true, limits });
+    this.work = this.compute(model, needs);
+  }
+
+  runFor(milliseconds: number): void {
+    const until = performance.now() + milliseconds;
+    try {
+      while (!this.hasEnded && performance.now() < until) this.hasEnded = this.work.next().done === true;
+    } catch (failure) {
+      this.error = summariseError(failure);
+      this.hasEnded = true;
+    }
+  }
+
+  private *compute({ properties }: Checkable<State>, needs: "whole" | "part"): Generator<void, void> {
+    for (; !this.search.isDone; yield) this.search.run(SLICE_MS);
+    if (needs === "whole" && !this.search.isComplete) return;
+    const distances = new DistanceMap(this.search, properties);
+    yield* distances.prepare();
+    this.distances = distances;
+  }
+}
 
 export class Lookahead<State> {
   private readonly model: Checkable<State>;
@@ -52,9 +81,7 @@ export class Lookahead<State> {
   /** Whether the background search has ended, completely or not. */
   private hasBackgroundEnded = false;
   /** The local search from the most recently requested state. */
-  private localSearch:
-    | { readonly from: StateVector; readonly search: ExplicitSearch<State>; distances?: DistanceMap<State> }
-    | undefined;
+  private local: { readonly from: StateVector; readonly search: DistanceSearch<State> } | undefined;
 
   constructor(model: Checkable<State>) {
     this.model = skipSimulateOnly(model);
@@ -63,26 +90,14 @@ export class Lookahead<State> {
 
   /** Runs the background search in short slices, so that requests are served in between. */
   async search(limits: ResolvedLimits, signal: AbortSignal): Promise<void> {
-    const search = this.createSearch(this.model.system.initial, limits);
     try {
-      while (!search.isDone && !signal.aborted) {
-        search.run(SLICE_MS);
-        this.backgroundStates = search.coverage.distinct;
-        await new Promise(setImmediate);
+      const background = new DistanceSearch(this.model, this.model.system.initial, limits, "whole");
+      while (!background.hasEnded && !signal.aborted) {
+        background.runFor(SLICE_MS);
+        this.backgroundStates = background.search.coverage.distinct;
+        await setImmediate();
       }
-      if (!search.isComplete) return;
-      const distanceMap = new DistanceMap(search, this.model.properties);
-      // `prepare` is a generator that computes the distances, and yields now and then so that its caller can pause.
-      let since = performance.now();
-      for (const _ of distanceMap.prepare()) {
-        if (signal.aborted) return;
-        if (performance.now() - since < SLICE_MS) continue;
-        await new Promise(setImmediate);
-        since = performance.now();
-      }
-      this.fullDistances = distanceMap;
-    } catch {
-      // The explorer will hit the same error when the user reaches that state.
+      this.fullDistances = background.distances;
     } finally {
       this.hasBackgroundEnded = true;
     }
@@ -93,11 +108,11 @@ export class Lookahead<State> {
     values: StateVector,
     steps: readonly EnabledTransition[],
   ): { readonly here: LookaheadResult; readonly afterStep: readonly LookaheadResult[] } {
-    const distanceMap = this.fullDistances ?? (this.hasBackgroundEnded ? this.searchLocally(values) : undefined);
-    const isSearchingLocally = distanceMap === undefined && this.localSearch !== undefined;
-    if (!this.hasBackgroundEnded || isSearchingLocally) {
+    const local = this.hasBackgroundEnded && this.fullDistances === undefined ? this.searchLocally(values) : undefined;
+    const distanceMap = this.fullDistances ?? local?.distances;
+    if (!(local?.hasEnded ?? this.hasBackgroundEnded)) {
       // The extent "yet" means that there is no result yet.
-      const states = this.localSearch?.search.coverage.distinct ?? this.backgroundStates;
+      const states = local?.search.coverage.distinct ?? this.backgroundStates;
       const unknown: LookaheadResult = { extent: "yet", states, aims: [], open: [], skipped: this.skipped };
       return { here: unknown, afterStep: steps.map(() => unknown) };
     }
@@ -110,6 +125,7 @@ export class Lookahead<State> {
       open: names.filter((name) => !includesName(aims, name)),
       skipped: this.skipped,
       states,
+      error: local?.error,
       aims: aims.map((aim, at) => {
         const steps = distances?.[at] ?? NEVER;
         return steps === NEVER ? aim : { ...aim, steps };
@@ -121,43 +137,14 @@ export class Lookahead<State> {
     };
   }
 
-  /**
-   * Continues the search around a state, and returns its distances. Returns undefined while the local search is still
-   * running, or if it fails. A failure also clears `localSearch`.
-   */
-  private searchLocally(from: StateVector): DistanceMap<State> | undefined {
-    if (this.localSearch?.from === from && this.localSearch.distances !== undefined) return this.localSearch.distances;
-    try {
-      if (this.localSearch?.from !== from)
-        this.localSearch = { from, search: this.createSearch([from], resolveLimits(LOCAL_SEARCH_LIMITS)) };
-      const { search } = this.localSearch;
-      const until = performance.now() + LOCAL_SEARCH_MS;
-      while (!search.isDone) {
-        if (performance.now() > until) return undefined;
-        search.run(SLICE_MS);
-      }
-      this.localSearch.distances = new DistanceMap(search, this.model.properties);
-      // Run the generator to its end, without pauses.
-      for (const _ of this.localSearch.distances.prepare());
-      return this.localSearch.distances;
-    } catch {
-      this.localSearch = undefined;
-      return undefined;
-    }
-  }
-
-  /** Creates a search without properties, so that it does not stop at a violation. */
-  private createSearch(initial: readonly StateVector[], limits: ResolvedLimits): ExplicitSearch<State> {
-    // Distances need the whole graph, so a model with time must not skip the states that others subsume.
-    return new ExplicitSearch({ ...this.model.system, initial }, [], { keepsAllZones: true, limits });
+  /** Starts or continues the search around a state. */
+  private searchLocally(from: StateVector): DistanceSearch<State> {
+    if (this.local?.from !== from)
+      this.local = { from, search: new DistanceSearch(this.model, [from], resolveLimits(LOCAL_SEARCH_LIMITS), "part") };
+    this.local.search.runFor(LOCAL_SEARCH_MS);
+    return this.local.search;
   }
 }
-
-/** The limits of an on-demand search, which the user has to wait for. */
-const ON_DEMAND_LIMITS = { maxStates: 1_000_000, time: 10 };
-
-/** The maximum number of values that a hint lists for a field. */
-const MAX_LISTED_VALUES = 8;
 
 /** The target of a search: the nearest state that violates one of the properties. */
 interface LookaheadTarget<State> {
@@ -165,7 +152,6 @@ interface LookaheadTarget<State> {
   readonly properties: readonly EvaluableProperty<State>[];
   /** The end of the error message for when no such state is found. */
   readonly description: string;
-  readonly hint?: () => string | undefined;
 }
 
 /**
@@ -183,21 +169,21 @@ function createPropertyTarget<State>(system: System<State>, property: Property<S
 }
 
 /**
- * Returns the steps to the nearest state that matches a property or condition. Throws SYN002 if the text is neither,
- * and SYN022 if no state is found.
+ * Returns the steps from the end of a run to the nearest state that matches a property or condition. Throws SYN002 if
+ * the text is neither, and SYN022 if no state is found.
  */
 export async function findNearestMatch<State>(
   whole: Checkable<State>,
-  from: StateVector,
+  run: readonly StateVector[],
   text: string,
   signal: AbortSignal,
 ) {
   const { name, parameters } = whole;
   const property = findByName(whole.properties, text);
-  const { system, description, hint, ...target } = property
+  const { system, description, ...target } = property
     ? createPropertyTarget(whole.system, property)
-    : createConditionTarget(whole, text);
-  const model = { ...target, name, parameters, system: startSystemAt(system, from) };
+    : await createConditionTarget(whole, text, run, signal);
+  const model = { ...target, name, parameters, system: startSystemAt(system, run.at(-1) ?? []) };
   const { properties, distinct, inconclusive } = await checkWithin(includeInSearch([text], model), {
     ...ON_DEMAND_LIMITS,
     signal,
@@ -206,73 +192,19 @@ export async function findNearestMatch<State>(
   if (found !== undefined) return found.steps;
   const count = pluralise(distinct, "state");
   const extent = inconclusive?.kind === "limit" ? `the nearest ${count}` : `the ${count}`;
-  throw new SynodError("stepNotEnabled", `none of ${extent} reachable from here ${description}`, { hint: hint?.() });
+  throw new SynodError("stepNotEnabled", `none of ${extent} reachable from here ${description}`);
 }
 
-/**
- * Returns the target for a condition on fields, as an invariant that is violated where the condition is met. Throws
- * SYN002 if the text is not a condition.
- */
-function createConditionTarget<State>(
-  { system, properties: modelProperties }: Checkable<State>,
+/** Returns the target for a condition on fields. Throws SYN002 if the text is not a valid condition. */
+async function createConditionTarget<State>(
+  { system, properties }: Checkable<State>,
   text: string,
-): LookaheadTarget<unknown> {
-  const parts = listStateParts(system.components);
-  const condition = parseCondition(text, parts);
-  if (condition === undefined) {
-    const names = listNames(modelProperties);
-    const problem = `${text} is neither a property nor a condition on a field`;
-    throw new SynodError("unknownProperty", problem, { hint: suggestName(text, names) });
-  }
-  // A place is a field that the condition mentions. The search collects the values that it sees at each, for the hint
-  // of the error if no state matches. `any server.role` has a place per server, and those share one entry.
-  const seen = new Map(condition.places.map((place) => [place.text, { ...place, values: new Set<string>() }]));
-  const checkCondition = (now: DisplayedState, before?: DisplayedState) => {
-    const found = condition.places.map(({ part, fields, text, isBefore }) => {
-      const state = isBefore ? before : now;
-      if (state === undefined) return undefined;
-      const value = getValueAtPath(state.getPart(parts[part]?.component ?? 0), fields);
-      const shownValue = typeof value === "bigint" ? String(value) : showValue(value);
-      const values = seen.get(text)?.values;
-      if (value !== undefined && values !== undefined && values.size <= MAX_LISTED_VALUES) values.add(shownValue);
-      return shownValue;
-    });
-    return isConditionMet(condition, found) ? violation("here") : undefined;
-  };
-  const stepProperty = step<DisplayedState>("condition on a step", (before, now) => checkCondition(now, before));
-  const properties = [
-    always<DisplayedState>("condition", (now) => checkCondition(now)),
-    ...(condition.places.some(({ isBefore }) => isBefore) ? [stepProperty] : []),
-  ];
-  /** Lists the values of each place that has only a few, and suggests another name for a place that has none. */
-  const hint = () => {
-    const hints = [...seen.values()].flatMap(({ text: place, part, fields, values }) => {
-      if (values.size > MAX_LISTED_VALUES) return [];
-      if (values.size > 0) return [`${place} is ${values.size > 1 ? "one of " : ""}${[...values].join(", ")}.`];
-      const { component = 0 } = parts[part] ?? {};
-      const whole = toShownValue(system, component, system.initial[0]?.[component]);
-      return [`There is no ${place}. ${suggestName(fields.join("."), Object.keys(whole ?? {}))}`];
-    });
-    return hints.length === 0 ? undefined : hints.join(" ");
-  };
-  return { system: toDisplayedSystem(system), properties, description: `satisfies ${text}`, hint };
-}
-
-/** Returns the value at a field path, or undefined if the path does not exist. */
-export function getValueAtPath(value: Value, path: readonly string[]): Value {
-  if (path.length === 0) return value;
-  if (typeof value !== "object" || value === null) return undefined;
-  const fields = value as Readonly<Record<string, Value>>;
-  return getValueAtPath(...readFirstField(path, (name) => (Object.hasOwn(fields, name) ? fields[name] : undefined)));
-}
-
-type DisplayedState = { readonly getPart: (component: number) => Value };
-
-/** Wraps a system so that its properties see components the way reports display them. */
-function toDisplayedSystem<State>(system: System<State>): System<DisplayedState> {
-  return {
-    ...system,
-    fresh: (care) => toDisplayedSystem(system.fresh(care)),
-    state: (read) => ({ getPart: (component) => toShownValue(system, component, read(component)) }),
-  };
+  run: readonly StateVector[],
+  signal: AbortSignal,
+): Promise<LookaheadTarget<unknown>> {
+  const condition = await readCondition(system, text, run, signal);
+  if (condition !== undefined)
+    return { system: condition.rawSystem, properties: condition.properties, description: `satisfies ${text}` };
+  const problem = `${text} is neither a property nor a condition on a field`;
+  throw new SynodError("unknownProperty", problem, { hint: suggestName(text, listNames(properties)) });
 }

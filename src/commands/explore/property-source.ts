@@ -13,39 +13,20 @@ import { toPrintable } from "../../base/printable.ts";
 import { SynodError } from "../../errors.ts";
 import { parseNodeIndex, roleOf } from "../../modelling/define/event.ts";
 import type { System } from "../../modelling/define/system.ts";
-import { showValue } from "../../modelling/trace/describe.ts";
-import { createStateView, type StateVector } from "../../modelling/trace/interpret.ts";
+import { createStateView } from "../../modelling/trace/interpret.ts";
 import type { Value } from "../../modelling/values/value.ts";
-import { listStateParts, toShownValue } from "../../report/page/build-run-page-data.ts";
-import { type ConditionClause, parseCondition, type StateReference } from "../../report/page/condition.ts";
-import type { StatePart } from "../../report/page/run-page-data.ts";
-import { getValueAtPath } from "./lookahead.ts";
-
-/** The path from a state to a value, as field names and array indices. */
-type StateAccessPath = readonly (string | number)[];
+import type { ConditionClause, StateReference } from "../../report/page/condition.ts";
+import { type ModelCondition, toRawState } from "./condition-search.ts";
 
 /**
- * Returns the source code for a condition. Literals take the types of the corresponding values in the run. Throws
- * SYN002 if the text is not a condition, and SYN030 if it refers to something that properties cannot read.
+ * Returns the source code for a condition. Literals take the types of the values that were seen in their fields. Throws
+ * SYN030 if it refers to something that properties cannot read.
  */
-export function generatePropertySource<State>(
-  system: System<State>,
-  text: string,
-  run: readonly StateVector[],
-): string {
-  const parts = listStateParts(system.components);
-  const condition = parseCondition(text, parts);
-  if (condition === undefined) throw new SynodError("unknownProperty", `${text} is not a condition on a field`);
-  const { places, readings } = condition;
-  const accessPaths = places.map((place) => toAccessPath(place, parts));
-  const views = run.map((values) => createStateView(system, values));
-  // The value of each place in each state: first as a property reads it, and then as the explorer displays it.
-  const values = accessPaths.map((accessPath) => views.map((view) => accessPath.reduce(getField, view as unknown)));
-  const shown = places.map(({ part, fields }) => {
-    const { component = 0 } = parts[part] ?? {};
-    return run.map((state) => getValueAtPath(toShownValue(system, component, state[component]), fields));
-  });
-  requireReadable(places, values, shown);
+export function generatePropertySource(system: System<unknown>, text: string, condition: ModelCondition): string {
+  const { parts } = condition.reader;
+  const { places, readings } = condition.reader.condition;
+  const views = condition.samples.map((values) => createStateView(system, values));
+  const samples = places.map((place) => sampleField(place, condition, views));
   const isStepProperty = places.some(({ isBefore }) => isBefore);
   const stateName = isStepProperty ? "after" : "state";
   const parameterList = isStepProperty ? "before, after" : "state";
@@ -58,15 +39,12 @@ export function generatePropertySource<State>(
   const variables = new Map(quantifiedNames.reverse().map((name, at) => [name, "ijklmnop"[at] as string]));
   /** Returns the expression that reads the place with this index, such as `state.nodes.backup[i]?.value`. */
   const formatAccess = (at: number): string => {
-    const { name, isBefore } = places[at] as StateReference;
-    const [first = "", ...rest] = accessPaths[at] ?? [];
-    const inner = rest.map((key, depth) => {
-      // The path of a node begins with `nodes`, its role and its index. A field below that may be missing.
-      if (first === "nodes" && depth === 0) return formatMemberAccess(key);
-      if (first === "nodes" && depth === 1) return `[${variables.get(name) ?? key}]`;
-      return `?.${formatMemberAccess(key).replace(/^\./, "")}`;
-    });
-    return (isBefore ? "before" : stateName) + formatMemberAccess(first) + inner.join("");
+    const { name, part, isBefore } = places[at] as StateReference;
+    const { name: partName = "", kind } = parts[part] ?? {};
+    const index = variables.get(name) ?? parseNodeIndex(partName);
+    const root =
+      kind === "node" ? `.nodes${formatMemberAccess(roleOf(partName))}[${index}]` : formatMemberAccess(partName);
+    return (isBefore ? "before" : stateName) + root + samples[at]?.[0]?.access;
   };
   const formatClause = (clause: ConditionClause): string => {
     if ("all" in clause) return clause.all.map((each) => parenthesise(formatClause(each))).join(" && ");
@@ -79,7 +57,7 @@ export function generatePropertySource<State>(
       if (isOrdering) return `Number(${access}) ${sign} Number(${formatAccess(right)})`;
       return `${sign === "=" ? "" : "!"}isDeepStrictEqual(${access}, ${formatAccess(right)})`;
     }
-    const value = formatLiteral(right, values[left] ?? []);
+    const value = formatLiteral(right, samples[left] ?? []);
     if (isOrdering) return `Number(${access}) ${sign} ${value}`;
     // A missing value may be null in one state and absent in another.
     return `${value === "null" ? `(${access} ?? null)` : access} ${sign === "=" ? "===" : "!=="} ${value}`;
@@ -118,38 +96,50 @@ export function generatePropertySource<State>(
   return lines.map((line) => toPrintable(line, Number.POSITIVE_INFINITY)).join("\n");
 }
 
-/** For each place, its value in every state of a run. */
-type ValueColumns<T> = readonly (readonly T[])[];
-
-/**
- * Throws SYN030 if a place never has a value in the run, or if its displayed values differ from those that properties
- * read.
- */
-function requireReadable(
-  places: readonly StateReference[],
-  values: ValueColumns<unknown>,
-  shown: ValueColumns<Value>,
-): void {
-  for (const [at, { text }] of places.entries()) {
-    // `any server.role` has a place for each server, all with the same text. One of them must have a value.
-    const columns = shown.filter((_, other) => places[other]?.text === text);
-    if (columns.every((column) => column.every((each) => each === undefined)))
-      throw new SynodError("cannotWrite", `no state in this run has ${text}`, {
-        hint: "First go to a state in which it exists.",
-      });
-    if (values[at]?.some((value, state) => showValue(value as Value) !== showValue(shown[at]?.[state])))
-      throw new SynodError("cannotWrite", `the model displays ${text} in a custom format`, {
-        hint: "Write this property by hand, or use another field.",
-      });
-  }
+/** A value of a field as properties read it, its displayed text, and the code that leads to it from its part. */
+interface FieldSample {
+  readonly value: unknown;
+  readonly text: string;
+  readonly access: string;
 }
 
-function toAccessPath({ part, fields, text }: StateReference, parts: readonly StatePart[]): StateAccessPath {
-  const { name = "", kind } = parts[part] ?? {};
-  const inner = fields.map((field) => (/^\d+$/.test(field) ? Number(field) : field));
-  if (kind === "node") return ["nodes", roleOf(name), parseNodeIndex(name), ...inner];
-  if (kind === "variable") return [name, ...inner];
-  throw new SynodError("cannotWrite", `${text} is not part of the state: write this property by hand`);
+/** Returns the values of a field in all nodes of its role. Throws SYN030 if they differ from the displayed ones. */
+function sampleField(place: StateReference, condition: ModelCondition, views: readonly unknown[]): FieldSample[] {
+  const { reader, samples, intern, readPart } = condition;
+  const { parts, values } = reader;
+  const format = (value: unknown) => values.format(intern(value as Value));
+  const refuse = (reason: string) => new SynodError("cannotWrite", `${reason}: write this property by hand`);
+  return parts.flatMap(({ name, kind }, part) => {
+    if (!reader.areAlike(part, place.part)) return [];
+    if (kind !== "node" && kind !== "variable") throw refuse(`${place.text} is not part of the state`);
+    const root = kind === "node" ? ["nodes", roleOf(name), parseNodeIndex(name)] : [name];
+    return samples.flatMap((state, at) => {
+      const id = readPart(toRawState(state), part);
+      const text = values.formatAtPath(id, place.fields);
+      if (text === undefined) return [];
+      const { names, rest } = values.followPath(id, place.fields);
+      let value = root.reduce(getField, views[at]);
+      let access = "";
+      for (const field of names) {
+        if (value instanceof Map) {
+          const key: unknown = value.keys().find((each) => format(each) === field);
+          if (typeof key === "object") throw refuse(`${place.text} has a compound key`);
+          access += `?.get(${formatLiteral(field, [{ value: key, text: field }])})`;
+          value = value.get(key);
+        } else {
+          access += `?.${formatMemberAccess(Array.isArray(value) ? Number(field) : field).replace(/^\./, "")}`;
+          value = getField(value, field);
+        }
+      }
+      if (rest.length > 0) {
+        const size = Array.isArray(value) ? "length" : "size";
+        access += `?.${size}`;
+        value = getField(value, size);
+      }
+      if (format(value) !== text) throw refuse(`the model displays ${place.text} in a custom format`);
+      return { value, text, access };
+    });
+  });
 }
 
 function getField(value: unknown, name: string | number): unknown {
@@ -163,8 +153,8 @@ function formatMemberAccess(key: string | number): string {
 const parenthesise = (text: string): string => (text.includes(" || ") ? `(${text})` : text);
 
 /** Converts a displayed value to a source literal of the same type as the other values at that place. */
-function formatLiteral(text: string, others: readonly unknown[]): string {
-  const present = others.filter((other) => other !== null && other !== undefined);
+function formatLiteral(text: string, others: readonly Omit<FieldSample, "access">[]): string {
+  const present = others.flatMap(({ value }) => (value === null || value === undefined ? [] : [value]));
   if (present.some((other) => typeof other === "object"))
     throw new SynodError(
       "cannotWrite",
@@ -172,12 +162,13 @@ function formatLiteral(text: string, others: readonly unknown[]): string {
     );
   if (text === "–" || (text === "none" && !present.includes("none"))) return "null";
   // The text `1` may be a number or a string. Prefer the type of the values that are displayed as this very text.
-  const same = present.filter((other) => showValue(other as Value) === text);
+  const same = others.flatMap((other) => (other.text === text ? [other.value] : []));
   const [type, ...more] = new Set((same.length > 0 ? same : present).map((other) => typeof other));
   if (more.length > 0)
     throw new SynodError("cannotWrite", `${text} may be a ${[type, ...more].join(" or a ")}`, {
       hint: "Write this property by hand, or first go to a state that contains the value.",
     });
   if (type === "string") return JSON.stringify(text === '""' ? "" : text);
-  return /^(?:-?\d+(?:\.\d+|n)?|true|false)$/.test(text) ? text : JSON.stringify(text);
+  if (type === "bigint") return `${text}n`;
+  return /^(?:-?(?:\d+(?:\.\d+)?|Infinity)|true|false)$/.test(text) ? text : JSON.stringify(text);
 }

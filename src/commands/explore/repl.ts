@@ -6,6 +6,8 @@ import { formatStepTime } from "../../modelling/trace/describe.ts";
 import { writeTrace } from "../../modelling/trace/trace-file.ts";
 import {
   describeLookahead,
+  describeLostSteps,
+  describeProblem,
   type EnabledChoice,
   formatDistance,
   type LookaheadResult,
@@ -25,7 +27,6 @@ import {
 } from "../../report/parts/layout.ts";
 import { createLayout, type Terminal } from "../shared/cli/terminal.ts";
 import type { Explorer, ExplorerPath } from "./explorer.ts";
-import { describeProblem } from "./serve.ts";
 
 const COMMANDS = [
   "a number takes that step",
@@ -53,10 +54,11 @@ export async function exploreInTerminal<State>(terminal: Terminal, explorer: Exp
   const commands = flowParts(COMMANDS, " ·", width);
   const print = (lines: readonly string[]) => terminal.stdout.write(`${lines.join("\n")}\n`);
   const inputLines = terminal.lines?.()[Symbol.asyncIterator]();
-  let path = explorer.start;
+  let path = explorer.findPossiblePrefix(explorer.start);
   await setTimeout(STARTUP_DELAY);
   const about = explorer.about === "" ? [] : ["", ...wrapText(toPrintable(explorer.about, 1000), width)];
-  print([...about, ...formatPosition(layout, explorer, path), ...commands]);
+  const lost = path.length < explorer.start.length ? ["", ...wrapText(describeLostSteps(path.length - 1), width)] : [];
+  print([...about, ...lost, ...formatPosition(layout, explorer, path), ...commands]);
   const stopped = new Promise<undefined>((end) => signal.addEventListener("abort", () => end(undefined)));
   /** Makes a path the current one and prints its last state. Throws if the path is invalid. */
   const moveTo = (next: ExplorerPath) => {
@@ -76,7 +78,7 @@ export async function exploreInTerminal<State>(terminal: Terminal, explorer: Exp
       else if (word === "start" && /^[1-9]\d*$/.test(rest)) moveTo([Number(rest) - 1]);
       else if (typed === "scenario") print(["", explorer.generateScenario(path)]);
       else if (typed === "state") print(["", ...formatStateLines(layout, explorer.describeState(path))]);
-      else if (word === "property" && rest !== "") print(["", explorer.generateProperty(rest, path)]);
+      else if (word === "property" && rest !== "") print(["", await explorer.generateProperty(rest, path, signal)]);
       else if (word === "to" && rest !== "") {
         const foundPath = await explorer.findPathTo(rest, path, signal);
         if (foundPath.length === path.length) throw new Error("the current state already matches");
@@ -110,10 +112,9 @@ function formatPosition<State>(layout: TextLayout, explorer: Explorer<State>, pa
   const last = steps.at(-1);
   const time = last?.time === undefined ? "" : `${formatStepTime(last.time)}  `;
   const lastStepText = last === undefined ? "the initial state" : time + formatStep(last);
-  const violationLine = `✗ ${toPrintable(property)}: ${evidence.map(({ text }) => text).join("")}`;
-  const reachable = listReachableTargets(outlook).map(
-    ({ name, steps: distance }) => `${toPrintable(name, 60)} ${formatDistance(distance, outlook)}`,
-  );
+  const violatedIn = pageData.explanation?.breaks.at(-1)?.step ?? steps.length;
+  const where = violatedIn < steps.length ? ` (step ${violatedIn})` : "";
+  const violationLine = `✗ ${toPrintable(property)}${where}: ${evidence.map(({ text }) => text).join("")}`;
   return [
     "",
     ...wrapText(`${steps.length}  ${lastStepText}`, width).map(style.bold),
@@ -126,12 +127,21 @@ function formatPosition<State>(layout: TextLayout, explorer: Explorer<State>, pa
     ),
     ...(property === "" ? [] : wrapText(toPrintable(violationLine, 1000), width).map(style.red)),
     "",
+    ...(outlook === undefined ? ["The exception has ended this run."] : formatChoices(choices, outlook, layout)),
+  ];
+}
+
+function formatChoices(choices: readonly EnabledChoice[], outlook: LookaheadResult, layout: TextLayout): string[] {
+  const reachable = listReachableTargets(outlook).map(
+    ({ name, steps }) => `${toPrintable(name, 60)} ${formatDistance(steps, outlook)}`,
+  );
+  return [
     ...choices.flatMap((choice, at) => formatChoice(choice, at + 1, outlook, layout)),
     ...(choices.length === 0 ? ["No step is enabled."] : []),
     "",
     ...wrapText(
       toPrintable(describeLookahead(outlook), 1000) + (reachable.length > 0 ? ` Ahead: ${reachable.join(", ")}.` : ""),
-      width,
+      layout.width,
     ),
   ];
 }
@@ -150,6 +160,7 @@ function formatChoice(choice: EnabledChoice, number: number, outlook: LookaheadR
   return [...lines, lastLine + (prospect.isGood ? style.green(label) : style.red(label))];
 }
 
-function formatStep({ who, what, details, changes }: Omit<EnabledChoice, "outlook">): string {
-  return toPrintable(compact(who, what, details, changes.join("; ")).join("  "), MAX_STEP_LENGTH);
+function formatStep({ who, what, details, changes, throws }: Omit<EnabledChoice, "outlook">): string {
+  const outcome = throws === undefined ? changes.join("; ") : `throws: ${throws}`;
+  return toPrintable(compact(who, what, details, outcome).join("  "), MAX_STEP_LENGTH);
 }

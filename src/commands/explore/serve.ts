@@ -7,9 +7,11 @@ import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import consumers from "node:stream/consumers";
 import { FILE_TOO_LONG, MAX_FILE_LENGTH } from "../../base/limits.ts";
-import { SynodError, summariseError } from "../../errors.ts";
+import { SynodError } from "../../errors.ts";
 import { serialiseTrace, toSafeFileName } from "../../modelling/trace/trace-file.ts";
+import { describeProblem } from "../../report/page/exploring.ts";
 import { renderExplorePage } from "../../report/page/page.ts";
+import { formatReplayCommand } from "../../report/trace/build-trace.ts";
 import type { Explorer, ExplorerPath } from "./explorer.ts";
 
 /** If `file` is set, the browser downloads the text under that name instead of displaying it. */
@@ -80,12 +82,15 @@ async function handleRequest<State>(request: IncomingMessage, explorer: Explorer
   const { model, start } = explorer;
   const path = parsePath(query.get("path") ?? "0");
   const file = `${toSafeFileName(model.name)}.json`;
-  if (pathname === "/") return { type: "text/html", text: renderExplorePage({ model: model.name, start }) };
+  const replay = formatReplayCommand("npx synod replay", file, explorer.files);
+  if (pathname === "/") return { type: "text/html", text: renderExplorePage({ model: model.name, start, replay }) };
   if (pathname === "/trace") return { text: serialiseTrace(file, explorer.toTrace(path)), file };
   if (pathname === "/run") return createJsonResponse(explorer.buildPageData(path));
+  if (pathname === "/possible") return createJsonResponse(explorer.findPossiblePrefix(path));
   if (pathname === "/here") return createJsonResponse(explorer.describePosition(path));
   if (pathname === "/way") return createJsonResponse(await explorer.findPathTo(query.get("to") ?? "", path, signal));
-  if (pathname === "/property") return createJsonResponse(explorer.generateProperty(query.get("of") ?? "", path));
+  if (pathname === "/property")
+    return createJsonResponse(await explorer.generateProperty(query.get("of") ?? "", path, signal));
   if (pathname === "/scenario") return createJsonResponse(explorer.generateScenario(path));
   return createErrorResponse(404, "page not found");
 }
@@ -99,8 +104,3 @@ function parsePath(text: string): ExplorerPath {
 /** Converts an error to a response. Errors in the user's input get status 200, because the page displays them. */
 const toErrorResponse = (failure: unknown) =>
   createErrorResponse(failure instanceof SynodError ? 200 : 500, describeProblem(failure));
-
-export function describeProblem(failure: unknown): string {
-  const hint = failure instanceof SynodError ? failure.hint : undefined;
-  return hint === undefined ? summariseError(failure) : `${summariseError(failure)}. ${hint}`;
-}

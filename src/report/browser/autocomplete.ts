@@ -4,8 +4,8 @@
  */
 import { roleOf } from "../../modelling/define/event.ts";
 import { isLane, type RunPageData, type StatePart } from "../page/run-page-data.ts";
+import type { PageValuePool } from "../page/value-pool.ts";
 import { listTableFields } from "./fields.ts";
-import type { PageValuePool } from "./value-pool.ts";
 
 /** Returns the completions of the input. Each one includes the input itself. */
 export type Completer = (text: string) => readonly string[];
@@ -31,7 +31,9 @@ export function createCompleter({ parts, states }: RunPageData, values: PageValu
   });
   const listValues = (subject: string): readonly string[] => {
     const { path, places } = knownFields.find(({ text }) => text === subject) ?? { path: [], places: [] };
-    const texts = places.flatMap((place) => states.map((state) => values.formatAtPath(state[place], path) ?? "–"));
+    const texts = places.flatMap((place) =>
+      states.map((state) => values.formatAtPath(values.getAtPath(state[place], path), []) ?? "–"),
+    );
     return [...new Set(texts)].filter((text) => text.length <= MAX_VALUE_LENGTH);
   };
   return (text) => {

@@ -5,10 +5,10 @@
  */
 import { roleOf } from "../../modelling/define/event.ts";
 import { isLane, type RunPageData } from "../page/run-page-data.ts";
+import type { PageValuePool } from "../page/value-pool.ts";
 import { getRoleColour, type RoleColour } from "./colours.ts";
 import { listTableFields } from "./fields.ts";
 import { MAX_SHORT_RUN_STATES } from "./layout.ts";
-import type { PageValuePool } from "./value-pool.ts";
 
 /** A range of consecutive states in which the field has the same value. */
 export interface ValueBand {
@@ -41,7 +41,9 @@ export function chooseDefaultFields({ parts, states, explanation }: RunPageData,
       const changingFields = fields.filter(({ changes }) => changes);
       /** Returns whether the initial value of a field begins with two letters in every node, and is not a boolean. */
       const isWord = (path: readonly string[]) =>
-        places.every((place) => /^(?!true|false)\p{L}{2}/u.test(values.formatAtPath(states[0]?.[place], path) ?? ""));
+        places.every((place) =>
+          /^(?!true|false)\p{L}{2}/u.test(values.formatAtPath(values.getAtPath(states[0]?.[place], path), []) ?? ""),
+        );
       const field =
         changingFields.find(({ path }) => wrongFields.includes(path[0])) ??
         [...changingFields, ...fields].find(({ path }) => isWord(path)) ??

@@ -17,6 +17,7 @@ import {
 } from "../page/check-page-data.ts";
 import { CoverageTable } from "./coverage-table.tsx";
 import { CopyButton } from "./head.tsx";
+import { readFromUrl, writeToUrl } from "./url-fragment.ts";
 import { ShortText, Text } from "./value.tsx";
 
 const MARKS: Readonly<Record<ResultStatus, string>> = {
@@ -43,15 +44,15 @@ const STATUS_LABELS: readonly (readonly [status: ResultStatus, one: string, more
 const MAX_EXPANDED = 20;
 
 export function CheckPage({ check }: { readonly check: CheckPageData }) {
-  const { configurations, models, left: unchecked, simulateOnly, error, seconds, tool } = check;
-  const [query, setQuery] = useState("");
-  const [statusFilter, setStatusFilter] = useState<ResultStatus | undefined>();
+  const { configurations, models, left: unchecked, simulateOnly, error, seconds, tool, date } = check;
+  const [query, setQuery] = useUrlState("find");
+  const [statusFilter, setStatusFilter] = useUrlState("show");
   const input = useSearchShortcut();
   const shown = useMemo(() => {
     const words = query.toLowerCase().split(/\s+/);
     return configurations.filter(
       (each) =>
-        (statusFilter === undefined || each.status === statusFilter) &&
+        (statusFilter === "" || each.status === statusFilter) &&
         words.every((word) => getSearchableText(each).includes(word)),
     );
   }, [configurations, query, statusFilter]);
@@ -67,7 +68,7 @@ export function CheckPage({ check }: { readonly check: CheckPageData }) {
             {configurations.length} {configurations.length === 1 ? "configuration" : "configurations"} checked
           </h1>
           <p class="about">
-            {formatNumber(states)} states in {formatSeconds(seconds)} · {tool}
+            {formatNumber(states)} states in {formatSeconds(seconds)} · {new Date(date).toLocaleString()} · {tool}
             {unchecked.length > 0 && ` · interrupted: ${unchecked.length} not checked`}
           </p>
           {simulateOnly.length > 0 && (
@@ -92,7 +93,7 @@ export function CheckPage({ check }: { readonly check: CheckPageData }) {
                 class={status}
                 disabled={count === 0}
                 aria-pressed={statusFilter === status}
-                onClick={() => setStatusFilter(statusFilter === status ? undefined : status)}
+                onClick={() => setStatusFilter(statusFilter === status ? "" : status)}
               >
                 <b>
                   {MARKS[status]} {count}
@@ -222,6 +223,7 @@ function ConfigurationItem({ configuration, model, meanings }: ConfigurationItem
     configuration;
   const [isOpen, setIsOpen] = useState(false);
   const holds = `holds${configuration.extent ?? ""}`;
+  const verb = status === "caught" ? "caught by " : "violates ";
   const remarks = [
     ...configuration.warnings.map((warning) => `warning: ${warning}`),
     ...configuration.accepted.map((line) => `accepted warning: ${line}`),
@@ -249,7 +251,7 @@ function ConfigurationItem({ configuration, model, meanings }: ConfigurationItem
       )}
       {violations.length > 0 && (
         <p>
-          {status === "caught" ? "caught by " : "violates "}
+          {configuration.hasThrown ? `${words} in ` : verb}
           <ViolationChips violations={violations} />
         </p>
       )}
@@ -306,7 +308,7 @@ function RunLink({ violation: { steps, page, property } }: { readonly violation:
   const length = formatSteps(steps);
   if (page === undefined) return <small>{length}</small>;
   return (
-    <a href={page} aria-label={toPrintable(`the run of ${length} that violates ${property}`)}>
+    <a href={page} aria-label={toPrintable(`the run of ${length} for ${property}`)}>
       {length}
     </a>
   );
@@ -323,6 +325,16 @@ function formatSteps(steps: number): string {
 
 function formatNumber(value: number): string {
   return value.toLocaleString("en-US");
+}
+
+/** Keeps a filter in the URL, so that it is still there when the user comes back from a run. */
+function useUrlState(name: string) {
+  const [value, setValue] = useState(() => readFromUrl(name));
+  const update = (next: string) => {
+    writeToUrl(name, next);
+    setValue(next);
+  };
+  return [value, update] as const;
 }
 
 /** Returns a ref for the search box, which the / key focuses. */

@@ -10,7 +10,7 @@ import {
   type ExploredState,
   labelChoice,
 } from "../page/exploring.ts";
-import { ShortText } from "./value.tsx";
+import { ShortText, Text } from "./value.tsx";
 
 interface EnabledStepsProps {
   readonly state: ExploredState;
@@ -28,6 +28,7 @@ export function EnabledSteps({ state: { choices, outlook }, taken, choose }: Ena
     addEventListener("keydown", handleKey);
     return () => removeEventListener("keydown", handleKey);
   });
+  if (outlook === undefined) return <p class="nothing">The exception has ended this run.</p>;
   return (
     <>
       <h2>Enabled steps</h2>
@@ -46,12 +47,20 @@ export function EnabledSteps({ state: { choices, outlook }, taken, choose }: Ena
                   <ShortText text={formatDetails(choice)} limit={choice.kind === "restart" ? 300 : 120} />
                 </small>
               </span>
-              <ChoiceBadge label={labelChoice(choice.outlook, outlook)} />
+              {choice.throws === undefined ? (
+                <ChoiceBadge label={labelChoice(choice.outlook, outlook)} />
+              ) : (
+                <span class="prospect bad">
+                  throws: <ShortText text={choice.throws} limit={200} />
+                </span>
+              )}
             </button>
           </li>
         ))}
       </ol>
-      <p class="extent">{describeLookahead(outlook)}</p>
+      <p class="extent">
+        <Text text={describeLookahead(outlook)} limit={600} />
+      </p>
     </>
   );
 }

@@ -3,7 +3,7 @@
  * page gets its data from the `synod explore` server.
  */
 import { useCallback, useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { ExploredState, ExplorePageData } from "../page/exploring.ts";
+import { describeLostSteps, type ExploredState, type ExplorePageData } from "../page/exploring.ts";
 import type { RunPageData } from "../page/run-page-data.ts";
 import type { BandFields } from "./bands.ts";
 import { EnabledSteps, InitialStates } from "./enabled-steps.tsx";
@@ -16,10 +16,28 @@ import { Text } from "./value.tsx";
 /** A run as a list of choices: the index of its initial state, and then the index of each step among those enabled. */
 type ExploredPath = readonly number[];
 
-export function ExplorePage({ exploration: { start } }: { readonly exploration: ExplorePageData }) {
+interface LoadedRun {
+  readonly path: ExploredPath;
+  readonly run: RunPageData;
+  /** Says that the run is shorter than the one that was asked for. */
+  readonly notice?: string;
+}
+
+/** Loads a run, or as much of it as the model still allows. */
+async function loadRun(wanted: ExploredPath): Promise<LoadedRun> {
+  try {
+    return { path: wanted, run: await queryServer("run", wanted) };
+  } catch (failure) {
+    const path = await queryServer<ExploredPath>("possible", wanted);
+    if (path.join() === wanted.join()) throw failure;
+    return { path, run: await queryServer("run", path), notice: describeLostSteps(path.length - 1) };
+  }
+}
+
+export function ExplorePage({ exploration: { start, replay } }: { readonly exploration: ExplorePageData }) {
   const [path, setPath] = useState<ExploredPath>(() => readPathFromUrl() ?? start);
   // The run that is displayed. It lags behind `path` until the server has answered.
-  const [loadedRun, setLoadedRun] = useState<{ readonly path: ExploredPath; readonly run: RunPageData }>();
+  const [loadedRun, setLoadedRun] = useState<LoadedRun>();
   const [problem, setProblem] = useState("");
   // `RunPage` is remounted for each run. The text of the search form and the fields that the diagram shows are kept
   // here, so that they survive a step.
@@ -32,37 +50,56 @@ export function ExplorePage({ exploration: { start } }: { readonly exploration: 
   // `useEffect` would delay the request until after the first paint.
   useLayoutEffect(() => {
     let isCurrent = true;
-    queryServer<RunPageData>("run", path)
-      .then((found) => isCurrent && setLoadedRun({ path, run: found }))
+    loadRun(path)
+      .then((loaded) => {
+        if (!isCurrent) return;
+        setLoadedRun(loaded);
+        setProblem(loaded.notice ?? "");
+      })
       .catch((failure: Error) => isCurrent && setProblem(failure.message));
     return () => {
       isCurrent = false;
     };
   }, [path]);
   useEffect(() => {
-    const followUrl = () => setPath((now) => readPathFromUrl() ?? now);
+    const followUrl = () => setPath(readPathFromUrl() ?? start);
     addEventListener("popstate", followUrl);
     return () => removeEventListener("popstate", followUrl);
   }, []);
-  if (loadedRun === undefined)
-    return <p class="nothing">{problem === "" ? "Loading…" : <Text text={problem} limit={400} />}</p>;
   return (
-    <RunPage
-      key={loadedRun.path.join(".")}
-      run={loadedRun.run}
-      shown={shown}
-      onShow={setShown}
-      beside={(selected, complete) => (
-        <ExplorePanel
-          path={loadedRun.path.slice(0, selected + 1)}
-          fullPath={loadedRun.path}
-          go={go}
-          wanted={wanted}
-          setWanted={setWanted}
-          complete={complete}
+    <>
+      {problem !== "" && (
+        <p class="problem" role="alert">
+          <Text text={problem} limit={400} />{" "}
+          {loadedRun === undefined && (
+            <button type="button" class="to-step" onClick={() => go(path.length > 1 ? path.slice(0, -1) : [0])}>
+              go back a step
+            </button>
+          )}
+        </p>
+      )}
+      {loadedRun === undefined ? (
+        problem === "" && <p class="nothing">Loading…</p>
+      ) : (
+        <RunPage
+          key={loadedRun.path.join(".")}
+          run={loadedRun.run}
+          shown={shown}
+          onShow={setShown}
+          beside={(selected, complete) => (
+            <ExplorePanel
+              path={loadedRun.path.slice(0, selected + 1)}
+              fullPath={loadedRun.path}
+              replay={replay}
+              go={go}
+              wanted={wanted}
+              setWanted={setWanted}
+              complete={complete}
+            />
+          )}
         />
       )}
-    />
+    </>
   );
 }
 
@@ -70,6 +107,7 @@ interface ExplorePanelProps extends Pick<PathFormProps, "wanted" | "setWanted" |
   /** The run up to the selected step. */
   readonly path: ExploredPath;
   readonly fullPath: ExploredPath;
+  readonly replay: string;
   readonly go: (path: ExploredPath) => void;
 }
 
@@ -79,7 +117,7 @@ const POLL_INTERVAL_MS = 700;
 /**
  * Shows the enabled steps and the forms for the selected state. It polls the server until the lookahead has a result.
  */
-function ExplorePanel({ path, fullPath, go, ...formProps }: ExplorePanelProps) {
+function ExplorePanel({ path, fullPath, replay, go, ...formProps }: ExplorePanelProps) {
   const key = path.join(".");
   const [found, setFound] = useState<{ readonly key: string; readonly state: ExploredState }>();
   const [problem, setProblem] = useState("");
@@ -89,13 +127,14 @@ function ExplorePanel({ path, fullPath, go, ...formProps }: ExplorePanelProps) {
   useEffect(() => {
     let timer: ReturnType<typeof setTimeout> | undefined;
     let isCurrent = true;
+    setProblem("");
     const poll = async () => {
       try {
         const state = await queryServer<ExploredState>("here", path);
         if (!isCurrent) return;
         setFound({ key, state });
         // "yet" means that the server's search from this state has no result yet.
-        if (state.outlook.extent === "yet") timer = setTimeout(() => void poll(), POLL_INTERVAL_MS);
+        if (state.outlook?.extent === "yet") timer = setTimeout(() => void poll(), POLL_INTERVAL_MS);
       } catch (failure) {
         if (isCurrent) setProblem((failure as Error).message);
       }
@@ -106,6 +145,9 @@ function ExplorePanel({ path, fullPath, go, ...formProps }: ExplorePanelProps) {
       clearTimeout(timer);
     };
   }, [key]);
+  // Each step replaces the page, and with it the element that had the focus.
+  const panel = useRef<HTMLElement>(null);
+  useLayoutEffect(() => panel.current?.focus({ preventScroll: true }), []);
   const taken = fullPath[path.length];
   const navigateTo = async (wanted: string) => {
     const targetPath = await queryServer<ExploredPath>("way", path, { to: wanted });
@@ -115,7 +157,12 @@ function ExplorePanel({ path, fullPath, go, ...formProps }: ExplorePanelProps) {
     go(targetPath);
   };
   return (
-    <section class="ahead" aria-label="Enabled steps">
+    <section ref={panel} class="ahead" aria-label="Enabled steps" tabIndex={-1}>
+      {path.length > 1 && (
+        <button type="button" class="copy undo" onClick={() => go(path.slice(0, -1))}>
+          undo step {path.length - 1}
+        </button>
+      )}
       {problem !== "" && (
         <p class="throws">
           <Text text={problem} limit={400} />
@@ -127,19 +174,23 @@ function ExplorePanel({ path, fullPath, go, ...formProps }: ExplorePanelProps) {
             <InitialStates starts={found.state.starts} taken={path[0]} choose={(start) => go([start])} />
           )}
           <EnabledSteps state={found.state} taken={taken} choose={(choice) => go([...path, choice])} />
-          <PathForm
-            {...formProps}
-            outlook={found.state.outlook}
-            exportProperty={(condition) => queryServer("property", path, { of: condition })}
-            navigateTo={navigateTo}
-          />
+          {found.state.outlook && (
+            <PathForm
+              {...formProps}
+              outlook={found.state.outlook}
+              exportProperty={(condition) => queryServer("property", path, { of: condition })}
+              navigateTo={navigateTo}
+            />
+          )}
         </>
       ) : (
-        <p class="nothing">Loading…</p>
+        problem === "" && <p class="nothing">Loading…</p>
       )}
       <SavePanel
         key={key}
         path={key}
+        replay={replay}
+        requireTrace={() => queryServer("trace", path)}
         toScenario={() => queryServer("scenario", path)}
         open={async (trace) => go(await fetchJson("open", { method: "POST", body: trace }))}
       />
@@ -161,10 +212,9 @@ interface ErrorResponse {
 }
 
 async function fetchJson<T>(endpoint: string, init: RequestInit = {}): Promise<T> {
-  const response = await fetch(endpoint, init).catch(() => {
-    throw new Error("synod explore has stopped; restart it and reload this page");
-  });
-  const body: T | ErrorResponse = await response.json();
+  const body: T | ErrorResponse = await fetch(endpoint, init)
+    .then((response) => response.json())
+    .catch(() => ({ problem: "synod explore has stopped; restart it and reload this page" }));
   if (typeof body === "object" && body !== null && "problem" in body) throw new Error(body.problem);
   return body as T;
 }

@@ -2,10 +2,12 @@
  * Evaluates the query in the trace viewer's search box. It finds steps by text, or states by a condition such as
  * `any server.epoch >= 2`. Row 0 is the initial state, and row N is step N.
  */
-import { summariseError } from "../../errors.ts";
-import { isConditionMet, parseCondition, type StateCondition, type StateReference } from "../page/condition.ts";
+import { pluralise } from "../../base/numbers.ts";
+import { parseCondition } from "../page/condition.ts";
+import { ConditionReader } from "../page/condition-reader.ts";
+import { describeProblem } from "../page/exploring.ts";
 import type { RunPageData } from "../page/run-page-data.ts";
-import type { PageValuePool } from "./value-pool.ts";
+import type { PageValuePool } from "../page/value-pool.ts";
 
 /** The rows that match a query, or the reason why the query is invalid. */
 export interface RowMatches {
@@ -18,11 +20,10 @@ export function searchRun(run: RunPageData, values: PageValuePool, text: string)
   if (query === "") return { rows: [] };
   try {
     const condition = parseCondition(query, run.parts);
-    return condition === undefined
-      ? { rows: findStepsByText(run, query) }
-      : findStatesByCondition(run, values, condition);
+    if (condition === undefined) return { rows: findStepsByText(run, query) };
+    return { rows: findStatesByCondition(run, new ConditionReader(condition, run.parts, values)) };
   } catch (failure) {
-    return { rows: [], problem: summariseError(failure) };
+    return { rows: [], problem: describeProblem(failure) };
   }
 }
 
@@ -37,19 +38,9 @@ function findStepsByText({ steps }: RunPageData, query: string): number[] {
   return phrase.length > 0 ? phrase : findRows(query.toLowerCase().split(/\s+/));
 }
 
-function findStatesByCondition({ states }: RunPageData, values: PageValuePool, condition: StateCondition): RowMatches {
-  const readText = ({ part, fields }: StateReference, row: number) => values.formatAtPath(states[row]?.[part], fields);
-  const exists = (place: StateReference) => states.some((_, row) => readText(place, row) !== undefined);
-  // A place is a field that the condition mentions. `any server.epoch` has one per server, all with the same text, and
-  // it is an error only if none of them ever exists.
-  const missing = condition.places.find(
-    ({ text }) => !condition.places.some((place) => place.text === text && exists(place)),
-  );
-  if (missing !== undefined) return { rows: [], problem: `${missing.name} has no ${missing.fields.join(".")}` };
-  const readTexts = (row: number) =>
-    condition.places.map((place) => {
-      const at = place.isBefore ? row - 1 : row;
-      return at < 0 ? undefined : (readText(place, at) ?? "–");
-    });
-  return { rows: [...states.keys()].filter((row) => isConditionMet(condition, readTexts(row))) };
+function findStatesByCondition({ states }: RunPageData, reader: ConditionReader): number[] {
+  for (const state of states) for (const [part, id] of state.entries()) reader.observe(part, id);
+  reader.requireKnown(`the ${pluralise(states.length, "state")} of this run`);
+  const readRow = (row: number) => (row < 0 ? undefined : (part: number) => states[row]?.[part]);
+  return [...states.keys()].filter((row) => reader.isMet((part) => states[row]?.[part], readRow(row - 1)));
 }

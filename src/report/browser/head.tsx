@@ -1,8 +1,9 @@
 /** The header of the trace viewer: the violated properties, the step at which each fails, and the replay command. */
 
 import { useState } from "preact/hooks";
+import { listNames } from "../../base/lists.ts";
 import { formatPropertyPlace } from "../../job/result/code.ts";
-import type { RunPageData } from "../page/run-page-data.ts";
+import { isUnchecked, type RunPageData } from "../page/run-page-data.ts";
 import { ShortText, Text } from "./value.tsx";
 
 const SIGNS = { holds: "✓", unknown: "?", violated: "✗", threw: "✗" };
@@ -20,6 +21,8 @@ export function RunHeader({ run, select }: { readonly run: RunPageData; readonly
   const settings = Object.entries(parameters).map(([name, value]) => `${name}=${value}`);
   // A run of `synod explore` without a violation gets no ✓, because it says nothing about the other runs of the model.
   const hasNoVerdict = property === "" && verdict === "holds";
+  const violatedIn = breaks.at(-1)?.step;
+  const hasContinued = violatedIn !== undefined && violatedIn < steps.length;
   return (
     <header>
       <h1>
@@ -64,7 +67,9 @@ export function RunHeader({ run, select }: { readonly run: RunPageData; readonly
           </li>
         ))}
         <li>
-          {breaks.length > 1 && <ViolationLabel step={breaks.at(-1)?.step} property={property} select={select} />}
+          {(breaks.length > 1 || hasContinued) && (
+            <ViolationLabel step={violatedIn} property={property} select={select} />
+          )}
           {evidence.map(({ text, step }, at) =>
             step === undefined ? (
               <Text key={at} text={text} limit={600} />
@@ -78,7 +83,7 @@ export function RunHeader({ run, select }: { readonly run: RunPageData; readonly
             ),
           )}
           {evidence.length === 0 &&
-            (property === "" ? `no violation in ${describeRunLength(steps.length)}` : "holds at the end of this run")}
+            (property === "" ? <Text text={describeCleanRun(run)} limit={600} /> : "holds at the end of this run")}
           {origin !== "" && (
             <small class="place">
               <ShortText text={origin} limit={200} />
@@ -94,6 +99,12 @@ export function RunHeader({ run, select }: { readonly run: RunPageData; readonly
       )}
     </header>
   );
+}
+
+function describeCleanRun({ steps, judgements }: RunPageData): string {
+  const unchecked = listNames(judgements.filter(isUnchecked));
+  const caveat = unchecked.length === 0 ? "" : ` (not checked: ${unchecked.join(", ")})`;
+  return `no violation in ${describeRunLength(steps.length)}${caveat}`;
 }
 
 function describeRunLength(steps: number): string {
@@ -128,7 +139,8 @@ function ViolationLabel({ step, property, select }: ViolationLabelProps) {
 }
 
 export function CopyButton({ text }: { readonly text: string }) {
-  const [label, setLabel] = useState("copy");
+  const [last, setLast] = useState({ text, label: "copy" });
+  const setLabel = (label: string) => setLast({ text, label });
   const copy = async () => {
     try {
       await navigator.clipboard.writeText(text);
@@ -139,7 +151,7 @@ export function CopyButton({ text }: { readonly text: string }) {
   };
   return (
     <button type="button" class="copy" onClick={copy}>
-      {label}
+      {last.text === text ? last.label : "copy"}
     </button>
   );
 }

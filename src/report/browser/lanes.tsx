@@ -242,8 +242,10 @@ function ViolationBars({ run, geometry, window: { first, last } }: VisibleLayerP
  * Returns whether this row is the violating step. A liveness counterexample has none, because its whole loop is at
  * fault.
  */
-function isViolatingStep({ verdict, steps, loop }: RunPageData, row: number): boolean {
-  return (verdict === "violated" || verdict === "threw") && loop === undefined && row === steps.length;
+function isViolatingStep({ verdict, steps, loop, explanation }: RunPageData, row: number): boolean {
+  // An explored run may continue after its violation.
+  const violatedIn = explanation?.breaks.at(-1)?.step ?? steps.length;
+  return (verdict === "violated" || verdict === "threw") && loop === undefined && row === violatedIn;
 }
 
 interface MessageArrowProps {

@@ -32,6 +32,7 @@ export function PathForm({ outlook, wanted, setWanted, complete, exportProperty,
   const runRequest = async (target: string, request: (target: string) => Promise<void>) => {
     if (target === "" || isSearching) return;
     setMessage("");
+    setSource("");
     setIsSearching(true);
     await request(target).catch((failure: Error) => setMessage(failure.message));
     setIsSearching(false);
@@ -68,7 +69,9 @@ export function PathForm({ outlook, wanted, setWanted, complete, exportProperty,
           {isSearching ? "Searching…" : <Text text={message} limit={400} />}
         </output>
       </form>
-      <CopyableSource text={source} label="The condition as a property" />
+      <CopyableSource text={source} label="The condition as a property">
+        Save this in a file, and add it to a check with <code>--with FILE</code>.
+      </CopyableSource>
       <p class="ways">
         {listReachableTargets(outlook).map(({ name, kind, steps }) => (
           <button key={name} type="button" class={kind} onClick={() => void goTo(name)}>

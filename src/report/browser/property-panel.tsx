@@ -6,11 +6,11 @@
  * not ev(a)luated.
  */
 
-import { findFirstViolation, type PageEvaluation, type RunPageData } from "../page/run-page-data.ts";
+import { findFirstViolation, isUnchecked, type PageEvaluation, type RunPageData } from "../page/run-page-data.ts";
 import { listViolatedProperties } from "./landmarks.ts";
 import { ShortText, Text } from "./value.tsx";
 
-interface PropertyPanelProps {
+export interface PropertyPanelProps {
   readonly run: RunPageData;
   readonly at: number;
   readonly select: (row: number) => void;
@@ -22,15 +22,18 @@ export function PropertyPanel({ run, at, select }: PropertyPanelProps) {
   const checked = judgements.filter(({ kind }) => kind !== "sometimes");
   const violated = listViolatedProperties(run);
   const unviolated = checked.filter((each) => !violated.includes(each));
+  const holding = unviolated.filter((each) => !isUnchecked(each));
   // Whether some property was evaluated in only a part of the states, so that "in every state" would claim too much.
-  const isSampled = unviolated.some(
-    ({ kind, marks }) => marks.includes("a") && (marks.includes("h") || kind === "always"),
-  );
+  const isSampled = holding.some(({ marks }) => marks.includes("a"));
   const witnesses = judgements.filter(({ kind }) => kind === "sometimes");
   const reachedCount = witnesses.filter(({ marks }) => marks.includes("r")).length;
   const more = violated.length > 0 ? "more " : "";
-  const verb = unviolated.length === 1 ? "holds" : "hold";
-  const holdingSummary = `${unviolated.length} ${more}${verb} in every state${isSampled ? " that was checked" : ""}`;
+  const verb = holding.length === 1 ? "holds" : "hold";
+  const summary = [
+    holding.length > 0 && `${holding.length} ${more}${verb} in every state${isSampled ? " that was checked" : ""}`,
+    holding.length < unviolated.length && `${unviolated.length - holding.length} not checked`,
+    witnesses.length > 0 && `${reachedCount} of ${witnesses.length} "sometimes" conditions happened`,
+  ];
   return (
     <section aria-labelledby="rules">
       <h2 id="rules">Properties in this run</h2>
@@ -47,11 +50,7 @@ export function PropertyPanel({ run, at, select }: PropertyPanelProps) {
       </ol>
       {unviolated.length + witnesses.length > 0 && (
         <details>
-          <summary>
-            {unviolated.length > 0 && holdingSummary}
-            {unviolated.length > 0 && witnesses.length > 0 && " · "}
-            {witnesses.length > 0 && `${reachedCount} of ${witnesses.length} "sometimes" conditions happened`}
-          </summary>
+          <summary>{summary.filter(Boolean).join(" · ")}</summary>
           <ul class="others">
             {unviolated.map(({ name, kind, about, marks }) => (
               <li key={name}>
@@ -144,7 +143,7 @@ interface StepLinkProps extends Pick<PropertyPanelProps, "select"> {
   readonly children: preact.ComponentChildren;
 }
 
-function StepLink({ step, select, children }: StepLinkProps) {
+export function StepLink({ step, select, children }: StepLinkProps) {
   return (
     <button type="button" class="to-step" onClick={() => select(step)}>
       {children}

@@ -9,6 +9,7 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { roleOf } from "../../modelling/define/event.ts";
 import { describeOutages, type MessageFlight, type RunPageData } from "../page/run-page-data.ts";
+import { PageValuePool } from "../page/value-pool.ts";
 import { AbstractSteps } from "./abstract-steps.tsx";
 import { type Completer, createCompleter } from "./autocomplete.ts";
 import { type BandFields, chooseDefaultFields, computeBands } from "./bands.ts";
@@ -19,15 +20,14 @@ import { searchRun } from "./find.ts";
 import { RunHeader } from "./head.tsx";
 import { listViolatedProperties } from "./landmarks.ts";
 import { Minimap } from "./minimap.tsx";
-import { PropertyPanel } from "./property-panel.tsx";
+import { PropertyPanel, type PropertyPanelProps, StepLink } from "./property-panel.tsx";
 import { SearchBox } from "./search-box.tsx";
 import { StatePanel } from "./state.tsx";
 import { StepList } from "./steps.tsx";
 import { type EventSymbol, Legend } from "./symbols.tsx";
 import { ObserverTable } from "./tables.tsx";
-import { readStepFromUrl, writeStepToUrl } from "./url-fragment.ts";
+import { readStepFromUrl, writeToUrl } from "./url-fragment.ts";
 import { Text } from "./value.tsx";
-import { PageValuePool } from "./value-pool.ts";
 
 interface RunPageProps {
   readonly run: RunPageData;
@@ -64,7 +64,7 @@ export function RunPage({ run, beside, shown, onShow }: RunPageProps) {
     const next = Math.max(0, Math.min(last, row));
     latest.current = next;
     setSelected(next);
-    writeStepToUrl(next);
+    writeToUrl("step", String(next));
   };
   useKeys({ latest, select, last, loop: run.loop, search });
   useEffect(() => {
@@ -98,7 +98,7 @@ export function RunPage({ run, beside, shown, onShow }: RunPageProps) {
         </section>
         {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it has to be scrolled, also with keys */}
         <section class="right" aria-label="The state" tabIndex={0}>
-          <SelectedStep run={run} at={selected} />
+          <SelectedStep run={run} at={selected} select={select} />
           {cause?.step === selected && <CausePanel {...cause} />}
           <CodePanel run={run} at={selected} />
           {selected === last && <Afterwards sections={run.afterwards} />}
@@ -173,9 +173,10 @@ function Afterwards({ sections }: { readonly sections: RunPageData["afterwards"]
 }
 
 /** Describes the selected step. */
-function SelectedStep({ run, at }: { readonly run: RunPageData; readonly at: number }) {
+function SelectedStep({ run, at, select }: PropertyPanelProps) {
   const { steps, start } = run;
   const step = steps[at - 1];
+  const { sentIn = 0 } = run.flights[step?.flight ?? -1] ?? {};
   const time = step?.time === undefined ? "" : `, at time ${step.time}`;
   const origin = [step?.request && `in ${step.request}`, step?.source && `at ${step.source}`].filter(Boolean).join(" ");
   return (
@@ -189,7 +190,14 @@ function SelectedStep({ run, at }: { readonly run: RunPageData; readonly at: num
           <b>
             <Text text={step.what} />
           </b>{" "}
-          <Text text={step.details} limit={400} />
+          <Text text={step.details} limit={400} />{" "}
+          {sentIn > 0 && sentIn < at && (
+            <small>
+              <StepLink step={sentIn} select={select}>
+                sent in step {sentIn}
+              </StepLink>
+            </small>
+          )}
           {origin !== "" && (
             <small class="origin">
               <Text text={origin} limit={200} />
@@ -237,6 +245,7 @@ function useKeys({ latest, select, last, loop, search }: KeyboardOptions): void 
   useLayoutEffect(() => {
     const handleKey = (event: KeyboardEvent) => {
       if (event.ctrlKey || event.metaKey || event.altKey || isTyping(event.target)) return;
+      if (event.key.length > 1 && isScrollable(event.target)) return;
       if (event.key === "/") search.current?.focus();
       else {
         const row = findRowForKey(event.key, { selected: latest.current, last, loop });
@@ -252,6 +261,11 @@ function useKeys({ latest, select, last, loop, search }: KeyboardOptions): void 
 
 function isTyping(target: EventTarget | null): boolean {
   return target instanceof HTMLInputElement;
+}
+
+/** Returns whether an element is a panel that the arrow keys must scroll while it has the focus. */
+function isScrollable(target: EventTarget | null): boolean {
+  return target instanceof Element && target.matches(".right, .source") && target.scrollHeight > target.clientHeight;
 }
 
 interface RowCursor extends Pick<KeyboardOptions, "last" | "loop"> {

@@ -1,24 +1,36 @@
 /** Exports an explored run as a trace or a test scenario, and imports a saved trace for further exploration. */
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { FILE_TOO_LONG, MAX_FILE_LENGTH } from "../../base/limits.ts";
+import { toPrintable } from "../../base/printable.ts";
 import { CopyButton } from "./head.tsx";
 import { Text } from "./value.tsx";
 
 interface SavePanelProps {
   /** The run, encoded as in the URL. */
   readonly path: string;
+  /** The command that replays the saved trace. */
+  readonly replay: string;
+  /** Rejects with a user-facing message if the run cannot be saved. */
+  readonly requireTrace: () => Promise<unknown>;
   /** Returns the source code of a scenario for the run. */
   readonly toScenario: () => Promise<string>;
   /** Loads a saved trace and navigates to its last step. */
   readonly open: (trace: File) => Promise<void>;
 }
 
-export function SavePanel({ path, toScenario, open }: SavePanelProps) {
+export function SavePanel({ path, replay, requireTrace, toScenario, open }: SavePanelProps) {
   const [source, setSource] = useState("");
   const [problem, setProblem] = useState("");
   const runAndReport = async (work: () => Promise<void>) => {
     setProblem("");
     await work().catch((failure: Error) => setProblem(failure.message));
+  };
+  const save = async (event: Event & { readonly currentTarget: HTMLAnchorElement }) => {
+    // A browser does not tell the page that a download has failed, so ask the server first. The copy has no listener.
+    event.preventDefault();
+    const link = event.currentTarget.cloneNode() as HTMLAnchorElement;
+    await runAndReport(() => requireTrace().then(() => link.click()));
   };
   const openFile = async ({ currentTarget: input }: { readonly currentTarget: HTMLInputElement }) => {
     const [file] = input.files ?? [];
@@ -34,7 +46,7 @@ export function SavePanel({ path, toScenario, open }: SavePanelProps) {
     <details class="keep">
       <summary>Save the run up to this step, or open a trace</summary>
       <p>
-        <a href={`trace?path=${path}`} download>
+        <a href={`trace?path=${path}`} download onClick={save}>
           save as a trace
         </a>
         <button type="button" onClick={() => runAndReport(async () => setSource(await toScenario()))}>
@@ -43,6 +55,9 @@ export function SavePanel({ path, toScenario, open }: SavePanelProps) {
         <label>
           open a saved run: <input type="file" accept=".json,application/json" onChange={openFile} />
         </label>
+      </p>
+      <p>
+        Replay a saved trace with <code>{toPrintable(replay, 400)}</code>
       </p>
       {problem !== "" && (
         <p class="throws" role="alert">
@@ -54,7 +69,14 @@ export function SavePanel({ path, toScenario, open }: SavePanelProps) {
   );
 }
 
-export function CopyableSource({ text, label }: { readonly text: string; readonly label: string }) {
+interface CopyableSourceProps {
+  readonly text: string;
+  readonly label: string;
+  /** How to use the source. */
+  readonly children?: ComponentChildren;
+}
+
+export function CopyableSource({ text, label, children }: CopyableSourceProps) {
   if (text === "") return null;
   return (
     <>
@@ -62,7 +84,7 @@ export function CopyableSource({ text, label }: { readonly text: string; readonl
       <section class="source" tabIndex={0} aria-label={label}>
         <pre>{text}</pre>
       </section>
-      <CopyButton text={text} />
+      <CopyButton text={text} /> <small>{children}</small>
     </>
   );
 }

@@ -10,12 +10,12 @@ import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { toPrintable } from "../../base/printable.ts";
 import { roleOf } from "../../modelling/define/event.ts";
 import type { RunPageData, StatePart } from "../page/run-page-data.ts";
+import type { PageValuePool } from "../page/value-pool.ts";
 import type { BandFields } from "./bands.ts";
 import { getRoleColour } from "./colours.ts";
 import { listTableFields, type StateTableField } from "./fields.ts";
 import { hasInternals, InternalRows } from "./internals.tsx";
 import { ShortText, ValueDiff } from "./value.tsx";
-import type { PageValuePool } from "./value-pool.ts";
 
 interface StateViewProps {
   readonly run: RunPageData;
@@ -234,38 +234,39 @@ function ValueCell({ values, before, after }: ValueCellProps) {
   }, [values, before, after]);
 }
 
-/** Up to this many messages to a node are listed individually. Beyond that, they are counted by type. */
+/** Up to this many messages to a node are listed at once. More are collapsed. */
 const MAX_LISTED_MESSAGES = 3;
 
 function InFlightRow({ run: { flights, lanes }, at, columns }: Pick<NodeTableProps, "run" | "at" | "columns">) {
   const inFlight = flights.filter(({ sentIn, goneIn }) => sentIn <= at && (goneIn === undefined || at < goneIn));
-  const listMessagesTo = (name: string) => {
+  const renderMessagesTo = (name: string) => {
     const all = inFlight.filter((flight) => lanes[flight.to] === name);
-    if (all.length <= MAX_LISTED_MESSAGES)
-      return all.map(({ what, details, from }) => ({ what, more: `from ${lanes[from]}`, title: details }));
-    const kinds = [...new Set(all.map(({ what }) => what))];
-    return kinds.map((kind) => ({
-      what: kind,
-      more: `× ${all.filter(({ what }) => what === kind).length}`,
-      title: "",
-    }));
+    const items = all.map(({ what, details, from }, number) => (
+      <div key={number} title={toPrintable(details, 2000)}>
+        <b>
+          <ShortText text={what} limit={40} />
+        </b>{" "}
+        <small>
+          <ShortText text={`from ${lanes[from]}`} limit={50} />
+        </small>
+      </div>
+    ));
+    if (all.length <= MAX_LISTED_MESSAGES) return items;
+    const counts = [...Map.groupBy(all, ({ what }) => what)].map(([what, { length }]) => `${what} × ${length}`);
+    return (
+      <details>
+        <summary>
+          <ShortText text={counts.join(", ")} limit={200} />
+        </summary>
+        {items}
+      </details>
+    );
   };
   return (
     <tr class="underway">
       <th scope="row">in flight</th>
       {columns.map(({ name }) => (
-        <td key={name}>
-          {listMessagesTo(name).map(({ what, more, title }, number) => (
-            <div key={number} title={toPrintable(title, 2000)}>
-              <b>
-                <ShortText text={what} limit={40} />
-              </b>{" "}
-              <small>
-                <ShortText text={more} limit={50} />
-              </small>
-            </div>
-          ))}
-        </td>
+        <td key={name}>{renderMessagesTo(name)}</td>
       ))}
     </tr>
   );

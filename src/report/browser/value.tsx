@@ -6,7 +6,7 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { toPrintable } from "../../base/printable.ts";
-import { BRACKETS, type DecodedItem, type PageValuePool } from "./value-pool.ts";
+import { BRACKETS, type DecodedItem, type PageValuePool } from "../page/value-pool.ts";
 
 interface ValueDiffProps {
   readonly values: PageValuePool;

@@ -64,7 +64,10 @@ export function buildRunPageData<State>(input: RunPageInput<State>): RunPageData
   const lanes = parts
     .filter(isLane)
     .flatMap((part) => [part.name, ...requests.filter(({ node }) => node === part.name).map((lane) => lane.name)]);
-  const phrases = linkEvidencePhrases(evidence?.message ?? "", system, violatedProperty, run, history);
+  // An explored run may continue after its violation, whose message is not about those later steps.
+  const end = input.explanation?.breaks.at(-1)?.step;
+  const failing = input.isExplored && end !== undefined ? truncateRun(run, end) : run;
+  const phrases = linkEvidencePhrases(evidence?.message ?? "", system, violatedProperty, failing, history);
   const citedSteps = new Set(phrases.flatMap(({ step }) => step ?? []));
   const { steps, flights } = buildStepsAndFlights(system, run, lanes, citedSteps);
   // A state is stored as indices into a pool of distinct values.
@@ -110,6 +113,10 @@ export function buildRunPageData<State>(input: RunPageInput<State>): RunPageData
     abstractSteps: findAbstractSteps(evidence?.details),
     explanation: input.explanation ?? (evidence && explainFailure(model, run, property.name, evidence)),
   };
+}
+
+export function truncateRun(run: Replay, length: number): Replay {
+  return { ...run, steps: run.steps.slice(0, length), states: run.states.slice(0, length + 1) };
 }
 
 export function toRequestLane({ name, node, requests, first, last }: UsedLane, lanes: readonly string[]): RequestLane {
@@ -223,7 +230,7 @@ function markWholeRunViolation(
 }
 
 /** Encodes a value with its children replaced by their indices in the pool. */
-function toPooledValue(value: Value, intern: (part: Value) => number): PooledValue {
+export function toPooledValue(value: Value, intern: (part: Value) => number): PooledValue {
   if (typeof value === "bigint") return { big: String(value) };
   if (typeof value !== "object" || value === null) return (value ?? null) as PooledValue;
   if (Array.isArray(value)) return { list: value.map(intern) };

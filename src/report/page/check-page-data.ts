@@ -19,6 +19,8 @@ export interface CheckPageData {
   readonly tool: string;
   readonly verdict: string;
   readonly seconds: number;
+  /** When the check ended, in milliseconds since 1970. */
+  readonly date: number;
   readonly error?: string | undefined;
   readonly configurations: readonly CheckPageConfiguration[];
   readonly models: readonly CheckPageModel[];
@@ -85,6 +87,8 @@ export interface CheckPageConfiguration {
   readonly isReduced?: boolean;
   readonly depth?: number;
   readonly seconds?: number;
+  /** Set if the violation is an exception. */
+  readonly hasThrown?: boolean;
   readonly violations: readonly CheckPageViolation[];
   /** The result of each property and witness. */
   readonly points: readonly { readonly mark: string; readonly name: string; readonly remark: string }[];

@@ -8,8 +8,7 @@
  * - `server 0.epoch < it was` compares a field with its value before the step.
  *
  * `any server` and `another server` stand for two distinct nodes of that role. The text is parsed once for each way to
- * bind them to nodes. To evaluate a condition, the caller reads the value at each of its `places`, formats it as
- * reports do, and passes the strings to `isConditionMet`.
+ * bind them to nodes. condition-reader.ts reads the values that a condition compares.
  */
 
 import { SynodError } from "../../errors.ts";
@@ -226,15 +225,8 @@ function parseClause(
   return clause;
 }
 
-/**
- * Returns the value of a path's first field, and the rest of the path. Field names may contain spaces, as in
- * `votes.slot 0`.
- */
-export function readFirstField<T>(path: readonly string[], read: (name: string) => T | undefined) {
-  const lengths = path.map((_, at) => at + 1);
-  const length = lengths.find((wordCount) => read(path.slice(0, wordCount).join(" ")) !== undefined) ?? path.length;
-  return [read(path.slice(0, length).join(" ")), path.slice(length)] as const;
-}
+/** Splits a path such as `.votes["slot 0"].epoch` into words. A name or key may take up several of them. */
+export const splitPath = (text: string): string[] => text.replace(/["']([^"']+)["']/g, "$1").match(/[^.\s[\]]+/g) ?? [];
 
 /** Parses a reference that starts with the name of a part of the state, optionally in quotes. */
 function parseReference(phrase: string, names: PartBinding): StateReference | undefined {
@@ -243,14 +235,7 @@ function parseReference(phrase: string, names: PartBinding): StateReference | un
   // The longest name wins.
   const [name] = [...names.keys()].filter(startsWithName).sort((a, b) => b.length - a.length);
   if (name === undefined) return undefined;
-  const fields = text.slice(name.length).split(/[.\s[\]]+/);
-  return {
-    part: names.get(name) as number,
-    fields: fields.filter((field) => field !== ""),
-    name,
-    text,
-    isBefore: false,
-  };
+  return { part: names.get(name) as number, fields: splitPath(text.slice(name.length)), name, text, isBefore: false };
 }
 
 function createUnknownPartError(text: string, parts: readonly StatePart[]): SynodError {
@@ -266,14 +251,14 @@ function parseLiteral(text: string): string {
   const quoted = double ?? single;
   if (quoted !== undefined) return quoted === "" ? '""' : quoted;
   if (/^["']/.test(text)) throw createConditionError(`quotes must enclose the whole value: ${text}`);
-  return text === "null" || text === "undefined" ? "–" : text.replace(/\s+/g, " ");
+  return text === "null" || text === "undefined" ? "–" : text.replace(/^(-?\d+)n$/, "$1").replace(/\s+/g, " ");
 }
 
 /**
  * Compares values, ignoring the order of object fields and Set members. `none` matches an empty collection or a missing
  * value.
  */
-function isSameValue(a: string, b: string): boolean {
+export function isSameValue(a: string, b: string): boolean {
   if (b === "none" && /^(?:–|[([{][)\]}])$/.test(a)) return true;
   return a === b || (/[([{]/.test(a) && sortBracketedItems(a) === sortBracketedItems(b));
 }

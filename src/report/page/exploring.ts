@@ -7,23 +7,26 @@
  * remain reachable.
  */
 import { pluralise } from "../../base/numbers.ts";
+import { SynodError, summariseError } from "../../errors.ts";
 import type { RunPageStep } from "./run-page-data.ts";
 
 export interface ExplorePageData {
   readonly model: string;
   /** The run to show first: the index of its initial state, and then the index of each step among those enabled. */
   readonly start: readonly number[];
+  /** The command that replays a trace that the page has saved. */
+  readonly replay: string;
 }
 
 export interface ExploredState {
   readonly choices: readonly EnabledChoice[];
-  /** The lookahead result for the state itself. */
-  readonly outlook: LookaheadResult;
+  /** The lookahead result for the state itself. Absent if an exception has ended the run. */
+  readonly outlook?: LookaheadResult;
   /** At the start of a model with several initial states, descriptions of the first ones. */
   readonly starts?: readonly string[];
 }
 
-export interface EnabledChoice extends Pick<RunPageStep, "kind" | "who" | "what" | "details"> {
+export interface EnabledChoice extends Pick<RunPageStep, "kind" | "who" | "what" | "details" | "throws"> {
   readonly changes: readonly string[];
   readonly outlook: LookaheadResult;
 }
@@ -43,6 +46,8 @@ export interface LookaheadResult {
   readonly open: readonly string[];
   /** The `simulateOnly` properties, which it does not check either. */
   readonly skipped: readonly string[];
+  /** The error that has ended the search. */
+  readonly error?: string | undefined;
 }
 
 /** A violation, a witness, or a goal that must remain reachable. */
@@ -96,7 +101,8 @@ export function formatDistance(steps = 0, { extent }: LookaheadResult): string {
   return `in ${extent === "part" && steps > 1 ? "at most " : ""}${count}`;
 }
 
-export function describeLookahead({ extent, states, open, skipped }: LookaheadResult): string {
+export function describeLookahead({ extent, states, open, skipped, error }: LookaheadResult): string {
+  if (error !== undefined) return `The search ahead has stopped at an error: ${error}`;
   const count = pluralise(states, "state");
   const formatNote = (heading: string, names: readonly string[]) =>
     names.length === 0 ? "" : ` ${heading}: ${names.join(", ")}.`;
@@ -106,6 +112,15 @@ export function describeLookahead({ extent, states, open, skipped }: LookaheadRe
   if (extent === "whole") return `Searched the full state space: ${count}.${notes}`;
   if (extent === "part") return `Searched ahead: ${count}; more are reachable.${notes}`;
   return `Searching ahead: ${count} so far.`;
+}
+
+export function describeProblem(failure: unknown): string {
+  const hint = failure instanceof SynodError ? failure.hint : undefined;
+  return hint === undefined ? summariseError(failure) : `${summariseError(failure)}. ${hint}`;
+}
+
+export function describeLostSteps(possibleSteps: number): string {
+  return `Step ${possibleSteps + 1} of this run is no longer possible in the model, so the run ends before it.`;
 }
 
 const compareByDistance = ({ steps: a = 0 }: TargetDistance, { steps: b = 0 }: TargetDistance): number => a - b;

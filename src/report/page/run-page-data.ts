@@ -226,6 +226,9 @@ export interface PageEvaluation {
 /** Returns the index of the first state in which a property is violated or throws, or -1. */
 export const findFirstViolation = (marks: string): number => marks.search(/[vt]/);
 
+/** Returns whether a property was evaluated in none of the states. */
+export const isUnchecked = ({ marks }: PageEvaluation): boolean => !/[^a]/.test(marks);
+
 /** A value whose children are given as indices into the pool. */
 export type PooledValue =
   | string

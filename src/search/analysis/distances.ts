@@ -19,7 +19,7 @@ export const NEVER = 255;
 /** The largest distance that can be stored. Longer distances saturate at this value. */
 const MAX_DISTANCE = 254;
 
-/** The number of states processed between yields. */
+/** The number of states to which distances are propagated between yields. */
 const STRIDE = 1024;
 
 interface TargetDistances<State> {
@@ -80,7 +80,8 @@ export class DistanceMap<State> {
     const starts = new Int32Array(size + 1);
     let steps = 0;
     for (let state = 0; state < size; state++) {
-      if (state % STRIDE === 0) yield;
+      // Evaluating a `recovers` property takes a whole run, so even a few states may take long.
+      yield;
       for (const each of measured) if (!each.isOfSteps && this.isMet(each, state, state)) each.distances[state] = 0;
       const next = successorsOf(state);
       for (const each of measured)

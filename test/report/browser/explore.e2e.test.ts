@@ -3,23 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { run } from "../../support/run-cli.ts";
 import { countWork, executablePath, foundByAxe, HIDDEN, type Look, Screen, textOn } from "./browser.ts";
+import { serveExplorer } from "./served.ts";
 
-/** Serves a model until stopped. */
-async function served(...words: readonly string[]) {
-  const stop = new AbortController();
-  let ended: Promise<unknown> | undefined;
-  const address = await new Promise<string>((resolve) => {
-    const onText = (text: string) => resolve(/http:\S+/.exec(text)?.[0] ?? text);
-    ended = run(import.meta.dirname, ["explore", ...words], { signal: stop.signal, onText });
-  });
-  const end = async () => {
-    stop.abort("SIGINT");
-    await ended;
-  };
-  return { address, end };
-}
+const served = (...words: readonly string[]) => serveExplorer(import.meta.dirname, words);
 
 describe.skipIf(executablePath === undefined)("the synod explore page", () => {
   const folder = mkdtempSync(join(tmpdir(), "synod-explore-page-"));
@@ -71,9 +58,10 @@ describe.skipIf(executablePath === undefined)("the synod explore page", () => {
     const { page, complaints, has, box, says } = await opened();
     await box.fill("backup 0.value = z");
     await page.keyboard.press("Enter");
-    await says(
-      "none of the 20 states reachable from here satisfies backup 0.value = z. backup 0.value is one of –, a, b.",
-    );
+    await says("backup 0.value has not been z in the model's 20 states. It has been –, a, b.");
+    await box.fill("backup 0.value was a now none");
+    await page.keyboard.press("Enter");
+    await says("none of the 20 states reachable from here satisfies backup 0.value was a now none");
     await box.fill("agreemnt &amp;");
     await page.getByRole("button", { name: "go", exact: true }).click();
     await says(

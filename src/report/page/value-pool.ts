@@ -3,8 +3,8 @@
  * ID is its index there. A collection holds the IDs of its items. Equal values share an ID, so comparing two IDs shows
  * whether a step has changed a value.
  */
-import { readFirstField } from "../page/condition.ts";
-import type { PooledValue } from "../page/run-page-data.ts";
+import { splitPath } from "./condition.ts";
+import type { PooledValue } from "./run-page-data.ts";
 
 /** The structure of a value. */
 export type DecodedValue =
@@ -20,18 +20,24 @@ export interface DecodedItem {
   readonly value: number;
 }
 
+interface FollowedPath {
+  readonly value: number;
+  readonly names: readonly string[];
+  readonly rest: readonly string[];
+}
+
 export class PageValuePool {
-  private readonly pool: readonly PooledValue[];
+  private readonly pool: Pick<PooledValue[], "at">;
   private readonly cache = new Map<number, DecodedValue>();
 
-  constructor(pool: readonly PooledValue[]) {
+  constructor(pool: Pick<PooledValue[], "at">) {
     this.pool = pool;
   }
 
   decode(id: number): DecodedValue {
     const known = this.cache.get(id);
     if (known !== undefined) return known;
-    const decoded = this.decodePooled(this.pool[id] ?? null);
+    const decoded = this.decodePooled(this.pool.at(id) ?? null);
     this.cache.set(id, decoded);
     return decoded;
   }
@@ -48,16 +54,34 @@ export class PageValuePool {
     return path.reduce((inner, name) => this.getField(inner, name), id);
   }
 
-  /** Formats the value at a path, which may include array indices. Returns undefined if there is no such value. */
+  /** Returns the fields of an object, the elements of an array or the values of a Map, by their displayed names. */
+  nameItems(id: number): ReadonlyMap<string, number> {
+    const decoded = this.decode(id);
+    const items = decoded.kind === "atom" || decoded.kind === "set" ? [] : decoded.items;
+    return new Map(
+      items.map(({ key, keyValue, value }) => [keyValue === undefined ? key : this.format(keyValue), value]),
+    );
+  }
+
+  /** Follows a path as far as it exists. Returns the value there, the names that lead to it, and the path's rest. */
+  followPath(id: number, path: readonly string[]): FollowedPath {
+    const matches = [...this.nameItems(id)]
+      .map(([name, value]) => ({ name, value, words: splitPath(name) }))
+      .filter(({ words }) => words.length > 0 && words.every((word, at) => word === path[at]));
+    const [longest] = matches.sort((a, b) => b.words.length - a.words.length);
+    if (longest === undefined) return { value: id, names: [], rest: path };
+    const inner = this.followPath(longest.value, path.slice(longest.words.length));
+    return { ...inner, names: [longest.name, ...inner.names] };
+  }
+
+  /** Formats the value at a path, which may end in the `length` or `size` of a collection, if there is such a value. */
   formatAtPath(id: number | undefined, path: readonly string[]): string | undefined {
     if (id === undefined) return undefined;
-    if (path.length === 0) return this.format(id);
-    const decoded = this.decode(id);
-    if (decoded.kind === "atom") return undefined;
-    if (decoded.kind === "list" && path[0] === "length") return String(decoded.items.length);
-    // A key may contain spaces, as in `slot 0`, and then takes up several elements of the path.
-    const [inner, rest] = readFirstField(path, (name) => decoded.items.find(({ key }) => key === name)?.value);
-    return this.formatAtPath(inner, rest);
+    const { value, rest } = this.followPath(id, path);
+    if (rest.length === 0) return this.format(value);
+    const decoded = this.decode(value);
+    const hasSize = decoded.kind !== "atom" && decoded.kind !== "record" && /^(?:length|size)$/.test(rest.join());
+    return hasSize ? String(decoded.items.length) : undefined;
   }
 
   /** Formats a value as reports do: `(epoch 1, value a)`. */
