@@ -53,7 +53,7 @@ function toCheckPageConfiguration(outcome: AnyOutcome): CheckPageConfiguration {
   const subject = { name, about, command, troubles };
   if (!isCompleted(outcome)) {
     const { error, exception } = outcome;
-    const { code, message, property = "a step", steps = 0 } = error;
+    const { code, message, property = "exception", steps = 0 } = error;
     const violations =
       exception === undefined ? [] : [{ property, message, steps, page: toPageUrl(exception.picture) }];
     const emptyLists = { changed: [], warnings: [], accepted: [], omissions: [], points: [] };

@@ -68,7 +68,8 @@ export function CheckPage({ check }: { readonly check: CheckPageData }) {
             {configurations.length} {configurations.length === 1 ? "configuration" : "configurations"} checked
           </h1>
           <p class="about">
-            {formatNumber(states)} states in {formatSeconds(seconds)} · {new Date(date).toLocaleString()} · {tool}
+            {states > 0 && `${formatNumber(states)} states in `}
+            {formatSeconds(seconds)} · {new Date(date).toLocaleString()} · {tool}
             {unchecked.length > 0 && ` · interrupted: ${unchecked.length} not checked`}
           </p>
           {simulateOnly.length > 0 && (
@@ -251,7 +252,7 @@ function ConfigurationItem({ configuration, model, meanings }: ConfigurationItem
       )}
       {violations.length > 0 && (
         <p>
-          {configuration.hasThrown ? `${words} in ` : verb}
+          {configuration.hasThrown ? `${words}: ` : verb}
           <ViolationChips violations={violations} />
         </p>
       )}

@@ -3,6 +3,7 @@
  * `any server.epoch >= 2`. Row 0 is the initial state, and row N is step N.
  */
 import { pluralise } from "../../base/numbers.ts";
+import { toPrintable } from "../../base/printable.ts";
 import { parseCondition } from "../page/condition.ts";
 import { ConditionReader } from "../page/condition-reader.ts";
 import { describeProblem } from "../page/exploring.ts";
@@ -23,7 +24,7 @@ export function searchRun(run: RunPageData, values: PageValuePool, text: string)
     if (condition === undefined) return { rows: findStepsByText(run, query) };
     return { rows: findStatesByCondition(run, new ConditionReader(condition, run.parts, values)) };
   } catch (failure) {
-    return { rows: [], problem: describeProblem(failure) };
+    return { rows: [], problem: toPrintable(describeProblem(failure), 400) };
   }
 }
 

@@ -129,8 +129,8 @@ function NodeTable({ run, values, at, role, columns, chosen, choose }: NodeTable
   );
 }
 
-/** The minimum width of a column. */
-const MIN_COLUMN_WIDTH = 96;
+/** The minimum width of a column, in which a word of 13 letters fits. */
+const MIN_COLUMN_WIDTH = 120;
 
 interface ScrollFrameProps {
   readonly label: string;

@@ -1,18 +1,14 @@
-// Opens Synod's HTML pages in Chromium, if it is installed, or with SYNOD_BROWSER=firefox in Firefox.
+// Opens Synod's HTML pages in Chromium, if it is installed.
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { type Browser, chromium, firefox, type Page } from "playwright-core";
+import { type Browser, chromium, type Page } from "playwright-core";
 import { findProgram } from "../../support/programs.ts";
 
-const usesFirefox = process.env.SYNOD_BROWSER === "firefox";
-
-/** The path to the browser, or undefined if it is not installed. */
-export const executablePath = findProgram(
-  usesFirefox ? ["firefox-esr", "firefox"] : ["chromium", "chromium-browser", "google-chrome"],
-);
+/** The path to Chromium, or undefined if it is not installed. */
+export const executablePath = findProgram(["chromium", "chromium-browser", "google-chrome"]);
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 
@@ -109,12 +105,9 @@ export class Screen {
   }
 
   static async start(): Promise<Screen> {
-    if (executablePath === undefined) throw new Error("the browser is not installed");
+    if (executablePath === undefined) throw new Error("Chromium is not installed");
     const args = ["--no-sandbox", "--renderer-process-limit=1"];
-    // This channel drives an unpatched Firefox, over WebDriver BiDi.
-    const browser = usesFirefox
-      ? await firefox.launch({ executablePath, channel: "moz-firefox" })
-      : await chromium.launch({ executablePath, args });
+    const browser = await chromium.launch({ executablePath, args });
     return new Screen(browser, await browser.newPage());
   }
 
