@@ -2,18 +2,17 @@
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { temporaryFolder } from "../../support/folder.ts";
 import { run } from "../../support/run-cli.ts";
 import { root } from "../../support/started.ts";
-import { executablePath, Screen } from "./browser.ts";
 import { serveExplorer } from "./served.ts";
+import { hasBrowser, openTab, type Tab } from "./tab.ts";
 
 const folder = temporaryFolder("pages");
 const lock = readFileSync(join(root, "starter/protocols/lock.ts"), "utf8");
 const RELEASE = "self.holder = self.queue.shift() ?? null;";
-const STEPS = 1500;
+const STEPS = 5000;
 
 const FILES = {
   "package.json": '{ "type": "module" }',
@@ -35,19 +34,21 @@ const FILES = {
     export default defineModel({ name: "slow", about: "", parameters: {}, build: () => ({ system, properties: [slow] }) });`,
 };
 
-const expectText = (page: Page, selector: string) =>
-  expect.poll(async () => (await page.locator(selector).allInnerTexts()).join("\n"), { timeout: 8000 });
-const expectSteps = (page: Page, steps: number) => expectText(page, ".how p").toMatch(new RegExp(`^${steps} step`));
-const click = (page: Page, name: string) => page.getByRole("button", { name }).first().click();
+let tab: Tab;
+
+const readText = (selector: string) =>
+  tab.evaluate(`[...document.querySelectorAll(${JSON.stringify(selector)})].map((each) => each.innerText).join("\\n")`);
+const expectText = (selector: string) => expect.poll(() => readText(selector));
+const expectSteps = (steps: number) => expectText(".how p").toMatch(new RegExp(`^${steps} step`));
+const click = (text: string) => tab.click("button", text);
 
 /** Types a condition into the explorer, and presses one of its buttons. */
-async function ask(page: Page, condition: string, button: "go" | "export as a property" = "go") {
-  await page.locator(".ask input").fill(condition);
-  await page.getByRole("button", { name: button, exact: true }).click();
+async function ask(condition: string, button: "go" | "export as a property" = "go") {
+  await tab.fill(".ask input", condition);
+  await tab.click(".ask button", button);
 }
 
-describe.skipIf(executablePath === undefined)("the pages", () => {
-  let screen: Screen;
+describe.skipIf(!hasBrowser)("the pages", () => {
   let broken: Awaited<ReturnType<typeof serveExplorer>>;
 
   beforeAll(async () => {
@@ -57,41 +58,41 @@ describe.skipIf(executablePath === undefined)("the pages", () => {
     for (const [name, text] of Object.entries(FILES)) writeFileSync(join(folder, name), text);
     for (const name of ["broken", "forgetful", "throwing"])
       await run(folder, ["check", `${name}.ts`, "--set", "clients=2", "--reporter", "html", "--out", name]);
-    screen = await Screen.start();
+    tab = await openTab();
     broken = await serveExplorer(folder, ["broken.ts"]);
   });
 
   afterAll(async () => {
     await broken?.end();
-    await screen?.close();
+    await tab?.close();
   });
 
-  const visit = async (address: string, at = "") => (await screen.visit(address, { at })).page;
-  const visitFile = (path: string) => visit(pathToFileURL(join(folder, path)).href);
+  const visitFile = (path: string) => tab.visit(pathToFileURL(join(folder, path)).href);
   const explore = async (...words: readonly string[]) => {
     const server = await serveExplorer(folder, words);
     onTestFinished(server.end);
-    return { ...server, page: await visit(server.address) };
+    await tab.visit(server.address);
+    return server;
   };
 
   test("the headline names a violation that the run has left behind", async () => {
-    const page = await visit(broken.address);
-    await expectText(page, ".breaks").toBe("no violation in the initial state (not checked: everybody-can-finish)");
-    await ask(page, "mutual-exclusion");
-    await expectSteps(page, 6);
-    await click(page, "client 0 leave");
-    await expectSteps(page, 7);
-    await expectText(page, ".breaks").toMatch(/^step 6 violates mutual-exclusion: client 0/);
+    await tab.visit(broken.address);
+    await expectText(".breaks").toBe("no violation in the initial state (not checked: everybody-can-finish)");
+    await ask("mutual-exclusion");
+    await expectSteps(6);
+    await click("client 0 leave");
+    await expectSteps(7);
+    await expectText(".breaks").toMatch(/^step 6 violates mutual-exclusion: client 0/);
   });
 
   test("the headline names the violation of a saved property of whole runs", async () => {
-    const { page } = await explore("forgetful/traces/lock.everybody-can-finish.json", "forgetful.ts");
-    await expectText(page, "h1").toContain("✗ everybody-can-finish");
+    await explore("forgetful/traces/lock.everybody-can-finish.json", "forgetful.ts");
+    await expectText("h1").toContain("✗ everybody-can-finish");
   });
 
   test("a property that was not checked is not counted as holding", async () => {
-    const page = await visitFile("broken/traces/lock.mutual-exclusion.html");
-    await expectText(page, "[aria-labelledby=rules] summary").toMatch(/^1 not checked · 0 of 1 /);
+    await visitFile("broken/traces/lock.mutual-exclusion.html");
+    await expectText("[aria-labelledby=rules] summary").toMatch(/^1 not checked · 0 of 1 /);
   });
 
   test.each([
@@ -99,111 +100,109 @@ describe.skipIf(executablePath === undefined)("the pages", () => {
     ["client 0.phase = holding and server 0.holdr = none", /^server 0\.holdr has not .* Did you mean holder\?$/],
     ["client 0.phase = holdng", /^client 0\.phase has not been holdng in .* Did you mean holding\?$/],
   ])("going, exporting and searching all reject %s", async (condition, message) => {
-    const page = await visit(broken.address);
-    await ask(page, condition, "export as a property");
-    await expectText(page, ".ask output").toMatch(message);
-    await ask(page, "mutual-exclusion");
-    await expectSteps(page, 6);
-    await ask(page, condition);
-    await expectText(page, ".ask output").toMatch(message);
-    await page.locator(".finder input").fill(condition);
-    await expectText(page, ".finder output").toMatch(message);
+    await tab.visit(broken.address);
+    await ask(condition, "export as a property");
+    await expectText(".ask output").toMatch(message);
+    await ask("mutual-exclusion");
+    await expectSteps(6);
+    await ask(condition);
+    await expectText(".ask output").toMatch(message);
+    await tab.fill(".finder input", condition);
+    await expectText(".finder output").toMatch(message);
   });
 
   test("a condition reads a Map", async () => {
     const { address, end } = await serveExplorer(root, ["paxos", "--set", "quorum=1", "--max-states", "100"]);
     onTestFinished(end);
-    const page = await visit(address);
-    await ask(page, "server 0.chosen[0] = a1");
-    await expectText(page, ".how p").toMatch(/^[1-9]/);
-    await page.locator(".finder input").fill("server 0.chosen[0] = a1");
-    await expectText(page, ".finder output").toBe("1 of 1 found");
+    await tab.visit(address);
+    await ask("server 0.chosen[0] = a1");
+    await expectText(".how p").toMatch(/^[1-9]/);
+    await tab.fill(".finder input", "server 0.chosen[0] = a1");
+    await expectText(".finder output").toBe("1 of 1 found");
   });
 
   test("the overview of a stopped search does not say that a witness never happens, and keeps its filter", async () => {
-    const page = await visitFile("broken/check.html");
-    await click(page, "default parameters");
-    await expectText(page, ".points").toContain("everybody-had-it has not happened so far");
-    await click(page, "failed");
-    await page.reload();
-    await expectText(page, "[aria-pressed=true]").toContain("failed");
+    await visitFile("broken/check.html");
+    await click("default parameters");
+    await expectText(".points").toContain("everybody-had-it has not happened so far");
+    await click("failed");
+    await tab.visit(String(await tab.evaluate("location.href")));
+    await expectText("[aria-pressed=true]").toContain("failed");
   });
 
   test("a new export is not labelled as copied", async () => {
-    const page = await visit(broken.address);
-    await page.evaluate("navigator.clipboard.writeText = async () => {}; 0");
-    await ask(page, "client 0.phase = holding", "export as a property");
-    await page.getByRole("button", { name: "copy", exact: true }).click();
-    await page.getByRole("button", { name: "copied" }).waitFor();
-    await ask(page, "client 0.phase = done", "export as a property");
-    await expectText(page, ".source").toContain('=== "done"');
-    await expectText(page, ".source + .copy").toBe("copy");
+    await tab.visit(broken.address);
+    await tab.evaluate("navigator.clipboard.writeText = async () => {}; 0");
+    await ask("client 0.phase = holding", "export as a property");
+    await tab.click(".source + .copy");
+    await expectText(".source + .copy").toBe("copied");
+    await ask("client 0.phase = done", "export as a property");
+    await expectText(".source").toContain('=== "done"');
+    await expectText(".source + .copy").toBe("copy");
   });
 
   test("a step and a download both say that the server has stopped", async () => {
-    const { page, end } = await explore("lock.ts");
-    await page.getByText("Searched the full state space").waitFor();
+    const { end } = await explore("lock.ts");
+    await expectText(".extent").toContain("Searched the full state space");
     await end();
-    await click(page, "client 0 ask");
-    await expectText(page, ".problem").toContain("synod explore has stopped");
-    await page.getByText("Save the run up to this step").click();
-    await page.getByRole("link", { name: "save as a trace" }).click();
-    await expectText(page, ".keep .throws").toContain("synod explore has stopped");
+    await click("client 0 ask");
+    await expectText(".problem").toContain("synod explore has stopped");
+    await tab.click(".keep summary");
+    await tab.click(".keep a");
+    await expectText(".keep .throws").toContain("synod explore has stopped");
   });
 
   test("a step that throws is shown with its error, beside the other steps", async () => {
-    const { page, address } = await explore("throwing/traces/lock.nothing-throws.json", "throwing.ts");
-    await expectText(page, "header").toMatch(/✗ nothing-throws.*somebody waits/s);
-    const path = /"start":\[(.*?)\]/.exec(await page.content())?.[1]?.replaceAll(",", ".");
+    const { address } = await explore("throwing/traces/lock.nothing-throws.json", "throwing.ts");
+    await expectText("header").toMatch(/✗ nothing-throws.*somebody waits/s);
+    const path = /"start":\[(.*?)\]/.exec(await (await fetch(address)).text())?.[1]?.replaceAll(",", ".");
     writeFileSync(join(folder, "thrown.json"), await (await fetch(`${address}trace?path=${path}`)).text());
     expect((await run(folder, ["replay", "thrown.json", "throwing.ts"])).text).toContain("SYN010");
-    await click(page, "undo step");
-    await expectText(page, ".choices").toContain("throws: somebody waits");
-    await expectText(page, ".extent").toMatch(/^The search ahead has stopped at an error: .*somebody waits/);
-    await click(page, "undo step");
-    await click(page, "undo step");
-    await page.locator("#step-0").click();
-    await expectText(page, ".choices").toContain("client 1 ask");
-    await ask(page, "client 0.phase = done and client 1.phase = done");
-    await expectSteps(page, 9);
+    await click("undo step");
+    await expectText(".choices").toContain("throws: somebody waits");
+    await expectText(".extent").toMatch(/^The search ahead has stopped at an error: .*somebody waits/);
+    await tab.click("#step-1");
+    await expectText(".choices").toContain("client 1 ask");
+    await ask("client 0.phase = done and client 1.phase = done");
+    await expectSteps(9);
   });
 
   test("the page answers while the search ahead evaluates a slow property", async () => {
-    const { page } = await explore("slow.ts", "--max-states", "10");
+    await explore("slow.ts", "--max-states", "10");
     // The local search has found all states by then, and is computing their distances.
-    await page.getByText("Searching ahead: 1,500 states so far.").waitFor();
-    await click(page, "count");
-    await expectSteps(page, 1);
+    await expectText(".extent").toContain("Searching ahead: 5,000 states so far.");
+    await click("count");
+    await expectSteps(1);
     expect(readFileSync(join(folder, "calls")).length).toBeLessThan(STEPS);
   });
 
   test("an outdated link or trace leads to the steps that are still possible", async () => {
-    const { page, address } = await explore("broken/traces/lock.mutual-exclusion.json", "lock.ts");
-    await expectText(page, ".problem").toMatch(/^Step \d of this run is no longer possible/);
-    await visit(address, "#run=0.0.0.7.1");
-    await expectText(page, ".problem").toMatch(/^Step 3 of this run is no longer possible/);
-    await expectSteps(page, 2);
-    await page.locator(".choices button").first().click();
-    await expectSteps(page, 3);
-    await expectText(page, ".problem").toBe("");
+    const { address } = await explore("broken/traces/lock.mutual-exclusion.json", "lock.ts");
+    await expectText(".problem").toMatch(/^Step \d of this run is no longer possible/);
+    await tab.visit(`${address}#run=0.0.0.7.1`);
+    await expectText(".problem").toMatch(/^Step 3 of this run is no longer possible/);
+    await expectSteps(2);
+    await tab.click(".choices button");
+    await expectSteps(3);
+    await expectText(".problem").toBe("");
   });
 
   test("Back and the undo button both return to the start, and a step keeps the focus near the steps", async () => {
-    const page = await visit(broken.address);
-    await click(page, "client 0 ask");
-    await expectSteps(page, 1);
-    expect(await page.evaluate("document.activeElement.ariaLabel")).toBe("Enabled steps");
-    await page.evaluate("history.back()");
-    await expectSteps(page, 0);
-    await click(page, "client 1 ask");
-    await click(page, "undo step 1");
-    await expectSteps(page, 0);
+    await tab.visit(broken.address);
+    await click("client 0 ask");
+    await expectSteps(1);
+    expect(await tab.evaluate("document.activeElement.ariaLabel")).toBe("Enabled steps");
+    await tab.evaluate("history.back()");
+    await expectSteps(0);
+    await click("client 1 ask");
+    await click("undo step 1");
+    await expectSteps(0);
   });
 
   test("a trace that was saved with more properties names their file", async () => {
-    const { page, address } = await explore("lock.ts", "--with", "mine.ts");
-    await page.getByText("Save the run up to this step").click();
-    await expectText(page, ".keep code").toBe("npx synod replay lock.json lock.ts --with mine.ts");
+    const { address } = await explore("lock.ts", "--with", "mine.ts");
+    await tab.click(".keep summary");
+    await expectText(".keep code").toBe("npx synod replay lock.json lock.ts --with mine.ts");
     writeFileSync(join(folder, "lock.json"), await (await fetch(`${address}trace?path=0.0`)).text());
     expect((await run(folder, ["replay", "lock.json", "lock.ts"])).text).toContain("Add --with mine.ts");
   });
