@@ -89,7 +89,7 @@ interface Mixed {
   readonly slots: ReadonlyMap<number | string, { readonly value: string }>;
 }
 
-const filledSlots = new Map<number | string, { value: string }>([
+const filledSlots: Mixed["slots"] = new Map<number | string, { value: string }>([
   [0, { value: "a" }],
   ["client 1", { value: "b" }],
 ]);

@@ -11,7 +11,7 @@ import { explainFailure } from "../../report/explanation.ts";
 import { type RunPageInput, truncateRun } from "../../report/page/build-run-page-data.ts";
 import { evaluateAlongRun, isViolated } from "../../report/page/evaluations.ts";
 
-type RunFailure = Pick<RunPageInput<unknown>, "property" | "verdict" | "evidence" | "explanation"> & {
+type ExploredFailure = Pick<RunPageInput<unknown>, "property" | "verdict" | "evidence" | "explanation"> & {
   readonly savedVerdict: NonNullable<Trace["verdict"]>;
   readonly loop?: number | undefined;
 };
@@ -28,11 +28,15 @@ export function findRunFailure<State>(
   run: Replay,
   thrown: unknown,
   saved?: Trace,
-): RunFailure | undefined {
+): ExploredFailure | undefined {
   const { system, properties } = model;
   if (thrown !== undefined)
     return createException({ name: NOTHING_THROWS, about: "" }, "step threw", run.steps.length, summariseError(thrown));
-  const findViolation = (property: Property<State>, prefix: Replay, maxStates?: number): RunFailure | undefined => {
+  const findViolation = (
+    property: Property<State>,
+    prefix: Replay,
+    maxStates?: number,
+  ): ExploredFailure | undefined => {
     try {
       const evidence = evaluateAtEnd(system, property, prefix, maxStates);
       if (evidence === undefined) return undefined;
@@ -62,11 +66,11 @@ export function findRunFailure<State>(
 }
 
 function createException(
-  property: RunFailure["property"],
-  savedVerdict: RunFailure["savedVerdict"],
+  property: ExploredFailure["property"],
+  savedVerdict: ExploredFailure["savedVerdict"],
   step: number,
   message: string,
-): RunFailure {
+): ExploredFailure {
   const explanation = { breaks: [{ step, property: property.name, message }] };
   return { property, verdict: "threw", savedVerdict, evidence: { message, details: {} }, explanation };
 }
