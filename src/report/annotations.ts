@@ -2,8 +2,8 @@
  * Formats the problems of a command as GitHub Actions annotations, for github.ts. One bug usually violates several
  * properties in several configurations, so related problems are grouped into one annotation.
  *
- * A blamed change is a block of lines that was edited since the git revision under comparison, and that the failing run
- * executed. The annotation is placed on that change if there is one, and otherwise on the definition of the property or
+ * A blamed change is a block of lines that was edited since the git revision under comparison, and that the text report
+ * marks. The annotation is placed on the first if there is one, and otherwise on the definition of the property or
  * model.
  */
 
@@ -82,13 +82,7 @@ function areRelated(one: ReportedProblem, other: ReportedProblem): boolean {
 const getSubjectKey = ({ model, kind, property, messages }: ReportedProblem): string =>
   JSON.stringify([stripConfiguration(model), kind, property, kind === "violated" ? [] : messages]);
 
-/** Returns the changes that ran in the most relevant step, if the run is known to differ from the revision. */
-function listBlamedChanges({ explanation }: ReportedProblem): readonly CodeChange[] {
-  const { changes = [], cause, inRevision } = explanation ?? {};
-  if (cause === undefined && inRevision === undefined) return [];
-  // The changes are in order of relevance, and `when` identifies the step in which one ran.
-  return changes.filter(({ when }) => when === changes[0]?.when);
-}
+const listBlamedChanges = ({ explanation }: ReportedProblem): readonly CodeChange[] => explanation?.changes ?? [];
 
 const overlaps = (one: CodeChange, other: CodeChange): boolean =>
   one.file === other.file && one.line <= getLastLine(other) && other.line <= getLastLine(one);
@@ -146,7 +140,7 @@ function formatNotices(bugs: readonly ProblemGroup[], setting: Setting): string 
     for (const change of listBlamedChanges(problem).slice(1)) {
       if (commands.length === MAX_ANNOTATIONS || annotated.some((each) => overlaps(each, change))) continue;
       annotated.push(change);
-      const message = "the same step ran this changed code too, so the mistake may be here";
+      const message = `${formatMoment(change.when)} ran this changed code, so the mistake may be here too`;
       commands.push(
         formatWorkflowCommand("notice", {
           place: findChangeRange(setting, change),

@@ -16,9 +16,9 @@ export interface FunctionPlace extends SourcePlace {
 
 /**
  * When code ran: in the step with this number, while the model was loaded and built, in the step that a `FailureCause`
- * with `isNext` describes, or while the property looked beyond the last step.
+ * with `isNext` describes, while the property looked beyond the last step, or while it was evaluated after that step.
  */
-export type ExecutionMoment = number | "setup" | "next" | "afterwards";
+export type ExecutionMoment = number | "setup" | "next" | "afterwards" | "property";
 
 /** The code that ran at one moment. */
 export interface ExecutedCode {
@@ -44,6 +44,10 @@ export interface ChangedLine {
   readonly line?: number;
 }
 
+/** Returns whether a line decides something, or computes a bound. Most mistakes are in such lines. */
+export const hasCondition = ({ text }: ChangedLine): boolean =>
+  /\b(?:if|while|Math)\b| (?:[<>]=?|[!=]==?|&&|\|\||[-+?]) /.test(text);
+
 /** The source pane of a page. */
 export interface PageSource {
   /** The lines of each of the model's own files. */
@@ -64,7 +68,12 @@ export function addOmission<Explanation extends { readonly omissions?: readonly 
 
 export function formatMoment(when: ExecutionMoment): string {
   if (typeof when === "number") return `step ${when}`;
-  return { setup: "the model's setup", next: "that step", afterwards: "the run without faults" }[when];
+  return {
+    setup: "the model's setup",
+    next: "that step",
+    afterwards: "the run without faults",
+    property: "the property",
+  }[when];
 }
 
 export const getLastLine = ({ line, lines }: CodeChange): number =>

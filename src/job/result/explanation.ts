@@ -1,6 +1,6 @@
 /** The data with which a report explains a counterexample: which properties broke, at which step, and in which code. */
 
-import type { CodeChange, ExecutedCode, SourcePlace } from "./code.ts";
+import type { CodeChange, ExecutedCode, FunctionPlace, SourcePlace } from "./code.ts";
 
 /** An explanation of why a run fails. */
 export interface FailureExplanation {
@@ -15,8 +15,10 @@ export interface FailureExplanation {
   readonly member?: string | number;
   /** The user's functions that the decisive steps ran. Both the steps and the functions are in order of relevance. */
   readonly ran?: readonly Pick<ExecutedCode, "when" | "functions">[];
-  /** The changes since the git revision that ran, in order of relevance. */
+  /** The changes since the git revision for which there is evidence, the likeliest first. */
   readonly changes?: readonly CodeChange[];
+  /** The other changed functions that the run has used, the latest first. */
+  readonly changedFunctions?: readonly FunctionPlace[];
   /** For an exception, a sentence on what becomes of its run in the git revision, where it has no exception. */
   readonly inRevision?: string | undefined;
   /** The abbreviated hash of the revision, if a replay compares with it only when `--against` names it. */

@@ -1,6 +1,6 @@
 /**
  * The panel of the trace viewer that shows the source of the functions that the selected step ran. It marks the lines
- * that ran, and those that have changed since the git revision.
+ * that ran, and the changed lines that the text report marks.
  */
 import type { ComponentChildren } from "preact";
 import { toPrintable } from "../../base/printable.ts";
@@ -33,10 +33,10 @@ export function CodePanel({ run, at }: { readonly run: RunPageData; readonly at:
   );
 }
 
-/** Shows the changed lines that ran while the model was set up, such as a constant. They belong to no step. */
+/** Shows the changed lines of the setup, such as a constant, on which the failure depends. They belong to no step. */
 function SetupChanges({ changes }: { readonly changes: readonly CodeChange[] }) {
   return (
-    <CodeListing title={`Changes that ${formatMoment("setup")} ran`}>
+    <CodeListing title="Changes on which the failure depends">
       {changes.map(({ file, line, lines }, number) => (
         <div key={number}>
           <h3>{toPrintable(`${file}:${line}`)}</h3>
@@ -64,7 +64,7 @@ function ExecutedCodePane({ ran, files, changes }: ExecutedCodeProps) {
   const outermost = functions.filter(
     (one) => !functions.some((other) => other.line < one.line && contains(other, one)),
   );
-  // The functions that have changed since the revision are listed first.
+  // The functions with marked lines are listed first.
   const changed = changes.flatMap((change) => outermost.filter((each) => contains(each, change)));
   return (
     <CodeListing title={`The lines that ${moment} ran`}>

@@ -9,7 +9,7 @@ import type { ExecutedCode } from "../../../job/result/code.ts";
 import { isSameEvent } from "../../../modelling/define/event.ts";
 import type { AttemptedStep } from "../../../modelling/define/fault-free-tally.ts";
 import type { Checkable } from "../../../modelling/define/model.ts";
-import { isRecovery, type Property } from "../../../modelling/define/property.ts";
+import { isEvaluable, isRecovery, type Property } from "../../../modelling/define/property.ts";
 import type { System } from "../../../modelling/define/system.ts";
 import {
   type EnabledTransition,
@@ -34,6 +34,8 @@ export interface CoveredRun {
   readonly executable: ExecutedCode["lines"];
   /** For each step that handles a message, the number of the step that sent it. */
   readonly senders: readonly (number | undefined)[];
+  /** The node that takes each step, if any. */
+  readonly nodes: readonly (string | undefined)[];
 }
 
 /** Reading the counters takes milliseconds, so only this many steps at the end of a run are covered. */
@@ -81,9 +83,13 @@ export async function coverRun(
       // The verdict is known already, so it does not matter that a limit has cut this evaluation short.
     }
     executed.push(await coverage.take("afterwards"));
+  } else if (property !== undefined && isEvaluable(property)) {
+    tryOrUndefined(() => evaluateAtEnd(system, property, { states, steps }));
+    executed.push(await coverage.take("property"));
   }
   const senders = trackMessages(system.components, { states, steps }).copies.map((copy) => copy?.sentIn);
-  return { executed, executable: coverage.executable, senders, stalled };
+  const nodes = steps.map(({ event }) => ("node" in event ? event.node : undefined));
+  return { executed, executable: coverage.executable, senders, nodes, stalled };
 }
 
 /**

@@ -52,7 +52,10 @@ export function compareException(model: Checkable, revisionModel: Checkable, tra
  * Replays a run in the revision's system. The step that throws today may have no outcome there, because the revision
  * ignores its event. If that event can happen at all, this counts as "does not throw".
  */
-function computeFate(system: System<unknown>, { initial, steps, verdict }: FailedRun): FateInRevision | "throws" {
+export function computeFate(
+  system: System<unknown>,
+  { initial, steps, verdict }: FailedRun,
+): FateInRevision | "throws" {
   let state = getInitialValues(system, initial);
   for (const [at, { event, choice }] of steps.entries()) {
     const after = listStepsForEvent(system, state, event)[choice]?.after;

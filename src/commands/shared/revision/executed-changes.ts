@@ -1,80 +1,157 @@
 /**
- * Finds the edits that may have caused a failure, by intersecting the lines that have changed since a git revision
- * (hunks.ts) with the lines that the failing run has executed (covered-run.ts).
+ * Finds the edits that a failure's report marks, among the lines that have changed since a git revision (hunks.ts).
+ * That the failing run has executed a line (covered-run.ts) is not enough. A mark needs one of these kinds of evidence:
  *
- * A moment is when code ran: a step's number, or a name such as "setup" for loading and building the model. The moments
- * are visited in order of relevance, and each edit is reported once, at the first moment that ran it.
+ * - The line ran in a step that behaves differently in the revision or, if no such step is known, in one that wrote
+ *   what the violated property read.
+ * - It belongs to the model's setup, such as a constant, and the run no longer fails if its hunk alone is undone.
+ * - Nothing else that ran has changed.
  */
 import { groupBy } from "../../../base/group-by.ts";
-import type { ChangedLine, CodeChange, ExecutedCode, ExecutionMoment, SourcePlace } from "../../../job/result/code.ts";
+import {
+  type ChangedLine,
+  type CodeChange,
+  type ExecutedCode,
+  type ExecutionMoment,
+  hasCondition,
+  type SourcePlace,
+} from "../../../job/result/code.ts";
 import type { CoveredRun } from "./covered-run.ts";
 import type { Hunk } from "./hunks.ts";
 import { isCommentOrBlank } from "./script-map.ts";
 
+export type FileHunk = Hunk & { readonly file: string };
+
+export interface ChangeEvidence {
+  /** The steps that behave differently in the revision: the cause, and then the others from the last to the first. */
+  readonly differing: readonly ExecutionMoment[];
+  /** The steps that wrote what the property read. */
+  readonly writing: readonly ExecutionMoment[];
+  /** The steps that gave those their input. */
+  readonly preceding: readonly ExecutionMoment[];
+  /** Returns those of the hunks without which the run does not fail. */
+  findNecessary(hunks: readonly FileHunk[]): Promise<readonly FileHunk[]>;
+}
+
 /** An added line with the lines that it replaces, or only deleted lines. */
 interface LineEdit extends SourcePlace {
+  readonly hunk: FileHunk;
   readonly lines: readonly ChangedLine[];
   hasRun(executed: ExecutedCode): boolean;
 }
 
-/** The limits on the changes that a report keeps, on the lines of each, and on the length of a line. */
-const MAX_CHANGES = 12;
+/** The limits on the changes that a report marks, on the lines of each, and on the length of a line. */
+const MAX_CHANGES = 5;
 const MAX_LINES = 40;
 const MAX_LINE_LENGTH = 400;
+/** Undoing a hunk loads the model once more. */
+const MAX_UNDONE_HUNKS = 6;
 
-/**
- * Returns the changes that ran, grouped by function, the most relevant first.
- *
- * `differing` has all steps that behave differently in the revision, and starts with the cause, the step that the
- * report blames. The others matter because the cause may be merely the first use of a new feature. The changes of the
- * setup follow those of the cause, since a constant runs in no step. If no step is known to differ, the `decisive`
- * steps (such as those that violate the property) come first, and then all the others.
- */
-export function findExecutedChanges(
-  hunks: ReadonlyMap<string, readonly Hunk[]>,
+/** Returns the changes to mark, the likeliest first, and the other changed functions that the run has used. */
+export async function findExecutedChanges(
+  hunks: readonly FileHunk[],
   { executed, executable }: CoveredRun,
-  differing: readonly ExecutionMoment[],
-  decisive: readonly ExecutionMoment[],
-): CodeChange[] {
-  const edits = [...hunks].flatMap(([file, fileHunks]) =>
-    fileHunks.flatMap((hunk) => splitIntoEdits(file, hunk, executable[file] ?? [])),
+  { differing, writing, preceding, findNecessary }: ChangeEvidence,
+) {
+  const edits = hunks
+    .flatMap((hunk) => splitIntoEdits(hunk, executable[hunk.file] ?? []))
+    .filter(({ hasRun }) => executed.some(hasRun));
+  const setup = executed.filter(({ when }) => when === "setup");
+  const steps = executed.filter(({ when }) => when !== "setup" && when !== "property").toReversed();
+  // A property may try out handlers, but its own code is in no step.
+  const stepEdits = edits.filter(({ hasRun }) => steps.some(hasRun));
+  const used = groupByFunction(stepEdits, steps);
+  const findSteps = (moments: readonly ExecutionMoment[]) =>
+    [...new Set(moments)].flatMap((moment) => executed.filter(({ when }) => when === moment && when !== "setup"));
+  // If unchanged code has violated the property, it may be what the change has left out.
+  const isWrittenByChange = stepEdits.some(({ hasRun }) => findSteps(writing).some(hasRun));
+  const suspectSteps = findSteps(differing.length === 0 && isWrittenByChange ? [...writing, ...preceding] : differing);
+  const isOnlyChange = used.length === 1 && stepEdits.length === edits.length;
+  const inSteps = rankFunctions(stepEdits, isOnlyChange ? [...suspectSteps, ...steps] : suspectSteps, steps);
+
+  const setupEdits = edits.filter(({ hasRun }) => setup.some(hasRun));
+  const explained = new Set(stepEdits.filter(({ hasRun }) => suspectSteps.some(hasRun)).map(({ hunk }) => hunk));
+  // New handlers fail without the lines that declare and register them, which does not make those lines suspect.
+  const candidates = [...new Set(setupEdits.map(({ hunk }) => hunk))]
+    .filter((hunk) => !explained.has(hunk) && (inSteps.length === 0 || hunk.deleted.length > 0))
+    .sort((a, b) => a.added.length - b.added.length)
+    .slice(0, MAX_UNDONE_HUNKS);
+  const isOnlyHunk = differing.length > 0 && edits.every(({ hunk }) => hunk === candidates[0]);
+  const inSetup = (isOnlyHunk ? candidates : await findNecessary(candidates)).map((hunk) =>
+    toCodeChange({ edits: setupEdits.filter((edit) => edit.hunk === hunk), when: "setup" }),
   );
-  // An edit that has also run in steps that behave as before is more likely to be harmless.
-  const unchangedSteps = executed.filter(({ when }) => typeof when === "number" && !differing.includes(when));
-  const countHarmlessUses = (group: readonly LineEdit[]) =>
-    Math.min(...group.map(({ hasRun }) => unchangedSteps.filter(hasRun).length));
-  const remainingEdits = new Set(edits);
-  /** Removes the edits that ran at one moment from `remainingEdits`, and returns them as one change per function. */
-  const takeChanges = (ran: ExecutedCode) => {
-    const executedEdits = [...remainingEdits].filter(({ hasRun }) => hasRun(ran));
-    for (const edit of executedEdits) remainingEdits.delete(edit);
-    const groups = groupBy(executedEdits, (edit) => `${edit.file} ${findEnclosingFunction(edit, ran)?.line}`);
-    return groups.sort((a, b) => countHarmlessUses(a) - countHarmlessUses(b)).map((group) => toCodeChange(group, ran));
+
+  const marked = inSteps.slice(0, Math.max(1, MAX_CHANGES - inSetup.length));
+  const unmarked = used.filter((group) => !marked.some((each) => each.key === group.key));
+  return {
+    changes: [...marked.map(toCodeChange), ...inSetup],
+    changedFunctions: unmarked.flatMap(({ within }) => within ?? []),
   };
-  const takeChangesAt = (moments: readonly ExecutionMoment[]) =>
-    moments.flatMap((moment) => executed.filter(({ when }) => when === moment).flatMap(takeChanges));
-  const steps = executed.map(({ when }) => when).filter((when) => when !== "setup");
-  const rankedMoments = differing.length > 0 ? differing : [...decisive, ...steps.toReversed()];
-  const first = takeChangesAt(rankedMoments.slice(0, 1));
-  const others = takeChangesAt(rankedMoments.slice(1));
-  return [...first, ...takeChangesAt(["setup"]), ...others].slice(0, MAX_CHANGES);
 }
 
-function toCodeChange(edits: readonly LineEdit[], ran: ExecutedCode): CodeChange {
-  const first = edits.find(isAdded) ?? (edits[0] as LineEdit);
-  const lines = edits.flatMap((edit) => edit.lines).slice(0, MAX_LINES);
-  return { file: first.file, line: first.line, when: ran.when, within: findEnclosingFunction(first, ran)?.name, lines };
+/** Groups the edits that ran in some of the steps by function. Each group names the first of the steps that ran it. */
+function groupByFunction(edits: readonly LineEdit[], steps: readonly ExecutedCode[]) {
+  const located = steps.flatMap((ran) =>
+    edits
+      .filter((edit) => steps.find(edit.hasRun) === ran)
+      .map((edit) => {
+        const within = findEnclosingFunction(edit, ran);
+        return { edit, ran, within, key: `${edit.file} ${within?.line}` };
+      }),
+  );
+  return groupBy(located, ({ key }) => key).map((group) => {
+    const [{ ran, within, key }] = group as [(typeof group)[number]];
+    const own = group.filter((each) => each.ran === ran).map(({ edit }) => edit);
+    // A signature says nothing about a function whose body has changed too.
+    const body = own.filter(({ line }) => line !== within?.line);
+    return { key, within, when: ran.when, edits: body.length > 0 ? body : own };
+  });
+}
+
+/**
+ * Returns the changed functions of the suspect steps, the likeliest first. A function is likelier if its step is early
+ * in `suspectSteps`, if one of its lines ran in few other steps, and if more of its lines have changed, above all conditions.
+ */
+function rankFunctions(
+  edits: readonly LineEdit[],
+  suspectSteps: readonly ExecutedCode[],
+  all: readonly ExecutedCode[],
+) {
+  const otherSteps = all.filter((step) => !suspectSteps.includes(step));
+  const ranked = groupByFunction(edits, suspectSteps).map((group) => {
+    // The cause may be merely the first use of a new feature, so the step after it in the list counts as much.
+    const rank = Math.max(
+      1,
+      suspectSteps.findIndex(({ when }) => when === group.when),
+    );
+    const otherUses = Math.min(...group.edits.map(({ hasRun }) => otherSteps.filter(hasRun).length));
+    const added = group.edits.flatMap(({ lines }) => lines.slice(-1));
+    const size = added.length + added.filter(hasCondition).length;
+    return { ...group, score: size / Math.sqrt(rank * (1 + otherUses)) };
+  });
+  return ranked.sort((a, b) => b.score - a.score);
+}
+
+interface EditGroup {
+  readonly edits: readonly LineEdit[];
+  readonly when: ExecutionMoment;
+  readonly within?: { readonly name: string } | undefined;
+}
+
+function toCodeChange({ edits, when, within }: EditGroup): CodeChange {
+  const { file, line } = edits.find(isAdded) ?? (edits[0] as LineEdit);
+  return { file, line, when, within: within?.name, lines: edits.flatMap(({ lines }) => lines).slice(0, MAX_LINES) };
 }
 
 const isAdded = ({ lines }: LineEdit): boolean => lines.some(({ line }) => line !== undefined);
 
 /**
- * Returns the innermost function around an edit. A deletion has the number of the line after it, which is outside the
+ * Returns the outermost function of a step around an edit. A deletion has the number of the line after it, which is outside the
  * function if its last lines were deleted. It is therefore looked up by the line before it.
  */
 function findEnclosingFunction(edit: LineEdit, { functions }: ExecutedCode) {
   const at = isAdded(edit) ? edit.line : edit.line - 1;
-  return functions.findLast(({ file, line, lastLine }) => file === edit.file && line <= at && at <= lastLine);
+  return functions.find(({ file, line, lastLine }) => file === edit.file && line <= at && at <= lastLine);
 }
 
 const isImport = (text: string): boolean => /^import\b/.test(text);
@@ -83,7 +160,8 @@ const isImport = (text: string): boolean => /^import\b/.test(text);
  * Splits a hunk into one edit per executable added line, or a single edit if it only deletes code. Comments and types
  * are not executable, so a line that has been commented out counts as deleted.
  */
-function splitIntoEdits(file: string, hunk: Hunk, executable: readonly number[]): LineEdit[] {
+function splitIntoEdits(hunk: FileHunk, executable: readonly number[]): LineEdit[] {
+  const { file } = hunk;
   const hasLine = ({ lines }: ExecutedCode, line = 0) => lines[file]?.includes(line) ?? false;
   const added = hunk.added
     .map((text, at) => ({ text: text.slice(0, MAX_LINE_LENGTH), line: hunk.line + at }))
@@ -95,6 +173,7 @@ function splitIntoEdits(file: string, hunk: Hunk, executable: readonly number[])
   if (added.length > 0)
     return added.map((each, at) => ({
       file,
+      hunk,
       line: each.line,
       lines: at === 0 ? [...deleted, each] : [each],
       hasRun: (ran) => hasLine(ran, each.line),
@@ -115,5 +194,5 @@ function splitIntoEdits(file: string, hunk: Hunk, executable: readonly number[])
       (each) => each.file === file && each.line < hunk.line && (lineBefore ?? 0) <= each.lastLine,
     );
   };
-  return [{ file, line: hunk.line, lines: deleted, hasRun }];
+  return [{ file, hunk, line: hunk.line, lines: deleted, hasRun }];
 }

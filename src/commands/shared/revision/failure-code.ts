@@ -1,7 +1,7 @@
 /**
  * Selects the user's code that the report of a failure names, and the source that its HTML page shows. The input is a
  * covered run, which has the functions and lines that each step has executed (covered-run.ts). The report names the
- * functions of only a few decisive steps (see `selectDecisiveSteps`), and the changed lines that ran.
+ * functions of only a few decisive steps (see `selectDecisiveSteps`), and the suspect changed lines.
  *
  * The cause is the step that a planted bug, or an edit since a git revision, has changed.
  */
@@ -16,8 +16,8 @@ import {
 } from "../../../job/result/code.ts";
 import type { FailureExplanation } from "../../../job/result/explanation.ts";
 import type { CoveredRun } from "./covered-run.ts";
-import { findExecutedChanges } from "./executed-changes.ts";
-import { type Hunk, readHunks } from "./hunks.ts";
+import { type ChangeEvidence, type FileHunk, findExecutedChanges } from "./executed-changes.ts";
+import { readHunks } from "./hunks.ts";
 import type { Repository } from "./repository.ts";
 import { readSourceLines } from "./script-map.ts";
 
@@ -34,12 +34,12 @@ const MAX_SOURCE_LENGTH = 500_000;
 
 /**
  * Adds to an explanation the functions and changed lines that the failing steps ran, and returns it with the source for
- * the page. `differing` has the steps that behave differently in the revision, starting with the cause.
+ * the page.
  */
 export async function addExecutedCode(
   explanation: FailureExplanation,
   run: CoveredRun,
-  differing: readonly ExecutionMoment[],
+  { differing, findNecessary }: Pick<ChangeEvidence, "differing" | "findNecessary">,
   { folder, sources, repositories }: SourceProject,
 ): Promise<{ readonly explanation: FailureExplanation; readonly source: PageSource }> {
   const executed = run.executed.map((each) => ({
@@ -47,20 +47,23 @@ export async function addExecutedCode(
     functions: moveHandlerFirst(sortByRarity(each, run), each),
   }));
   const decisive = selectDecisiveSteps(explanation, { ...run, executed });
-  const hunks = new Map<string, Hunk[]>();
+  const hunks: FileHunk[] = [];
   let omission: string | undefined;
-  for (const file of Object.keys(run.executable))
+  // V8 lists scripts in the order in which they were loaded, which may vary.
+  for (const file of Object.keys(run.executable).sort())
     try {
-      hunks.set(file, await readHunks(repositories, resolve(folder, file)));
+      hunks.push(...(await readHunks(repositories, resolve(folder, file))).map((hunk) => ({ ...hunk, file })));
     } catch (failure) {
       // A partial clone may lack the earlier version of a file.
       omission = `changed lines not shown: ${summariseError(failure)}`;
     }
   const ran = decisive.map(({ when, functions }) => ({ when, functions }));
-  const moments = ran.map(({ when }) => when);
-  const changes = findExecutedChanges(hunks, run, differing, moments);
-  if (differing.length > 0 && changes.length === 0) omission ??= "no changed line ran in the steps that differ";
-  const steps = executed.filter(({ when }) => when !== "setup");
+  // In a new model every line has changed, so that says nothing.
+  const isNew = !repositories.some(({ files }) => files.some(({ path }) => sources.includes(path)));
+  const evidence = { differing, findNecessary, ...listWritingSteps(explanation, run) };
+  const found = await findExecutedChanges(isNew && differing.length === 0 ? [] : hunks, run, evidence);
+  if (differing.length > 0 && found.changes.length === 0) omission ??= "no changed line ran in the steps that differ";
+  const steps = executed.filter(({ when }) => when !== "setup" && when !== "property");
   // The files of the decisive steps come first, since the page has room for only so much source.
   const files = [...decisive, ...steps].flatMap(({ lines }) => Object.keys(lines));
   // A page may be shared, so code from elsewhere, such as a linked package, is only named.
@@ -69,7 +72,7 @@ export async function addExecutedCode(
     projectFolders.some((projectFolder) => resolve(folder, file).startsWith(join(projectFolder, "/"))),
   );
   return {
-    explanation: addOmission({ ...explanation, ran, changes }, omission),
+    explanation: addOmission({ ...explanation, ran, ...found }, omission),
     source: { files: readSourcesToEmbed(folder, new Set(projectFiles)), executed: steps },
   };
 }
@@ -78,21 +81,37 @@ export async function addExecutedCode(
  * Returns the steps that best explain a failure: the cause, the steps that violate a property, and what the property
  * ran after the last step or else the step that sent the last message. Steps that ran no user code are left out.
  */
-function selectDecisiveSteps({ cause, breaks }: FailureExplanation, { executed, senders }: CoveredRun): ExecutedCode[] {
-  const userSteps = executed.filter(({ functions }) => functions.length > 0);
-  const findStep = (moment: ExecutionMoment | undefined) => userSteps.find(({ when }) => when === moment);
-  // A step of a library's node, such as a client, stands for the step that has sent its message.
-  const findResponsibleStep = (step: number) =>
-    findStep(step) ??
-    findStep(senders[step - 1]) ??
-    userSteps.findLast(({ when }) => typeof when === "number" && when < step);
+function selectDecisiveSteps({ cause, breaks }: FailureExplanation, run: CoveredRun): ExecutedCode[] {
+  const { senders } = run;
+  const findStep = (moment: ExecutionMoment | undefined) => findUserStep(run, moment);
   const causeStep = findStep(cause?.isNext ? "next" : cause?.step);
   // `senders` has one entry per step, so a violation without a step of its own belongs to the last one.
-  const violatingSteps = breaks.map(({ step = senders.length }) => findResponsibleStep(step));
+  const violatingSteps = breaks.map(({ step = senders.length }) => findResponsibleStep(run, step));
   const afterLastStep = findStep("afterwards");
   const lastSender = findStep(senders.at(-1));
   const all = [causeStep, ...violatingSteps, afterLastStep ?? lastSender];
   return [...new Set(all)].filter((each) => each !== undefined);
+}
+
+const findUserStep = ({ executed }: CoveredRun, moment: ExecutionMoment | undefined) =>
+  executed.find(({ when, functions }) => when === moment && functions.length > 0);
+
+/** A step of a library's node, such as a client, stands for the step that has sent its message. */
+const findResponsibleStep = (run: CoveredRun, step: number) =>
+  findUserStep(run, step) ??
+  findUserStep(run, run.senders[step - 1]) ??
+  run.executed.findLast(({ when, functions }) => typeof when === "number" && when < step && functions.length > 0);
+
+/**
+ * Returns the steps that wrote what the property read, which are the first to violate a property and those that the
+ * property took itself. The former got its input from the previous step of its node, and the sender of its message.
+ */
+function listWritingSteps({ breaks }: FailureExplanation, run: CoveredRun) {
+  const { senders, nodes } = run;
+  const when = findResponsibleStep(run, breaks[0]?.step ?? senders.length)?.when;
+  const step = typeof when === "number" ? when : 0;
+  const previous = nodes.slice(0, step - 1).lastIndexOf(nodes[step - 1]) + 1;
+  return { writing: ["afterwards", step, "property"] as const, preceding: [previous, senders[step - 1] ?? 0] };
 }
 
 const countLines = ({ line, lastLine }: FunctionPlace): number => lastLine - line;
