@@ -124,7 +124,50 @@ test("a deleted line is shown if its neighbour ran", async () => {
 
 test("a changed constant is shown, although no step runs it", async () => {
   const text = await projectWith(['["voted", "pings"]', '["pings"]']).check("vote");
-  expect(text).toContain("voter.js:13  the model's setup ran this changed line");
+  expect(text.match(/❯.*/g)).toEqual(["❯ voter.js:13  the failure depends on this changed line"]);
+  expect(text).toContain("other changed functions that ran: onPing (voter.js:7)");
+});
+
+test("of the changes to the setup, only the one that the failure needs is marked or annotated", async () => {
+  const { write, check } = projectWith(
+    ['["voted", "pings"]', '["pings"]'],
+    ["function onPing", "const UNUSED = 1;\nfunction onPing"],
+  );
+  write({ "model.js": MODEL.replace("grants > 1", "grants >= 2").replace("timeout: 0", "timeout: 1") });
+  const text = await check("vote", "--reporter", "text,github");
+  expect(text.match(/❯ \S+|file=.*?line=\d+/g)).toEqual(["❯ voter.js:14", "file=voter.js,line=14"]);
+});
+
+test("the function that writes a new field wrongly is marked, although only its reader changes an old field", async () => {
+  const text = await projectWith(
+    ["pings: 0", "pings: 0, round: 0, votedIn: -1"],
+    ['"pings"]', '"pings", "round", "votedIn"]'],
+    ["if (self.voted) return;", "if (self.votedIn === self.round) return;\n  self.votedIn = self.round;"],
+    ["2 - 1;", "1;\n  self.round = self.votedIn + 1;"],
+  ).check("vote");
+  expect(text.match(/(?<=❯.*)\w+(?=\(\))/g)).toEqual(["onAsk", "onPing"]);
+});
+
+test("without a comparison, the lines that wrote what the property read are marked", async () => {
+  const { write, check } = projectWith(UNGUARDED);
+  // HEAD has no third asker, so its steps cannot be compared with today's.
+  write({ "model.js": MODEL.replace("asker(2)]", "asker(2), asker(0)]") });
+  const text = await check("vote");
+  expect(text).not.toContain("compared with");
+  expect(text).toMatch(/property: .*\n +❯ voter\.js:3 +step \d+ ran this changed line in onAsk/);
+  expect(text).not.toContain("❯ model.js");
+});
+
+test("without evidence, the changed functions are named and nothing is marked", async () => {
+  const { write, commit, check } = projectWith();
+  write({ "voter.js": edited(UNGUARDED), "model.js": MODEL.replace("asker(2)", "asker(1)") });
+  commit();
+  // A second request exposes an older mistake. That edit cannot be undone alone, because it needs the new import.
+  const renamed = MODEL.replace("{ asker }", "{ asker as client }").replaceAll("asker(", "client(");
+  write({ "voter.js": edited(UNGUARDED, HARMLESS), "model.js": renamed });
+  const text = await check("vote");
+  expect(text).toContain("changed functions that ran: onPing");
+  expect(text).not.toContain("❯");
 });
 
 test("a field that the revision lacks is no difference", async () => {

@@ -10,7 +10,7 @@ import { createCatchingSystem, findException, mayHappen } from "../../../modelli
 import { resolveTraceSubject } from "../../../modelling/trace/exception.ts";
 import { getInitialValues, listStepsForEvent, type StateVector } from "../../../modelling/trace/interpret.ts";
 import { getReplaySystem } from "../../../modelling/trace/real-objects.ts";
-import { replay } from "../../../modelling/trace/replay.ts";
+import { type Replay, replay } from "../../../modelling/trace/replay.ts";
 import { reproduces } from "../../../modelling/trace/reproduces.ts";
 import { sameValue } from "../../../modelling/values/value.ts";
 import { listStepOutcomes } from "../../../report/correction.ts";
@@ -37,7 +37,11 @@ export function compareException(model: Checkable, revisionModel: Checkable, tra
   const missing = fate === "is not possible" ? findMissingInSystem(revisionModel.system, trace) : undefined;
   if (missing !== undefined) throw new Error(`it lacks ${missing}`);
 
-  const { states, steps } = replay(system, trace.initial, trace.steps);
+  return { fate, differing: listChangedSteps(earlier, replay(system, trace.initial, trace.steps)) };
+}
+
+/** Returns the numbers of the steps whose outcome differs in any way in the revision, from the last to the first. */
+export function listChangedSteps(earlier: System<unknown>, { states, steps }: Replay): number[] {
   // Two exceptions count as the same outcome, since the state before them was wrong already.
   const areAlike = (one: StateVector, other: StateVector) =>
     sameValue(one, other) || Boolean(findException(one) && findException(other));
@@ -45,7 +49,7 @@ export function compareException(model: Checkable, revisionModel: Checkable, tra
     const [before, after] = states.slice(at, at + 2) as [StateVector, StateVector];
     return listStepOutcomes(earlier, before, event).some((each) => areAlike(each.after, after)) ? [] : [at + 1];
   });
-  return { fate, differing: differing.toReversed() };
+  return differing.toReversed();
 }
 
 /**

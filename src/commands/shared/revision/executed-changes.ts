@@ -23,7 +23,7 @@ import { isCommentOrBlank } from "./script-map.ts";
 export type FileHunk = Hunk & { readonly file: string };
 
 export interface ChangeEvidence {
-  /** The steps that behave differently in the revision: the cause, and then the others from the last to the first. */
+  /** The steps that behave differently in the revision: the cause, and then the others by relevance. */
   readonly differing: readonly ExecutionMoment[];
   /** The steps that wrote what the property read. */
   readonly writing: readonly ExecutionMoment[];
@@ -67,7 +67,11 @@ export async function findExecutedChanges(
   const isWrittenByChange = stepEdits.some(({ hasRun }) => findSteps(writing).some(hasRun));
   const suspectSteps = findSteps(differing.length === 0 && isWrittenByChange ? [...writing, ...preceding] : differing);
   const isOnlyChange = used.length === 1 && stepEdits.length === edits.length;
-  const inSteps = rankFunctions(stepEdits, isOnlyChange ? [...suspectSteps, ...steps] : suspectSteps, steps);
+  const inSteps = rankFunctions(
+    stepEdits,
+    isOnlyChange ? [...new Set([...suspectSteps, ...steps])] : suspectSteps,
+    steps,
+  );
 
   const setupEdits = edits.filter(({ hasRun }) => setup.some(hasRun));
   const explained = new Set(stepEdits.filter(({ hasRun }) => suspectSteps.some(hasRun)).map(({ hunk }) => hunk));
