@@ -148,6 +148,20 @@ test("the function that writes a new field wrongly is marked, although only its 
   expect(text.match(/(?<=❯.*)\w+(?=\(\))/g)).toEqual(["onAsk", "onPing"]);
 });
 
+test("a one-line edit that the failure needs is marked, although larger changes ran in the same step", async () => {
+  const names = ["a", "b", "c", "d", "e", "f"];
+  const helpers = names.map((name) => `function ${name}(n) {\n  if (n < 0) return 0;\n  if (n > 9) return 9;\n}\n`);
+  const { write, commit, check } = projectWith();
+  const before = `${edited(["if (self.voted)", "prepare();\n  if (self.voted)"])}function prepare() {\n}\n`;
+  write({ "voter.js": before });
+  commit();
+  const calls = `prepare() {\n  for (const each of [${names}]) each(1);\n`;
+  write({ "voter.js": before.replace(...UNGUARDED).replace("prepare() {\n", calls) + helpers.join("") });
+  const text = await check("vote");
+  expect(text.match(/❯/g)).toHaveLength(5);
+  expect(text).toMatch(/❯ voter\.js:4 .* in onAsk/);
+});
+
 test("without a comparison, the lines that wrote what the property read are marked", async () => {
   const { write, check } = projectWith(UNGUARDED);
   // HEAD has no third asker, so its steps cannot be compared with today's.

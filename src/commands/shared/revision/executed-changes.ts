@@ -85,7 +85,7 @@ export async function findExecutedChanges(
     toCodeChange({ edits: setupEdits.filter((edit) => edit.hunk === hunk), when: "setup" }),
   );
 
-  const marked = inSteps.slice(0, Math.max(1, MAX_CHANGES - inSetup.length));
+  const marked = await selectFunctions(inSteps, Math.max(1, MAX_CHANGES - inSetup.length), findNecessary);
   const unmarked = used.filter((group) => !marked.some((each) => each.key === group.key));
   return {
     changes: [...marked.map(toCodeChange), ...inSetup],
@@ -114,7 +114,7 @@ function groupByFunction(edits: readonly LineEdit[], steps: readonly ExecutedCod
 
 /**
  * Returns the changed functions of the suspect steps, the likeliest first. A function is likelier if its step is early
- * in `suspectSteps`, if one of its lines ran in few other steps, and if more of its lines have changed, above all conditions.
+ * in `suspectSteps`, if one of its lines ran in few other steps, and if it has more changed lines and conditions.
  */
 function rankFunctions(
   edits: readonly LineEdit[],
@@ -122,18 +122,33 @@ function rankFunctions(
   all: readonly ExecutedCode[],
 ) {
   const otherSteps = all.filter((step) => !suspectSteps.includes(step));
+  const moments: ExecutionMoment[] = suspectSteps.map(({ when }) => when).filter((when) => when !== "property");
   const ranked = groupByFunction(edits, suspectSteps).map((group) => {
     // The cause may be merely the first use of a new feature, so the step after it in the list counts as much.
-    const rank = Math.max(
-      1,
-      suspectSteps.findIndex(({ when }) => when === group.when),
-    );
+    const rank = Math.max(1, moments.indexOf(group.when));
     const otherUses = Math.min(...group.edits.map(({ hasRun }) => otherSteps.filter(hasRun).length));
     const added = group.edits.flatMap(({ lines }) => lines.slice(-1));
     const size = added.length + added.filter(hasCondition).length;
-    return { ...group, score: size / Math.sqrt(rank * (1 + otherUses)) };
+    return { ...group, score: size / rank / Math.sqrt(1 + otherUses) };
   });
   return ranked.sort((a, b) => b.score - a.score);
+}
+
+/**
+ * Returns the first `count` of the ranked functions. The ranking would leave out a one-line edit among large ones, so
+ * the last of them make way for any such edit that the failure needs.
+ */
+async function selectFunctions<Group extends EditGroup>(
+  ranked: readonly Group[],
+  count: number,
+  findNecessary: ChangeEvidence["findNecessary"],
+): Promise<Group[]> {
+  const listHunks = ({ edits }: Group) => edits.map(({ hunk }) => hunk);
+  const rest = ranked.slice(count);
+  const small = rest.flatMap(listHunks).filter(({ added, deleted }) => added.length <= 1 && deleted.length <= 1);
+  const necessary = await findNecessary(small.slice(0, MAX_UNDONE_HUNKS));
+  const needed = rest.filter((group) => listHunks(group).some((hunk) => necessary.includes(hunk))).slice(0, count - 1);
+  return [...ranked.slice(0, count - needed.length), ...needed];
 }
 
 interface EditGroup {
@@ -150,8 +165,8 @@ function toCodeChange({ edits, when, within }: EditGroup): CodeChange {
 const isAdded = ({ lines }: LineEdit): boolean => lines.some(({ line }) => line !== undefined);
 
 /**
- * Returns the outermost function of a step around an edit. A deletion has the number of the line after it, which is outside the
- * function if its last lines were deleted. It is therefore looked up by the line before it.
+ * Returns the outermost function that ran around an edit. A deletion has the number of the line after it, which is
+ * outside the function if its last lines were deleted. It is therefore looked up by the line before it.
  */
 function findEnclosingFunction(edit: LineEdit, { functions }: ExecutedCode) {
   const at = isAdded(edit) ? edit.line : edit.line - 1;
