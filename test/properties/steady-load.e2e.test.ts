@@ -145,6 +145,16 @@ test.for<[string, Design, object]>([
   expect(statuses).toEqual({ termination: "held", [LEMMA]: "held" });
 });
 
+test("a halt after the load counts although a server would take over, if the leader is known to be alive", async () => {
+  const design = { room: 3, staysFull: true };
+  expect((await resultOf(queueWith(design))).statuses[LEMMA]).toBe("held");
+  const leads = ({ term }: Server, index: number) => index === 0 && term === 0;
+  const { text } = await resultOf(queueWith(design, { epoch, leads }));
+  expect(text).toContain("after a burst of requests, the system stops answering, although its leader is alive");
+  const outcome = await resultOf(queueWith(design, { epoch: ({ term }: Server) => [term], leads })).catch(String);
+  expect(JSON.stringify(outcome)).toContain("`leads` needs a number");
+});
+
 test("random runs find a stall, and name the clients beyond the 26th", async () => {
   const result = await simulate(queueWith({ restarts: "flush" }), { seed: 1, runs: 2 });
   expect(result.properties.find(({ name }) => name === LEMMA)).toMatchObject({ status: "violated" });
@@ -236,6 +246,7 @@ test.for<[unknown, string]>([
   ["yes", "needs true, false or an object"],
   [{ epoch, round: 60 }, "has no option round"],
   [{ epoch, rounds: 1 }, "an integer from 24 to 200"],
+  [{ epoch, leads: true }, "a function as `leads`"],
   [{ epoch, clients: [] }, "an array of nodes"],
   [{ epoch, catchUp: true }, "the name of a role"],
   [{ epoch, clientRole: "server" }, "the role of the servers"],

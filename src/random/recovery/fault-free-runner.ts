@@ -193,6 +193,18 @@ export class FaultFreeRunner<State> {
     return { cells, before, taken, depth: before.depth + 1, observed: undefined };
   }
 
+  /** Whether the messages that were in flight at the start count as lost. */
+  get losesMessages(): boolean {
+    return this.starts.includes("empty");
+  }
+
+  /** Returns the same run state with empty inboxes. */
+  loseMessages(runState: RunState): RunState {
+    const { system, tables } = this.cluster;
+    const isInbox = (component: number) => system.components[component]!.inboxOf !== undefined;
+    return { ...runState, cells: runState.cells.map((cell, at) => (isInbox(at) ? tables.toCell(at, []) : cell)) };
+  }
+
   getOrComputeSegment({ cells }: RunState, run: () => BurstSegment | null): BurstSegment | null {
     return this.segments
       .getOrInsertComputed(this.survivors, () => new StateMap())

@@ -29,8 +29,10 @@ export interface ClientLoad {
   lagBehind(state: unknown, down: readonly Address[]): (later: unknown) => string | undefined;
   /** Returns whether a timeout that changes its node in this way starts a leader change. */
   isTakeover(node: Address, before: unknown, after: unknown): boolean;
+  /** Returns whether a node that is not `down` is known to lead the latest epoch, so that no leader change is due. */
+  hasLeader(state: unknown, down: readonly Address[]): boolean;
   /** For each kind of violation, the advice to print for a user whose design intends it. */
-  readonly advice: Readonly<Record<"starved" | "unanswered" | "lagging", string>>;
+  readonly advice: Readonly<Record<"starved" | "unanswered" | "lagging" | "halted", string>>;
 }
 
 /** The addresses of the extra clients. */

@@ -1,21 +1,23 @@
 /**
  * Checks from one state that a system makes progress under load, for the option `load` of `recovers` (under-load.ts).
  * In the usual fault-free run, the load ends and the leader may change. Both fix stalls that would last in production.
- * So this check adds clients (load.ts), and has three parts:
+ * So this check adds clients (load.ts), and has four parts:
  *
- * 1. A new request is answered, which shows that the system serves. From then on, no timeout may change the leader.
+ * 1. A new request is answered, which shows that the system serves. Until then, a timeout may change the leader only
+ *    while there is none (`hasLeader`). From then on, no timeout may.
  * 2. The goal must be reached.
  * 3. Messages take time, and new clients begin in every message delay. The requests of the first few rounds must be
  *    answered meanwhile, and no node may lag behind them. Only the oldest clients retry. An overloaded system may
  *    drop the other requests, so these count only if they are answered once the load has ended.
+ * 4. If the network loses messages, a leader must also answer a request whose messages are lost once, at any stage.
  *
  * Two rules prevent false alarms:
  * - Being slow is no violation, so starvation counts only if the same work is far quicker without the load.
  * - Timeouts that would start a leader change are *held back*. But an election that began earlier may still depose the
  *   leader, and then nobody can take over. So a miss counts only if one last request is still answered.
  *
- * If that last request gets no answer although no timeout was held back, the load itself has brought the system to a
- * halt, which is a miss too.
+ * If that last request gets no answer although no timeout was held back, or although there is still a leader, the
+ * system has come to a halt, which is a miss too.
  *
  * A *miss* is a violation that this check finds. A *period* is the longest timeout, and a *message delay* is the time
  * that a message takes in part 3.
@@ -43,6 +45,8 @@ const DROPPED_AFTER = 2;
  * each node and message delay.
  */
 const OVERLOAD = { atFirst: 100, perNode: 10 };
+/** Part 4 follows a request for at most so many message delays. */
+const MAX_LOSS_DELAYS = 12;
 /** How many attempts, each with other random numbers, must all find a miss. */
 const ATTEMPTS = 3;
 
@@ -66,8 +70,10 @@ export interface LoadedMiss<State> {
   /** What is left waiting: a client, a node that lags, or the goal. */
   readonly waiting: Address | "lag" | "goal";
   readonly reason: string;
-  /** Set if the system answers no request at all after the load. */
-  readonly isHalted?: boolean;
+  /** Set if the system does not even answer a new request. */
+  readonly halt?: "before the load" | "after the load";
+  /** The deliveries that part 4 has prevented. */
+  readonly lost?: readonly EnabledMove[];
   /**
    * Set if only the load is to blame. The work has waited for `delays` message delays, in which `answered` later
    * requests got through, although it takes only `delaysAlone` without the load.
@@ -117,34 +123,79 @@ export class LoadedAttempt<State> {
 
   /** Returns a miss if all attempts find one. In the `settled` state, the messages in flight have been delivered. */
   findMiss(settled: RunState): LoadedMiss<State> | undefined {
-    const serving = this.runUntilServing(settled);
-    if (serving === undefined) return undefined;
+    const { runner, task } = this;
+    const { first } = task.clients;
+    const run = this.startRunUnderLeader(settled, first);
+    this.submitRequest(run, first);
+    if (this.runUntilServing(run, first))
+      return this.confirmMiss(() => this.findMissOnce(run.runState)) ?? this.findHaltAfterLoss(run.runState);
+    const miss = this.findHaltUnderLeader(run, first);
+    this.ignoresNewClient =
+      miss === undefined &&
+      run.cutOff === undefined &&
+      !this.isAnswered(run.runState, first) &&
+      task.describeMissing(runner.viewState(run.runState), [first]) === undefined;
+    return miss;
+  }
+
+  private confirmMiss(findOnce: () => LoadedMiss<State> | undefined): LoadedMiss<State> | undefined {
     for (this.attempt = 0; ; this.attempt++) {
-      const miss = this.findMissOnce(serving);
+      const miss = findOnce();
       if (miss === undefined || this.cutOff !== undefined) return undefined;
       if (this.attempt === ATTEMPTS - 1) return miss;
     }
   }
 
-  /**
-   * Part 1: runs until a new request is answered, and returns that state. Returns undefined if there is no answer. That
-   * is no miss here, since reporting it is the task of a `recovers` property without load.
-   */
-  private runUntilServing(settled: RunState): RunState | undefined {
-    const { runner, task } = this;
-    const { first } = task.clients;
-    runner.survivors = this.computeSurvivors([first]);
-    const run = new SynchronousRun(runner, settled);
-    this.submitRequest(run, first);
+  /** Part 1: returns whether the run answers the client's request. */
+  private runUntilServing(run: SynchronousRun<State>, client: Address): boolean {
     if (run.cutOff === undefined) run.settle(10 * MAX_BURST_STEPS);
-    const isServing = (at: RunState) => run.isQuiescent && this.isAnswered(at, first);
-    if (run.cutOff === undefined && run.runToGoal(isServing, task.within)) return run.runState;
-    if (!run.isAtLimit) this.cutOff = run.cutOff;
-    this.ignoresNewClient =
-      run.cutOff === undefined &&
-      !this.isAnswered(run.runState, first) &&
-      task.describeMissing(runner.viewState(run.runState), [first]) === undefined;
+    const isServing = (at: RunState) => run.isQuiescent && this.isAnswered(at, client);
+    if (run.cutOff === undefined && run.runToGoal(isServing, this.task.within)) return true;
+    if (!run.isAtLimit) this.cutOff ??= run.cutOff;
+    return false;
+  }
+
+  /**
+   * Returns a miss if a request that the `halted` run has not answered needs a leader change. If even that does not
+   * help, a quorum may be down, and otherwise the report is the task of a `recovers` property without load.
+   */
+  private findHaltUnderLeader(halted: SynchronousRun<State>, client: Address): LoadedMiss<State> | undefined {
+    if (halted.cutOff !== undefined || halted.heldTimeouts.size === 0) return undefined;
+    if (!this.runUntilServing(new SynchronousRun(this.runner, halted.runState), client)) return undefined;
+    return this.confirmMiss(() => {
+      const run = this.startRun(halted.runState, this.runner.survivors);
+      this.runUntil(run, (at) => this.isAnswered(at, client), this.task.within);
+      return this.describeHalt(run, client, "before the load");
+    });
+  }
+
+  /**
+   * Part 4: follows one request, and after each message delay tries losing all that is in flight. Random runs seldom
+   * stop in just such a state. Like `findHalt`, this is tried only if no node is down.
+   */
+  private findHaltAfterLoss(serving: RunState): LoadedMiss<State> | undefined {
+    const { runner, task } = this;
+    const { last } = task.clients;
+    if (task.down.length > 0 || !runner.losesMessages || !this.hasLeader(serving)) return undefined;
+    const lossless = this.startRunUnderLeader(serving, last);
+    this.submitRequest(lossless, last);
+    while (lossless.delays < MAX_LOSS_DELAYS && this.cutOff === undefined) {
+      lossless.passDelay(() => {});
+      const { runState, cutOff } = lossless;
+      this.cutOff = cutOff;
+      if (cutOff !== undefined || this.isAnswered(runState, last)) break;
+      const run = this.startRunUnderLeader(runner.loseMessages(runState), last);
+      const miss = this.runUntilServing(run, last) ? undefined : this.findHaltUnderLeader(run, last);
+      if (miss !== undefined) return { ...miss, lost: [...runner.listEnabledSteps(runState, "deliver")] };
+    }
     return undefined;
+  }
+
+  /** Returns a miss if the run leaves the client unanswered, unless it has held back a necessary leader change. */
+  private describeHalt(run: SynchronousRun<State>, client: Address, halt: NonNullable<LoadedMiss<State>["halt"]>) {
+    const request = this.task.load.outstandingOf(this.runner.viewState(run.runState), client);
+    if (request === undefined || (run.heldTimeouts.size > 0 && !this.hasLeader(run.runState))) return undefined;
+    return { run, waiting: client, reason: `${client} has no reply to ${request}`, halt };
   }
 
   /** Parts 2 and 3: reaches the goal, applies the load, and compares any starved requests with a run without load. */
@@ -240,7 +291,7 @@ export class LoadedAttempt<State> {
    * depends on which nodes are down, so it is tried only if none is.
    */
   private findHalt(from: RunState): LoadedMiss<State> | undefined {
-    const { load, clients, down, within } = this.task;
+    const { clients, down, within } = this.task;
     if (down.length > 0 || this.cutOff !== undefined) return undefined;
     const { last } = clients;
     const start = this.startRun(from, this.computeSurvivors([last], [...clients.rounds.flat(), last]));
@@ -248,9 +299,7 @@ export class LoadedAttempt<State> {
     this.cutOff = start.cutOff;
     if (this.cutOff !== undefined) return undefined;
     const run = this.workOffBacklog(start.runState, (at) => this.isAnswered(at, last), within);
-    const request = load.outstandingOf(this.runner.viewState(run.runState), last);
-    if (request === undefined || run.heldTimeouts.size > 0) return undefined;
-    return { run, waiting: last, reason: `${last} has no reply to ${request}`, isHalted: true };
+    return this.describeHalt(run, last, "after the load");
   }
 
   /**
@@ -320,6 +369,10 @@ export class LoadedAttempt<State> {
       .length;
   }
 
+  private hasLeader(at: RunState): boolean {
+    return this.task.load.hasLeader(this.runner.viewState(at), this.task.down);
+  }
+
   private isAnswered(at: RunState, client: Address): boolean {
     return this.task.load.outstandingOf(this.runner.viewState(at), client) === undefined;
   }
@@ -333,6 +386,14 @@ export class LoadedAttempt<State> {
   private startRun(from: RunState, survivors: Survivors): SynchronousRun<State> {
     this.runner.survivors = survivors;
     return new SynchronousRun(this.runner, from, { attempt: this.attempt, isHeld: this.isLeaderChange });
+  }
+
+  /** Starts a run with one extra client, in which such timeouts are held back only while there is a leader. */
+  private startRunUnderLeader(from: RunState, client: Address): SynchronousRun<State> {
+    this.runner.survivors = this.computeSurvivors([client]);
+    const isHeld = (before: RunState, timeout: EnabledMove) =>
+      this.isLeaderChange(before, timeout) && this.hasLeader(before);
+    return new SynchronousRun(this.runner, from, { isHeld });
   }
 
   private runUntil(run: SynchronousRun<State>, isGoal: (at: RunState) => boolean, within: number): void {

@@ -87,10 +87,15 @@ const createIgnoredClientWarning = (name: string) =>
   );
 
 function describeLoadedMiss<State>(miss: LoadedMiss<State>, { down, load }: LoadedTask<State>): string {
-  const { waiting, reason, starvation, isHalted } = miss;
-  if (isHalted)
-    return `after a burst of requests, the system stops answering: ${reason}, and nobody tries to take over`;
+  const { run, waiting, reason, starvation, halt, lost } = miss;
   const setting = down.length === 0 ? "" : `with ${down.join(" and ")} down, `;
+  if (halt !== undefined) {
+    const burst = halt === "after the load" ? "after a burst of requests, " : "";
+    const stop = `${setting}${burst}${lost ? "after a loss of messages, " : ""}the system stops answering`;
+    return run.heldTimeouts.size === 0
+      ? `${stop}: ${reason}, and nobody tries to take over`
+      : `${stop}, although its leader is alive: without a leader change, ${reason}. ${load.advice.halted}`;
+  }
   if (starvation === undefined) {
     const advice = load.advice[waiting === "lag" ? "lagging" : "unanswered"];
     return `${setting}new requests are answered, but without a leader change, ${reason}. ${advice}`;
@@ -107,6 +112,10 @@ function buildMissSections<State>(miss: LoadedMiss<State>, { clients, down }: Lo
   const { run, waiting, reason, starvation } = miss;
   const { runner, runState, heldTimeouts } = run;
   const steps = listLastSteps(miss, clients);
+  const loss = {
+    title: `${waiting} makes a request, and then these messages are lost:`,
+    lines: describeSteps(runner, miss.lost ?? []),
+  };
   // With the extra clients stopped, `collectLiveStates` leaves them out.
   runner.survivors = clients.computeSurvivors(runner.cluster, down, []);
   const lines = describeSteps(runner, steps);
@@ -114,7 +123,7 @@ function buildMissSections<State>(miss: LoadedMiss<State>, { clients, down }: Lo
   const states = collectLiveStates(runner, runState);
 
   const title = starvation ? "under load, such steps keep happening:" : "without further faults, such steps come last:";
-  const sections: EvidenceSection[] = [{ title, lines }];
+  const sections: EvidenceSection[] = [loss, { title, lines }];
   if (leaderChanges.length > 0)
     sections.push({ title: `not allowed to take over: ${leaderChanges.join(", ")}`, lines: [] });
   sections.push(waiting === "goal" ? describeFinalNodes(states, reason) : outlineFinalNodes(states));
