@@ -33,7 +33,7 @@ export function createStableLeaderLemma<State, Server>(
     lastingTicks: Math.ceil(options.within / 2),
     noop: "consume",
     about: `Once the faults stop, some leader stays in office. ${ASSUMPTION}`,
-    missing: () => violation(`no leader stays in office. ${ASSUMPTION.slice(0, -1)}`),
+    missing: () => violation(`no leader stays in office in this run. ${ASSUMPTION.slice(0, -1)}`),
   });
   return { ...property, role: "auxiliary" };
 }
