@@ -2,13 +2,10 @@
 import { alwaysEach, stepEach, transition, violation } from "synod";
 import type { Bounds } from "./bounds.ts";
 import { serverOf } from "./cluster.ts";
-import { contentOf } from "./facts.ts";
-import type { Value } from "./messages.ts";
+import { idsIn } from "./facts.ts";
 import type { Snapshotting } from "./snapshots.ts";
 import type { Server } from "./state.ts";
 import { serversIn } from "./view.ts";
-
-const idsIn = (value: Value) => [contentOf(value) ?? []].flat();
 
 // These two exempt the step in which a server starts to lead, since it must adopt whatever has been reported.
 const requestsAreProposedOnce = stepEach("requests-are-proposed-once", serversIn, (before, after, states) => {

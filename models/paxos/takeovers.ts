@@ -5,14 +5,12 @@
  */
 import { type Address, type NodeEvent, SynodError, sameValue, step, transition } from "synod";
 import type { Bounds } from "./bounds.ts";
-import { addressesOf, quorumsOf, serverOf } from "./cluster.ts";
+import { meetsAll, type Quorum, quorumsOf, serverOf } from "./cluster.ts";
 import { broken, openTo, possibleVotersOf, textOf } from "./lemmas.ts";
 import type { Slot, Vote } from "./messages.ts";
 import { isRecovering } from "./recovery.ts";
 import { type ServerMessage, type State, serversIn } from "./view.ts";
 
-/** The servers of a takeover: first the candidate, and then the others in the order in which they answer. */
-type Quorum = readonly Address[];
 type ServerState = State["nodes"]["server"][number];
 
 const MAX_TAKEOVER_STEPS = 50; // in case the servers never stop exchanging messages
@@ -24,7 +22,7 @@ const serverAt = (state: State, address: Address) => serversIn(state)[indexOf(ad
 export function takeoverLemma(bounds: Bounds) {
   const node = serverOf(bounds);
   const { timeout: _, ...laterTimers } = node.timers ?? {}; // a leader that collects batches proposes on one of them
-  const quorums = subsetsOf(addressesOf(bounds.servers), quorumsOf(bounds).promises);
+  const quorums = quorumsOf(bounds, "promises");
 
   function react(address: Address, server: ServerState, event: NodeEvent<ServerMessage>) {
     try {
@@ -35,7 +33,7 @@ export function takeoverLemma(bounds: Bounds) {
     }
   }
 
-  /** Returns the first vote that the takeover causes in the slot. */
+  /** Returns the first vote in the slot if the first of the quorum takes over, and the others answer in turn. */
   function tryTakeover(state: State, slot: Slot, quorum: Quorum): Vote | undefined {
     const candidate = quorum[0] as Address;
     // The candidate has seen the latest epoch, so that nobody refuses its own.
@@ -60,16 +58,16 @@ export function takeoverLemma(bounds: Bounds) {
     for (const [slot, all] of after.observed.cast) {
       if (all.length === before.observed.cast.get(slot)?.length) continue; // only a new vote adds a risk
       for (const quorum of quorums) {
-        const contested = findContestedVote(after, slot, quorum);
+        const contested = findContestedVote(after, slot, quorum, quorums);
         if (contested === undefined) continue;
         for (const order of ordersOf(after, slot, quorum)) {
           const proposal = tryTakeover(after, slot, order);
           if (proposal === undefined && order.some((address) => maySkip(slot, serverAt(after, address)))) continue;
           const takeover = `if ${order[0]} took over with promises from ${order.slice(1).join(" and then ")}`;
-          if (proposal === undefined) return broken(`${takeover}, it would skip slot ${slot}. ${ADVICE}`);
+          if (proposal === undefined) return broken(`${takeover}, slot ${slot} would have no new vote yet. ${ADVICE}`);
           if (sameValue(proposal.value, contested.value)) continue;
           const outcome = `it would propose ${textOf(proposal)} in slot ${slot}`;
-          return broken(`${takeover}, ${outcome}, but ${textOf(contested)} may be chosen`);
+          return broken(`${takeover}, ${outcome}, but ${textOf(contested)} is not ruled out`);
         }
       }
     }
@@ -81,20 +79,14 @@ export function takeoverLemma(bounds: Bounds) {
 const maySkip = (slot: Slot, server: ServerState) =>
   slot > 0 || isRecovering(server) || server.executed > 0 || server.chosen.has(slot);
 
-function subsetsOf([first, ...rest]: readonly Address[], size: number): Quorum[] {
-  if (size === 0) return [[]];
-  if (first === undefined) return [];
-  return [...subsetsOf(rest, size - 1).map((others) => [first, ...others]), ...subsetsOf(rest, size)];
-}
-
 /** Returns a vote that could be chosen even after the quorum has promised, and to which the quorum holds a rival. */
-function findContestedVote(state: State, slot: Slot, quorum: Quorum): Vote | undefined {
+function findContestedVote(state: State, slot: Slot, quorum: Quorum, quorums: readonly Quorum[]): Vote | undefined {
   const all = state.observed.cast.get(slot) ?? [];
   const held = quorum.flatMap((address) => serverAt(state, address).votes.get(slot) ?? []);
   return all.find((vote) => {
     if (held.every(({ value }) => sameValue(value, vote.value))) return false;
     const open = openTo(vote.epoch, state).filter((address) => !quorum.includes(address));
-    return possibleVotersOf(vote, all, open).size > serversIn(state).length - quorum.length;
+    return meetsAll(quorums, possibleVotersOf(vote, all, open));
   });
 }
 

@@ -2,14 +2,29 @@
 import { SynodError } from "synod";
 
 /**
- * Returns all quorums of the given size, so that a property can be evaluated and cached separately for each one. Models
- * have few acceptors, so there are few quorums.
+ * Returns all quorums of the given size, or else the minimal sets that a predicate accepts, so that a property can be
+ * evaluated and cached separately for each one. Models have few acceptors, so there are few quorums.
  */
-export function quorumsOf<Member>(members: readonly Member[], quorum: number): (readonly Member[])[] {
+export function quorumsOf<Member>(
+  members: readonly Member[],
+  quorum: number | ((some: ReadonlySet<Member>) => boolean),
+): (readonly Member[])[] {
+  if (typeof quorum === "function") return listMinimalQuorums(members, quorum);
   if (!Number.isInteger(quorum)) throw new SynodError("badDefinition", `the size of a quorum cannot be ${quorum}`);
   return getIndexCombinations(members.length, quorum).map((indices) =>
     indices.map((index) => members[index] as Member),
   );
+}
+
+function listMinimalQuorums<Member>(members: readonly Member[], isQuorum: (some: ReadonlySet<Member>) => boolean) {
+  const minimal: (readonly Member[])[] = [];
+  for (let size = 0; size <= members.length; size++)
+    for (const candidate of quorumsOf(members, size)) {
+      const some = new Set(candidate);
+      const holdsSmaller = minimal.some((smaller) => smaller.every((member) => some.has(member)));
+      if (!holdsSmaller && isQuorum(some)) minimal.push(candidate);
+    }
+  return minimal;
 }
 
 /**

@@ -111,7 +111,7 @@ export const logFaults: readonly CaughtByProperty[] = [
   {
     what: "chooses with one vote",
     file: "models/paxos/leader.ts",
-    right: "rules.isQuorum(proposal.voters, rules.quorumSizes(servers).votes)",
+    right: 'rules.isQuorum(proposal.voters, "votes", servers)',
     wrong: "true",
     model: replicatedLog,
     configuration: "",

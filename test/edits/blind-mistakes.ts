@@ -204,10 +204,10 @@ export const blindPaxosMistakes: readonly Mistake[] = [
       },
       {
         file: "leader.ts",
-        right: "  if (rules.isQuorum(proposal.voters, rules.quorumSizes(servers).votes))",
+        right: '  if (rules.isQuorum(proposal.voters, "votes", servers))',
         wrong: `  const tally = new Set([...(self.leadership.tally ?? []), ...proposal.voters]);
   self.leadership.tally = tally;
-  if (rules.isQuorum(tally, rules.quorumSizes(servers).votes))`,
+  if (rules.isQuorum(tally, "votes", servers))`,
       },
     ],
   },

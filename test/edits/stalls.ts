@@ -28,6 +28,17 @@ export const raftStalls: readonly Bug[] = [
 
 export const paxosStalls: readonly Bug[] = [
   {
+    name: "repeated-accept-unanswered",
+    about: "An acceptor does not acknowledge a proposal that is sent again, so lost votes halt a live leader.",
+    changes: [
+      {
+        file: "replica.ts",
+        right: "  self.votes.set(slot, { epoch, value });",
+        wrong: "  if (self.votes.get(slot)?.epoch === epoch) return;\n  self.votes.set(slot, { epoch, value });",
+      },
+    ],
+  },
+  {
     name: "asks-once-per-gap",
     about: "A learner asks about each gap only once, so a lost answer leaves it behind.",
     changes: [

@@ -9,3 +9,8 @@ test("quorumsOf returns new quorums after the member array is mutated", () => {
   members[1] = "c";
   expect(quorumsOf(members, 1)).toEqual([["a"], ["c"]]);
 });
+
+test("quorumsOf returns the minimal sets that a predicate accepts", () => {
+  const isQuorum = (some: ReadonlySet<string>) => some.has("c") || some.size >= 2;
+  expect(quorumsOf(["a", "b", "c"], isQuorum)).toEqual([["c"], ["a", "b"]]);
+});

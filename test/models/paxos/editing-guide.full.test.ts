@@ -22,7 +22,7 @@ test("the guides show what their commands print, and have no type errors", async
 test.for([
   {
     what: "waits for no confirmation",
-    right: "read.confirmers.size >= quorum && ",
+    right: "isConfirmed(read) && ",
     wrong: "",
     search: "paxos/two-reads",
     violates: "answers-follow-a-round-trip",
