@@ -48,6 +48,7 @@ export function createJsonReport(run: CommandRun, { isAlone }: Setting): Report 
     simulations: simulations?.map(toResultJson),
     [command === "check" ? "notChecked" : "notSimulated"]: left,
     simulateOnly: simulateOnly.length > 0 ? simulateOnly : undefined,
+    unexecutedChanges: run.unexecutedChanges,
   });
   return isAlone ? { print: text } : { files: { [`${command}.json`]: text } };
 }

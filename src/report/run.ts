@@ -45,6 +45,15 @@ export interface CommandRun<Done = SearchOutcome | SimulationOutcome> {
   readonly simulateOnly?: readonly string[] | undefined;
   /** The first error that occurred, if any. */
   readonly error: ErrorData | undefined;
+  /** After a pass, the changed lines that never ran, if there are any. */
+  readonly unexecutedChanges?: readonly UnexecutedChange[] | undefined;
+}
+
+/** Consecutive lines. The path is relative to the working directory. */
+export interface UnexecutedChange {
+  readonly file: string;
+  readonly line: number;
+  readonly endLine: number;
 }
 
 /** The outcome of a search or simulation. */

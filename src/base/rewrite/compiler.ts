@@ -24,8 +24,7 @@ export function getCompilerOptions(file: string): TransformOptions {
 }
 
 /** Returns a file as JavaScript with an inline source map. esbuild starts only if that is not in the cache. */
-export function compileFile(file: string, format: Format): string {
-  const source = readFileSync(file, "utf8");
+export function compileFile(file: string, format: Format, source = readFileSync(file, "utf8")): string {
   const options: TransformOptions = {
     ...getCompilerOptions(file),
     format,

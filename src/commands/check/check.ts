@@ -16,6 +16,7 @@ import { loadReplays } from "../shared/loading/saved-failures.ts";
 import { selectJob } from "../shared/loading/selection.ts";
 import { findUnlistedModels } from "../shared/loading/unlisted-models.ts";
 import { runWithWatch, type SelectionListener } from "../shared/loading/watched-files.ts";
+import { loadTrackingChanges } from "../shared/revision/unexecuted-changes.ts";
 import { choosePreviewScope } from "../shared/session/previews.ts";
 import { needsStatistics } from "../shared/session/reporters.ts";
 import { tuneForRandomRuns } from "../shared/session/runs.ts";
@@ -31,7 +32,9 @@ export function checkCommand(terminal: Terminal, options: CommandOptions): Promi
 async function checkOnce(terminal: Terminal, options: CommandOptions, onSelected: SelectionListener): Promise<number> {
   const { folder } = terminal;
   const { shard, weightsFile } = options;
-  const job = await selectJob(folder, options, "check");
+  const { job, listUnexecuted } = await loadTrackingChanges(terminal, options, () =>
+    selectJob(folder, options, "check"),
+  );
   const { items: configurations, skipped } = job;
   if (!configurations.some(hasRuns)) warnAboutRunOptions(terminal, options);
   // A replay is a job item that replays saved failures. `unreadable` reports the traces that could not be loaded.
@@ -65,6 +68,7 @@ async function checkOnce(terminal: Terminal, options: CommandOptions, onSelected
     unreadable,
     ...skips,
     warnings,
+    listUnexecuted,
     createSource,
   });
 }

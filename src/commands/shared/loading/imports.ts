@@ -1,13 +1,14 @@
 /** Records the import graph as the loader resolves it. */
 import { subscribe } from "node:diagnostics_channel";
 import Module, { createRequire } from "node:module";
+import { computeOnce } from "../../../base/memo.ts";
 import { installLoader } from "./typescript-loader.ts";
 
 /** For each loaded file, the files that it imports directly. */
 export type ImportGraph = ReadonlyMap<string, ReadonlySet<string>>;
 
 /** Records imports for the rest of the thread's lifetime. Returns a function that retrieves the imports so far. */
-export function recordImports(): () => ImportGraph {
+export const recordImports = computeOnce((): (() => ImportGraph) => {
   const graph = new Map<string, Set<string>>();
   const ensureNode = (file: string) => graph.getOrInsert(file, new Set());
   const queued = installLoader();
@@ -31,4 +32,4 @@ export function recordImports(): () => ImportGraph {
     }
     return graph;
   };
-}
+});

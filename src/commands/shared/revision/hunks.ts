@@ -1,6 +1,6 @@
 /** Finds the lines of a file that have changed since a git revision, as the hunks of a diff without context. */
 import { join, relative } from "node:path";
-import { queryGit, readRevision } from "./git.ts";
+import { queryGit, type Revision, readRevision } from "./git.ts";
 import type { Repository } from "./repository.ts";
 import { isCommentOrBlank, readSourceLines } from "./script-map.ts";
 
@@ -22,7 +22,7 @@ export async function readHunks(repositories: readonly Repository[], path: strin
   const isInRevision = files.some((file) => file.path === path);
   if (changed.includes(path)) {
     const former = isInRevision ? [] : await findFormerNames(repository, name);
-    const diff = ["--literal-pathspecs", "diff-index", "--unified=0", "--ignore-space-change", "--text", FIND_RENAMES];
+    const diff = ["--literal-pathspecs", ...DIFF];
     return parseHunks(await readRevision(repository, [...diff, commit, "--", ...former, name]));
   }
   if (isInRevision) return [];
@@ -31,6 +31,25 @@ export async function readHunks(repositories: readonly Repository[], path: strin
 }
 
 const FIND_RENAMES = "--find-renames";
+const DIFF = ["diff-index", "--unified=0", "--ignore-space-change", "--text", FIND_RENAMES];
+const SCRIPTS = ["--", "*.[jt]s", "*.[mc][jt]s", "*.[jt]sx", ":!*node_modules/*"];
+
+/** Returns a test for the added lines of each changed or new script. It runs git twice, however many there are. */
+export async function readAddedLines(revision: Revision): Promise<Map<string, (line: number) => boolean>> {
+  const [patch, untracked] = await Promise.all([
+    readRevision(revision, ["-c", "core.quotePath=false", ...DIFF, revision.commit, ...SCRIPTS]),
+    readRevision(revision, ["ls-files", "--others", "--exclude-standard", "-z", ...SCRIPTS]),
+  ]);
+  const tests = new Map<string, (line: number) => boolean>();
+  for (const name of untracked.split("\0").slice(0, -1)) tests.set(join(revision.root, name), () => true);
+  for (const part of patch.split(/^diff --git /m)) {
+    const [, name] = /^\+\+\+ b\/([^\t\n]+)/m.exec(part) ?? [];
+    const hunks = parseHunks(part);
+    const isAdded = (at: number) => hunks.some(({ line, added }) => line <= at && at < line + added.length);
+    if (name !== undefined) tests.set(join(revision.root, name), isAdded);
+  }
+  return tests;
+}
 
 /** Returns the name that a tracked file has in the revision, if it has been renamed since. */
 async function findFormerNames(repository: Repository, name: string): Promise<string[]> {

@@ -42,10 +42,12 @@ import {
   listGoneFailures,
   listResults,
   toErrorData,
+  type UnexecutedChange,
 } from "../../../report/run.ts";
 import { renderCoverage } from "../../../report/simulation-coverage.ts";
 import { renderResult, renderWarnings } from "../../../report/text.ts";
 import { formatNearCommand } from "../../../report/trace/build-trace.ts";
+import { renderUnexecuted } from "../../../report/unexecuted.ts";
 import { isInDoubt } from "../../../verdict/doubts.ts";
 import { isFileArgument } from "../cli/model-argument.ts";
 import { type CommandOptions, DEFAULT_OUT } from "../cli/options.ts";
@@ -238,6 +240,10 @@ export class SessionPrinter {
     this.printBlocks([remarks, ...traces]);
     // The last line directly follows the remarks, and is set apart from anything else.
     if (this.lastForm !== undefined) this.lastForm = remarks !== "" && traces.length === 0 ? "line" : "block";
+  }
+
+  printUnexecuted(changes: readonly UnexecutedChange[]): void {
+    this.print(renderUnexecuted(changes, this.layout), "block");
   }
 
   /** Prints the last line. It follows the other reports, since an error in one of those changes the exit code. */

@@ -1,0 +1,75 @@
+/** Inserts probes into a source file. A probe is a call which records that a statement or a branch has begun. */
+import type { Node } from "@babel/types";
+import { type AstPath, findAstPaths, unwrapExpression } from "./ast-path.ts";
+import { findFailureCode } from "./failure-only.ts";
+import { applyInsertionsWithMap, type Insertion } from "./insertions.ts";
+
+/** The global function that a probe calls with its number. Code that is copied to another realm runs without it. */
+export const PROBE = "__synodProbe";
+
+/** Returns compiled code without its probes, which an analysis would take for side effects. */
+export const stripProbes = (code: string): string => code.replaceAll(/globalThis\.__synodProbe\?\.\(\d+\)[;,]?/g, "");
+
+/**
+ * Returns the source with probes for the wanted lines, and the numbers of the probes of each line. A line has run if
+ * any of them has. It is left out if it has no code, runs with the module itself, or runs only on a failure.
+ */
+export function insertProbes(
+  file: string,
+  source: string,
+  tree: Node,
+  isWanted: (line: number) => boolean,
+  allocate: () => number,
+) {
+  const paths = findAstPaths(tree).filter(isCodeNode);
+  const failureCode = findFailureCode(paths);
+  const numbers = new Map<Node, number>();
+  const [openings, closings]: [Insertion[], Insertion[]] = [[], []];
+  const addProbe = (path: AstPath) =>
+    numbers.getOrInsertComputed(path[0], ({ start, end }) => {
+      const [before, separator, after] = getPunctuation(path) as Punctuation;
+      const number = allocate();
+      openings.push([start, `${before}globalThis.${PROBE}?.(${number})${separator}`]);
+      closings.push([end, after]);
+      return number;
+    });
+  const lines = new Map<number, number[]>();
+  for (const [line, onLine] of Map.groupBy(paths, ([node]) => node.loc?.start.line ?? 0)) {
+    if (!isWanted(line) || onLine.every((path) => path.some((node) => failureCode.has(node)))) continue;
+    const owners = onLine.map(findProbedAncestor);
+    if (owners.every((owner) => owner !== undefined)) lines.set(line, owners.map(addProbe));
+  }
+  // Where several meet, the inner code is closed first, and the next code is opened last.
+  return { lines, code: applyInsertionsWithMap(file, source, [...closings.toReversed(), ...openings]) };
+}
+
+/** Returns whether a node does something, unlike a type, a brace or the label of a `case`. */
+function isCodeNode(path: AstPath): boolean {
+  const isInert = (node: Node, at: number) => {
+    const parent = path[at + 1];
+    const isType = /^TS(?!Module)/.test(node.type) && unwrapExpression(node) === node;
+    return isType || (parent?.type === "SwitchCase" && parent.test === node);
+  };
+  return !/^(BlockStatement|SwitchCase)$/.test(path[0].type) && !path.some(isInert);
+}
+
+/** Returns the innermost statement or branch that contains a node. */
+function findProbedAncestor(path: AstPath): AstPath | undefined {
+  const [, parent, ...rest] = path;
+  return getPunctuation(path) ? path : parent && findProbedAncestor([parent, ...rest]);
+}
+
+/** What goes before a probe, between it and the code, and after the code. */
+type Punctuation = readonly [string, string, string];
+
+/** Returns undefined for code that has no probe of its own. A function declaration is hoisted, so it has none. */
+function getPunctuation([node, parent]: AstPath): Punctuation | undefined {
+  if (parent === undefined || /^(BlockStatement|FunctionDeclaration)$/.test(node.type)) return undefined;
+  if (/^(BlockStatement|SwitchCase)$/.test(parent.type)) return node.type === "Directive" ? undefined : ["", ";", ""];
+  if (/^(If|For|While|DoWhile)/.test(parent.type) && node.type.endsWith("Statement")) return ["{", ";", "}"];
+  const isBranch =
+    (parent.type === "ArrowFunctionExpression" && parent.body === node) ||
+    (parent.type === "ConditionalExpression" && parent.test !== node) ||
+    (parent.type === "LogicalExpression" && parent.right === node);
+  return isBranch ? ["(", ",", ")"] : undefined;
+}

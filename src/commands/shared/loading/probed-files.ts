@@ -1,0 +1,49 @@
+/**
+ * Keeps the sources that have probes, and the shared memory in which the probes record that they have run. The
+ * command's thread inserts them while it loads the models, and each worker thread inherits the result.
+ */
+import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
+import { insertProbes, PROBE } from "../../../base/rewrite/probes.ts";
+import { loadSyntaxTree, readSourceText } from "../../../base/rewrite/source-files.ts";
+
+interface ProbedFiles {
+  readonly files: Map<string, ReturnType<typeof insertProbes>>;
+  /** Whether each probe has run. Lines with probes beyond the end count as run. */
+  readonly flags: Uint8Array;
+}
+
+const { files, flags } = (getEnvironmentData(PROBE) as ProbedFiles | undefined) ?? {
+  files: new Map() as ProbedFiles["files"],
+  flags: new Uint8Array(new SharedArrayBuffer(2 ** 18)),
+};
+setEnvironmentData(PROBE, { files, flags });
+// A probe writes only once, so that threads do not contend for the memory.
+Reflect.defineProperty(globalThis, PROBE, { value: (number: number) => (flags[number] ||= 1) });
+
+let probes = 0;
+let wantedLines: ReadonlyMap<string, (line: number) => boolean> | undefined;
+
+/** Probes some lines of the files that `load` imports. A later import gets none, as a worker may have run it already. */
+export function loadWithProbes<Result>(lines: typeof wantedLines, load: () => Promise<Result>): Promise<Result> {
+  wantedLines = lines;
+  return load().finally(() => (wantedLines = undefined));
+}
+
+/** Returns the source that the loader must use in place of a file's own, if any. */
+export function getProbedSource(file: string): string | undefined {
+  const wanted = files.has(file) ? undefined : wantedLines?.get(file);
+  const tree = wanted && loadSyntaxTree(file);
+  const source = tree && readSourceText(file);
+  // A compiled file has a source map of its own.
+  if (source && !source.includes("# sourceMappingURL="))
+    files.set(
+      file,
+      insertProbes(file, source, tree, wanted, () => probes++),
+    );
+  return files.get(file)?.code;
+}
+
+export function listUnexecutedLines(file: string): number[] {
+  const lines = [...(files.get(file)?.lines ?? [])];
+  return lines.flatMap(([line, numbers]) => (numbers.every((number) => flags[number] === 0) ? [line] : []));
+}

@@ -1,0 +1,58 @@
+/** Finds the lines that have changed since the base revision, and that no search or random run has executed. */
+import { subscribe } from "node:diagnostics_channel";
+import { realpathSync } from "node:fs";
+import { dirname, relative, resolve, sep } from "node:path";
+import type { JobItem } from "../../../job/job-item.ts";
+import type { UnexecutedChange } from "../../../report/run.ts";
+import { parseModelArgument } from "../cli/model-argument.ts";
+import type { CommandOptions } from "../cli/options.ts";
+import type { Terminal } from "../cli/terminal.ts";
+import { recordImports } from "../loading/imports.ts";
+import { hasModels } from "../loading/manifest.ts";
+import { listUnexecutedLines, loadWithProbes } from "../loading/probed-files.ts";
+import { collectSourceFiles } from "../loading/watched-files.ts";
+import { detectCiJob, findBase } from "./ci-base.ts";
+import { readAddedLines } from "./hunks.ts";
+import { resolveRevision } from "./revision-name.ts";
+
+/** Loads a job with probes on the changed lines. Once it has ended, `listUnexecuted` returns those that never ran. */
+export async function loadTrackingChanges<Job extends { readonly items: readonly JobItem[] }>(
+  terminal: Terminal,
+  options: CommandOptions,
+  load: () => Promise<Job>,
+) {
+  // Without git or without the revision, no line is known to have changed.
+  const changed = await findChangedLines(terminal, options).catch(() => undefined);
+  // A bundler's copy of a file has no probes.
+  subscribe("synod:loaded files", (files) => (files as string[]).map((file) => changed?.delete(file)));
+  const getImports = changed?.size ? recordImports() : () => new Map();
+  const job = await loadWithProbes(changed, load);
+  const listUnexecuted = (): UnexecutedChange[] => {
+    const files = [...(changed?.keys() ?? [])].filter((file) => listUnexecutedLines(file).length > 0).sort();
+    return files.flatMap((file) => {
+      const { folder, previous } = terminal;
+      const users = job.items.filter((item) => collectSourceFiles(folder, item, getImports())?.has(file));
+      // The result of an earlier round of `--watch` does not say what ran.
+      if (users.length === 0 || users.some(({ name }) => previous?.found.has(name))) return [];
+      return groupIntoRanges(relative(realpathSync(folder), file).replaceAll(sep, "/"), listUnexecutedLines(file));
+    });
+  };
+  return { job, listUnexecuted };
+}
+
+async function findChangedLines({ folder, env }: Terminal, { words, against, shard }: CommandOptions) {
+  const { file } = parseModelArgument(folder, words[0] ?? "");
+  // A shard does not know what the others run.
+  if (process.env.SYNOD_NO_SOURCE || (shard?.of ?? 1) > 1 || !(file || hasModels(folder))) return undefined;
+  const given = await resolveRevision(file ? dirname(resolve(folder, file)) : folder, against ?? "HEAD");
+  const job = against === undefined && detectCiJob(env);
+  return await readAddedLines((job && (await findBase(job, given))) || given);
+}
+
+function groupIntoRanges(file: string, unsorted: readonly number[]): UnexecutedChange[] {
+  const lines = unsorted.toSorted((a, b) => a - b);
+  const ends = lines.filter((line, at) => lines[at + 1] !== line + 1);
+  return lines
+    .filter((line, at) => lines[at - 1] !== line - 1)
+    .map((line, at) => ({ file, line, endLine: ends[at] ?? line }));
+}
