@@ -6,8 +6,8 @@ import { expect, onTestFinished, test } from "vitest";
 import { root, watching } from "../support/started.ts";
 import { gitProject } from "./git-project.ts";
 
-const createModel = (name: string, next: string, check = "return n < 500;") => `
-import { always, defineModel, integer, transitionSystem } from "synod";
+const createModel = (name: string, next: string, check = "if (n > 500) return violation(String(n));") => `
+import { always, defineModel, integer, transitionSystem, violation } from "synod";
 import { next } from "./${next}";
 export const model = defineModel({
   name: "${name}",
@@ -47,8 +47,10 @@ function createProject(type = "module") {
 const KINDS = `import { violation } from "synod";
 const describe = (n: number) =>
   "n is " + n;
-const complain = (n: number) =>
-  violation(describe(n));
+function complain(n: number) {
+  if (n > 9) return violation("large");
+  return n < 0 ? violation("negative") : violation(describe(n));
+}
 export function check(n: number) {
   if (n >= 0) return undefined; // never
   const next = n + 1;

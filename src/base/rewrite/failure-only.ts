@@ -17,10 +17,11 @@ export function findFailureCode(paths: readonly AstPath[]): ReadonlySet<unknown>
       return FAILING_FUNCTION.test(name) || failing.has(name);
     }
     if (node.type === "ReturnStatement") return found.has(node.argument);
+    if ("alternate" in node && found.has(node.consequent) && found.has(node.alternate)) return true;
     if (node.type === "BlockStatement") return found.has(node.body[0]);
     if (node.type === "ThrowStatement" || ("expression" in node && found.has(node.expression))) return true;
     const siblings: Node[] = parent?.type === "BlockStatement" ? parent.body : [];
-    return found.has(siblings[siblings.indexOf(node) + 1]) && !mayJump(node);
+    return found.has(siblings[siblings.indexOf(node) + 1]) && listJumps(node).every(([jump]) => found.has(jump));
   };
   for (let size = -1; size < found.size;) {
     size = found.size;
@@ -31,11 +32,12 @@ export function findFailureCode(paths: readonly AstPath[]): ReadonlySet<unknown>
       if (!id) continue;
       if (found.has(node.body)) failing.add(readName(id));
       const uses = byName.get(readName(id))?.filter(([use]) => use !== id) ?? [];
-      if (uses.length > 0 && uses.every((use) => use.some((each) => found.has(each)))) found.add(node);
+      const isPrivate = !path.some(({ type }) => type.startsWith("Export"));
+      if (isPrivate && uses.length > 0 && uses.every((use) => use.some((each) => found.has(each)))) found.add(node);
     }
   }
   return found;
 }
 
-const mayJump = (code: Node): boolean =>
-  findAstPaths(code, ({ type }) => /^(Return|Break|Continue)/.test(type)).some((path) => !path.some(isFunction));
+const listJumps = (code: Node): AstPath[] =>
+  findAstPaths(code, ({ type }) => /^(Return|Break|Continue)/.test(type)).filter((path) => !path.some(isFunction));

@@ -21,7 +21,7 @@ export function insertProbes(
   isWanted: (line: number) => boolean,
   allocate: () => number,
 ) {
-  const paths = findAstPaths(tree).filter(isCodeNode);
+  const paths = findAstPaths(tree);
   const failureCode = findFailureCode(paths);
   const numbers = new Map<Node, number>();
   const [openings, closings]: [Insertion[], Insertion[]] = [[], []];
@@ -34,7 +34,7 @@ export function insertProbes(
       return number;
     });
   const lines = new Map<number, number[]>();
-  for (const [line, onLine] of Map.groupBy(paths, ([node]) => node.loc?.start.line ?? 0)) {
+  for (const [line, onLine] of Map.groupBy(paths.filter(isCodeNode), ([node]) => node.loc?.start.line ?? 0)) {
     if (!isWanted(line) || onLine.every((path) => path.some((node) => failureCode.has(node)))) continue;
     const owners = onLine.map(findProbedAncestor);
     if (owners.every((owner) => owner !== undefined)) lines.set(line, owners.map(addProbe));
@@ -43,14 +43,14 @@ export function insertProbes(
   return { lines, code: applyInsertionsWithMap(file, source, [...closings.toReversed(), ...openings]) };
 }
 
-/** Returns whether a node does something, unlike a type, a brace or the label of a `case`. */
+/** Returns whether a node does something, unlike a comment, a type, a brace or the label of a `case`. */
 function isCodeNode(path: AstPath): boolean {
   const isInert = (node: Node, at: number) => {
     const parent = path[at + 1];
     const isType = /^TS(?!Module)/.test(node.type) && unwrapExpression(node) === node;
     return isType || (parent?.type === "SwitchCase" && parent.test === node);
   };
-  return !/^(BlockStatement|SwitchCase)$/.test(path[0].type) && !path.some(isInert);
+  return !/^(Comment|BlockStatement|SwitchCase)/.test(path[0].type) && !path.some(isInert);
 }
 
 /** Returns the innermost statement or branch that contains a node. */
