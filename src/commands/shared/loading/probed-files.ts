@@ -23,7 +23,7 @@ Reflect.defineProperty(globalThis, PROBE, { value: (number: number) => (flags[nu
 let probes = 0;
 let wantedLines: ReadonlyMap<string, (line: number) => boolean> | undefined;
 
-/** Probes some lines of the files that `load` imports. A later import gets none, as a worker may have run it already. */
+/** Probes some lines of the files that `load` imports. A later import gets none, as a worker may have run it. */
 export function loadWithProbes<Result>(lines: typeof wantedLines, load: () => Promise<Result>): Promise<Result> {
   wantedLines = lines;
   return load().finally(() => (wantedLines = undefined));
