@@ -146,7 +146,7 @@ test("--watch says nothing about a model whose results it has kept from an earli
 test("changed lines keep the columns of an exception, and the warning about a check without effect", async () => {
   const { write, synod } = createProject();
   const line = "  if (n >= 0 && n === 1) throw new Error('one');\n";
-  write({ "next.ts": createNext(line), "b.ts": createModel("b", "other.js", "n < 500;") });
+  write({ "next.ts": createNext(line), "b.ts": createModel("b", "other.js", "n >= 0 && n < 500;") });
   const { models } = JSON.parse((await synod(["check", "a/", "b/", "--reporter", "json"])).stdout);
   expect(models[0].error.thrownAt).toBe(`next.ts:2:${line.indexOf("new") + 1}`);
   const unprobed = await synod(["check", "b/", "--reporter", "json"], { SYNOD_NO_SOURCE: "1" });
