@@ -5,38 +5,54 @@ import { readName } from "./tree.ts";
 
 const FAILING_FUNCTION = /^((\w+\.)?violation|assert\.fail|assertNever|unreachable)$/;
 
+interface FailureCode {
+  readonly nodes: Set<unknown>;
+  /** The names of the file's functions that always fail. */
+  readonly functions: Set<string>;
+}
+
 /** Returns the code that always ends in a failure, and the functions that only such code uses. */
 export function findFailureCode(paths: readonly AstPath[]): ReadonlySet<unknown> {
-  const found = new Set<unknown>();
-  const byName = Map.groupBy(paths, ([node]) => readName(node));
-  /** The functions that always fail. */
-  const failing = new Set<string>();
-  const endsInFailure = ([node, parent]: AstPath) => {
-    if (isCall(node)) {
-      const name = listChainNames(node.callee).join(".");
-      return FAILING_FUNCTION.test(name) || failing.has(name);
-    }
-    if (node.type === "ReturnStatement") return found.has(node.argument);
-    if ("alternate" in node && found.has(node.consequent) && found.has(node.alternate)) return true;
-    if (node.type === "BlockStatement") return found.has(node.body[0]);
-    if (node.type === "ThrowStatement" || ("expression" in node && found.has(node.expression))) return true;
-    const siblings: Node[] = parent?.type === "BlockStatement" ? parent.body : [];
-    return found.has(siblings[siblings.indexOf(node) + 1]) && listJumps(node).every(([jump]) => found.has(jump));
-  };
-  for (let size = -1; size < found.size;) {
-    size = found.size;
+  const found: FailureCode = { nodes: new Set(), functions: new Set() };
+  const { nodes } = found;
+  const pathsByName = Map.groupBy(paths, ([node]) => readName(node));
+  // A function may be used before it is defined, so repeat until nothing is added.
+  for (let size = -1; size < nodes.size;) {
+    size = nodes.size;
     for (const path of paths.toReversed()) {
-      const [node, parent] = path;
-      if (endsInFailure(path)) found.add(node);
-      const id = isFunction(node) && [node, parent].map((each) => each && "id" in each && each.id).find(Boolean);
-      if (!id) continue;
-      if (found.has(node.body)) failing.add(readName(id));
-      const uses = byName.get(readName(id))?.filter(([use]) => use !== id) ?? [];
-      const isPrivate = !path.some(({ type }) => type.startsWith("Export"));
-      if (isPrivate && uses.length > 0 && uses.every((use) => use.some((each) => found.has(each)))) found.add(node);
+      const [node] = path;
+      if (endsInFailure(path, found)) nodes.add(node);
+      const id = findFunctionId(path);
+      if (id === undefined || !isFunction(node)) continue;
+      if (nodes.has(node.body)) found.functions.add(readName(id));
+      const uses = pathsByName.get(readName(id))?.filter(([use]) => use !== id) ?? [];
+      const isExported = path.some(({ type }) => type.startsWith("Export"));
+      if (!isExported && uses.length > 0 && uses.every((use) => use.some((each) => nodes.has(each)))) nodes.add(node);
     }
   }
-  return found;
+  return nodes;
+}
+
+/** Returns whether a node leads to failure code, given what is known about its children and the next statement. */
+function endsInFailure([node, parent]: AstPath, { nodes, functions }: FailureCode): boolean {
+  if (isCall(node)) {
+    const name = listChainNames(node.callee).join(".");
+    return FAILING_FUNCTION.test(name) || functions.has(name);
+  }
+  if (node.type === "ThrowStatement") return true;
+  if (node.type === "ReturnStatement") return nodes.has(node.argument);
+  if (node.type === "BlockStatement") return nodes.has(node.body[0]);
+  if ("expression" in node && nodes.has(node.expression)) return true;
+  if ("alternate" in node && nodes.has(node.consequent) && nodes.has(node.alternate)) return true;
+  // A statement just before a failure only prepares it, unless it can jump elsewhere.
+  const siblings: Node[] = parent?.type === "BlockStatement" ? parent.body : [];
+  return nodes.has(siblings[siblings.indexOf(node) + 1]) && listJumps(node).every(([jump]) => nodes.has(jump));
+}
+
+/** Returns the identifier of a function, which may be that of its variable. */
+function findFunctionId([node, parent]: AstPath): Node | undefined {
+  if (node.type === "FunctionDeclaration") return node.id ?? undefined;
+  return parent?.type === "VariableDeclarator" ? parent.id : undefined;
 }
 
 const listJumps = (code: Node): AstPath[] =>

@@ -1,8 +1,9 @@
 /** Inserts probes into a source file. A probe is a call which records that a statement or a branch has begun. */
+import { basename } from "node:path";
 import type { Node } from "@babel/types";
+import MagicString from "magic-string";
 import { type AstPath, findAstPaths, unwrapExpression } from "./ast-path.ts";
 import { findFailureCode } from "./failure-only.ts";
-import { applyInsertionsWithMap, type Insertion } from "./insertions.ts";
 
 /** The global function that a probe calls with its number. Code that is copied to another realm runs without it. */
 export const PROBE = "__synodProbe";
@@ -24,13 +25,14 @@ export function insertProbes(
   const paths = findAstPaths(tree);
   const failureCode = findFailureCode(paths);
   const numbers = new Map<Node, number>();
-  const [openings, closings]: [Insertion[], Insertion[]] = [[], []];
+  const code = new MagicString(source);
   const addProbe = (path: AstPath) =>
     numbers.getOrInsertComputed(path[0], ({ start, end }) => {
       const [before, separator, after] = getPunctuation(path) as Punctuation;
       const number = allocate();
-      openings.push([start, `${before}globalThis.${PROBE}?.(${number})${separator}`]);
-      closings.push([end, after]);
+      // Outer code gets its probe first. Where several meet, the inner code must be opened last and closed first.
+      code.appendRight(start ?? 0, `${before}globalThis.${PROBE}?.(${number})${separator}`);
+      code.prependLeft(end ?? 0, after);
       return number;
     });
   const lines = new Map<number, number[]>();
@@ -39,8 +41,9 @@ export function insertProbes(
     const owners = onLine.map(findProbedAncestor);
     if (owners.every((owner) => owner !== undefined)) lines.set(line, owners.map(addProbe));
   }
-  // Where several meet, the inner code is closed first, and the next code is opened last.
-  return { lines, code: applyInsertionsWithMap(file, source, [...closings.toReversed(), ...openings]) };
+  // The source map keeps the columns of stack traces.
+  const map = code.generateMap({ source: encodeURIComponent(basename(file)), hires: "boundary" });
+  return { lines, code: `${code}\n//# sourceMappingURL=${map.toUrl()}` };
 }
 
 /** Returns whether a node does something, unlike a comment, a type, a brace or the label of a `case`. */
