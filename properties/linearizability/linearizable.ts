@@ -9,7 +9,10 @@ import { describeMinimalViolation } from "./minimal-violation.ts";
 import type { SequentialObject } from "./sequential-object.ts";
 import { tryOrUndefined } from "./speculation.ts";
 import { hasResult, type RecordedHistory, type TimedOperation, timed } from "./timed-operation.ts";
-import { validateHistory, validateResult } from "./validate-history.ts";
+import { validateHistory, validatePurity, validateResult } from "./validate-history.ts";
+
+/** The most results of a history with which the specification is validated. */
+const SHORT_HISTORY = 4;
 
 /** The view read by `linearizable`. */
 export interface HistoryView<Call, Result> {
@@ -31,7 +34,9 @@ export function linearizable<State, Call, Result>(
   const listMembers = ({ history }: HistoryView<Call, Result>) => {
     const completed = listCompleted(history);
     if (completed.length === 0) return [];
-    return completed.some((each) => revealsState(each, object)) || explain(history, object, limits) ? [history] : [];
+    // Every long history has been short before.
+    if (completed.length <= SHORT_HISTORY) validatePurity(completed, object);
+    return revealsState(completed, object) || explain(history, object, limits) ? [history] : [];
   };
   const invariant = alwaysEach(
     "linearizable",
@@ -48,7 +53,9 @@ export function linearizable<State, Call, Result>(
       source: "Herlihy and Wing 1990",
     },
   );
-  return Object.assign(invariant, { emptyReason: "no client records the result of a read" });
+  return Object.assign(invariant, {
+    emptyReason: "no client records a result that depends on another call, as a read does on a write",
+  });
 }
 
 /** Returns the operations that have a result. It runs in every step, so it does not convert the history. */
@@ -64,18 +71,26 @@ function listCompleted<Call, Result>(history: RecordedHistory<Call, Result>): Ca
 
 type CallWithResult<Call, Result> = Pick<TimedOperation<Call, Result>, "call" | "result">;
 
-/** Returns whether a result may depend on earlier calls. The acknowledgements of writes alone fit every order. */
+/** The number of calls whose effects `revealsState` tries. */
+const MAX_TRIED_CALLS = 32;
+
+/**
+ * Returns whether some result would be wrong in one of the states that the calls lead through. The acknowledgements of
+ * writes alone fit every order, and so do reads alone.
+ */
 function revealsState<State, Call, Result>(
-  { call, result }: CallWithResult<Call, Result>,
+  completed: readonly CallWithResult<Call, Result>[],
   object: SequentialObject<State, Call, Result>,
 ): boolean {
-  const isPlainWrite = tryOrUndefined(() => {
-    if (object.overwrites?.(call)) return true;
-    const first = object.apply(object.initial, call);
-    const second = object.apply(first.state, call);
-    return !sameValue(first.state, object.initial) && [first, second].every((each) => sameValue(each.result, result));
-  });
-  return !isPlainWrite;
+  const tryCall = (state: State, call: Call) => tryOrUndefined(() => object.apply(state, call));
+  const contradicts = (state: State) =>
+    completed.some((each) => !sameValue(tryCall(state, each.call)?.result, each.result));
+  let state = object.initial;
+  for (const { call } of completed.slice(0, MAX_TRIED_CALLS)) {
+    if (contradicts(state)) return true;
+    state = (tryCall(state, call) ?? { state }).state;
+  }
+  return contradicts(state);
 }
 
 /**

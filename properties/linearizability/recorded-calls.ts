@@ -4,11 +4,10 @@
  */
 import { type Address, type Observer, over, type Property, SynodError } from "synod";
 import { formatValue } from "../state-machine/text.ts";
-import { type CallId, findOperation, type History, invoked, markForgotten, markRefused, returned } from "./history.ts";
+import { type CallId, type History, invoked, markForgotten, markRefused, returned } from "./history.ts";
 import type { HistoryLimits } from "./judge-history.ts";
 import { linearizable } from "./linearizable.ts";
 import type { SequentialObject } from "./sequential-object.ts";
-import { tryOrUndefined } from "./speculation.ts";
 import { validateObject } from "./validate-history.ts";
 
 /**
@@ -30,7 +29,8 @@ export interface LinearizabilityChecks<Call, Result> {
 
 /**
  * Returns an observer and a property that check whether the calls of all clients are linearizable with respect to a
- * sequential specification. The clients record a `CallEvent` for each call and each result. Other events are ignored.
+ * sequential specification. The clients record a `CallEvent` for each call and each result. Events of other types are
+ * ignored, unless a client's event looks like a misspelled `CallEvent`.
  *
  * @example
  * const { observers, properties } = linearizability(register(""));
@@ -45,19 +45,21 @@ export function linearizability<State, Call, Result>(
     initial: {},
     hidden: true,
     observe(seen, event, client) {
-      if (!isCallEvent(event, client)) return seen;
+      if (!isCallEvent(event, client, client in seen)) return seen;
       if (event.type === "invoked") return invoked(seen, client, event.call, event.id);
       if (event.type === "refused") return markRefused(seen, client, event.id);
-      if (event.result === undefined) {
-        const { call } = findOperation(seen[client] ?? [], client, event.id);
-        const isResultExpected = tryOrUndefined(() => object.apply(object.initial, call).result) !== undefined;
-        if (isResultExpected) throw createEventError(client, "returned without result", "returned");
-      }
       return returned(seen, client, event.result, event.id);
     },
     observeCrash: (seen, { isBlank }, client) => (isBlank ? markForgotten(seen, client) : seen),
   };
-  return { observers: { history }, properties: over(({ observed }) => observed, [linearizable(object, limits)]) };
+  return { observers: { history }, properties: over(selectHistory<Call, Result>, [linearizable(object, limits)]) };
+}
+
+function selectHistory<Call, Result>({ observed }: { readonly observed: { readonly history: History<Call, Result> } }) {
+  if (observed?.history !== undefined) return observed;
+  throw new SynodError("badDefinition", "the system lacks the observer of `linearizability`", {
+    hint: "Pass its `observers` to `actorSystem`.",
+  });
 }
 
 /** The fields of each event, apart from its type. */
@@ -69,14 +71,16 @@ const TYPES = Object.keys(FIELDS) as CallEventType[];
 const PREFIX_LENGTH = 5;
 
 /** Returns false for an event that is meant for another observer. Throws SYN006 for a malformed `CallEvent`. */
-function isCallEvent(event: unknown, client: Address): boolean {
+function isCallEvent(event: unknown, client: Address, hasCalls: boolean): boolean {
   const given: Readonly<Record<string, unknown>> = Object(event);
   const type = TYPES.find((each) => each === given.type);
   if (type === undefined) {
-    const meant = TYPES.find((each) => resembles(given, each));
+    const meant = TYPES.find((each) => resembles(given, each, hasCalls));
     if (meant === undefined) return false;
     throw createEventError(client, `${formatValue(event)}, whose type is not "${meant}"`, meant);
   }
+  // Servers refuse things too.
+  if (type === "refused" && !hasCalls && !("id" in given)) return false;
   const known: readonly string[] = ["type", ...FIELDS[type]];
   const unknown = Object.keys(given).find((name) => !known.includes(name));
   if (unknown !== undefined) throw createEventError(client, `${type} with the unknown field ${unknown}`, type);
@@ -86,13 +90,13 @@ function isCallEvent(event: unknown, client: Address): boolean {
   return true;
 }
 
-/** Returns whether an event has nearly this type, or exactly the fields of a call or a result under another type. */
-function resembles(given: Readonly<Record<string, unknown>>, type: CallEventType): boolean {
+/** Returns whether an event has nearly this type, or is a client's, with exactly the fields of a call or a result. */
+function resembles(given: Readonly<Record<string, unknown>>, type: CallEventType, hasCalls: boolean): boolean {
   const fields: readonly string[] = FIELDS[type];
   const tags = Object.keys(given).filter((name) => !fields.includes(name));
   if (!fields.every((name) => name in given) || tags.length > 1) return false;
   // Many events have only an id.
-  if (type !== "refused") return true;
+  if (hasCalls && type !== "refused") return true;
   return tags.some((name) => String(given[name]).toLowerCase().startsWith(type.slice(0, PREFIX_LENGTH)));
 }
 

@@ -2,7 +2,7 @@
  * Validates recorded histories. An operation without a result or completion time fits almost any order, so a history
  * with misnamed fields would be linearizable regardless of what the clients observed.
  */
-import { canonicalText, type Fields, SynodError, validateFields } from "synod";
+import { canonicalText, type Fields, SynodError, sameValue, validateFields } from "synod";
 import type { Culprit } from "./find-order.ts";
 import { hasReturned, type Operation } from "./history.ts";
 import type { SequentialObject } from "./sequential-object.ts";
@@ -31,6 +31,25 @@ const OBJECT_FIELDS: Fields = {
 /** Throws SYN006 if a sequential specification is malformed. It may have additional fields and methods. */
 export function validateObject(object: unknown): void {
   validateFields("the sequential object", object, OBJECT_FIELDS);
+}
+
+/** Throws SYN006 if `apply` changes the state that it is given, since every order starts from the same states. */
+export function validatePurity<State, Call, Result>(
+  operations: readonly { readonly call: Call }[],
+  object: SequentialObject<State, Call, Result>,
+): void {
+  let state = object.initial;
+  // In the second round, each call meets the effects of all the others.
+  for (const { call } of [...operations, ...operations]) {
+    const copyState = () => tryOrUndefined(() => structuredClone(state));
+    const before = copyState();
+    const applied = tryOrUndefined(() => object.apply(state, call));
+    if (!sameValue(before, copyState()))
+      throw new SynodError("badDefinition", "`apply` of the sequential specification changes its argument", {
+        hint: "Return a new state, as in { state: [...queue, value], result }.",
+      });
+    state = applied === undefined ? state : applied.state;
+  }
 }
 
 /** Returns warnings about a history. Throws SYN006 if it is malformed or its fields appear to be misnamed. */

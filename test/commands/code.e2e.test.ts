@@ -138,6 +138,33 @@ test("of the changes to the setup, only the one that the failure needs is marked
   expect(text.match(/❯ \S+|file=.*?line=\d+/g)).toEqual(["❯ voter.js:14", "file=voter.js,line=14"]);
 });
 
+test("a renamed action is not marked, although the trace cannot be replayed without its new name", async () => {
+  const createModel = (name: string, most: number) => `
+import { always, defineModel, transitionSystem, violation } from "synod";
+const NAME = "${name}";
+const actions = [{ name: NAME, reads: ["n"], next: ({ n }) => ({ n: add(n) }) }];
+const properties = [always("small", ({ n }) => (n > 3 ? violation("large") : undefined))];
+function add(n) {
+  return Math.min(n + 1, ${most});
+}
+const build = () => ({ system: transitionSystem({ initial: { n: 0 }, actions }), properties });
+export const vote = defineModel({ name: "vote", about: "counts", build });
+`;
+  const { write, commit, check } = projectWith();
+  write({ "model.js": createModel("up", 3) });
+  commit();
+  write({ "model.js": createModel("increment", 4) });
+  expect((await check("vote")).match(/❯ \S+/g)).toEqual(["❯ model.js:7"]);
+});
+
+test("a changed property is not said to fail in the revision, and is no evidence against a handler", async () => {
+  const { write, check } = projectWith(HARMLESS);
+  write({ "model.js": MODEL.replace("grants > 1", "grants > 0") });
+  const text = await check("vote");
+  expect(text).toMatch(/this run passes at HEAD \(\w+\), where the property, or code that it uses,\s+was different/);
+  expect(text).not.toContain("❯ voter.js");
+});
+
 test("the function that writes a new field wrongly is marked, although only its reader changes an old field", async () => {
   const text = await projectWith(
     ["pings: 0", "pings: 0, round: 0, votedIn: -1"],

@@ -51,6 +51,11 @@ function complain(n: number) {
   if (n > 9) return violation("large");
   return n < 0 ? violation("negative") : violation(describe(n));
 }
+export const display = {
+  show(n: number) {
+    return "#" + n;
+  },
+};
 export function check(n: number) {
   if (n >= 0) return undefined; // never
   const next = n + 1;

@@ -47,6 +47,10 @@ describe("recorded events", () => {
     ["a result is duplicated", [read(1), got(1, ""), write(2, "A"), written(2), got(1, "")]],
     ["two clients use the same id", [write(1, "A"), "client 1", read(1), got(1, "A"), "client 0", written(1)]],
     ["a refused write is not read", [write(1, "A"), refused(1), refused(1), read(2), got(2, "")]],
+    [
+      "a server has similar events",
+      ["server 0", { type: "executed", id: 1, result: "" }, { type: "refused", term: 3 }],
+    ],
     ["other observers have events", [{ type: "retry", id: 1 }, { kind: "handled" }, 7, read(1), got(1, "")]],
   ])("are linearizable if %s", (_, script) => {
     expect(findViolation(script)).toBeUndefined();
@@ -96,6 +100,16 @@ describe("recorded events", () => {
     expect(findViolation([...swap(1), ...swap(2)], cell)).toMatch("with the result undefined");
   });
 
+  test("a result may be undefined in some states only", () => {
+    const pool = { initial: [1], apply: (free: number[]) => ({ state: free.slice(1), result: free[0] }) };
+    const take = (id: number, result?: number) => [
+      { type: "invoked", id, call: "take" },
+      { type: "returned", id, result },
+    ];
+    expect(findViolation([...take(1, 1), ...take(2)], pool)).toBeUndefined();
+    expect(findViolation(take(1), pool)).toMatch("with the result undefined");
+  });
+
   test.each<[string, unknown[]]>([
     ["client 0 records a result of call 1, but no such call", [written(1)]],
     ["client 1 records a result of call 1, but no such call", [read(1), "client 1", got(1, "")]],
@@ -104,7 +118,6 @@ describe("recorded events", () => {
     ["a second call with the id 1", [read(1), read(1)]],
     ["a second call with the id 1", [read(1), got(1, ""), write(1, "A")]],
     ["returned with the unknown field reslt", [read(1), { type: "returned", id: 1, reslt: "" }]],
-    ["returned without result", [read(1), { type: "returned", id: 1 }]],
     ["invoked without call", [{ type: "invoked", id: 1 }]],
     ["without a string or a number as its id", [{ type: "invoked", call: { kind: "read" } }]],
     ['whose type is not "returned"', [read(1), { ...got(1, ""), type: "retruned" }]],
@@ -115,6 +128,26 @@ describe("recorded events", () => {
   ])("are rejected: %s", (message, script) => {
     expect(() => findViolation(script)).toThrow(expect.objectContaining({ code: "SYN006" }));
     expect(() => findViolation(script)).toThrow(message);
+  });
+
+  test("a result that is missing is a violation, and says so", () => {
+    expect(findViolation([read(1), { type: "returned", id: 1 }])).toMatch("with the result undefined");
+  });
+
+  test("a specification that changes its argument is rejected", () => {
+    const counter = { initial: { n: 0 }, apply: (state: { n: number }) => ({ state, result: ++state.n }) };
+    const script = [
+      { type: "invoked", id: 1, call: "next" },
+      { type: "returned", id: 1, result: 1 },
+    ];
+    expect(() => findViolation(script, counter)).toThrow("changes its argument");
+  });
+
+  test("a system without the observer is rejected", () => {
+    const [property] = linearizability(register("")).properties;
+    expect(() => property?.kind === "always" && property.check({ observed: {} } as never)).toThrow(
+      "lacks the observer",
+    );
   });
 
   test("`returned` needs an id if several calls are outstanding", () => {
@@ -154,12 +187,13 @@ interface RegisterOptions {
   readonly losesWrites?: boolean;
   /** The kinds of result that the clients do not record. */
   readonly omits?: readonly RegisterResult["kind"][];
+  readonly value?: string;
   /** The fields that survive a client's crash. Without it, clients do not crash. */
   readonly durable?: readonly ("calls" | "hasCalled")[];
 }
 
 /** Each client writes and then reads, without waiting for the first result. */
-function createRegister({ losesWrites = false, omits = [], durable }: RegisterOptions = {}) {
+function createRegister({ losesWrites = false, omits = [], value = "A", durable }: RegisterOptions = {}) {
   type Message =
     { type: "call"; id: number; call: RegisterCall } | { type: "result"; id: number; result: RegisterResult };
   const server = defineNode<{ value: string }, Message>({
@@ -182,7 +216,7 @@ function createRegister({ losesWrites = false, omits = [], durable }: RegisterOp
         enabled: ({ calls }) => calls < 2,
         run(self, { record, send }) {
           const id = self.calls++;
-          const call: RegisterCall = id === 0 ? { kind: "write", value: "A" } : { kind: "read" };
+          const call: RegisterCall = id === 0 ? { kind: "write", value } : { kind: "read" };
           self.hasCalled = true;
           record({ type: "invoked", id, call });
           send("server 0", { type: "call", id, call });
@@ -195,7 +229,9 @@ function createRegister({ losesWrites = false, omits = [], durable }: RegisterOp
       },
     },
   });
-  const { observers, properties } = linearizability(register(""));
+  // A user's specification need not say which calls are writes.
+  const { overwrites: _, ...specification } = register("");
+  const { observers, properties } = linearizability(specification);
   const nodes = { server: [server], client: durable ? [client] : [client, client] };
   const system = actorSystem({
     nodes,
@@ -226,6 +262,10 @@ describe("a model whose clients do not wait", () => {
     },
   );
 
+  test("is vacuous without reads, even if a write changes nothing", async () => {
+    expect(await check(createRegister({ omits: ["read"], value: "" }))).toMatchObject(vacuous);
+  });
+
   test("gets them in random runs", async () => {
     const options = { runs: 50, seed: 1 };
     expect(await simulate(createRegister(), options)).toMatchObject({ verdict: "no-failure" });
@@ -240,7 +280,7 @@ describe("a model whose clients do not wait", () => {
     expect(failure).toMatch('explains read → "" by client');
     expect(failure).not.toMatch("member");
     const forgetful = expect(createRegister({ omits: ["read"] })).toHold("linearizable");
-    await expect(forgetful).rejects.toThrow("no client records the result of a read");
+    await expect(forgetful).rejects.toThrow("no client records a result that depends on another call");
   });
 
   test("gets them from fast-check", async () => {
@@ -251,7 +291,9 @@ describe("a model whose clients do not wait", () => {
       );
     await assertHolds({});
     await expect(assertHolds({ losesWrites: true })).rejects.toThrow("linearizable");
-    await expect(assertHolds({ omits: ["read"] })).rejects.toThrow("no client records the result of a read");
+    await expect(assertHolds({ omits: ["read"] })).rejects.toThrow(
+      "no client records a result that depends on another call",
+    );
   });
 
   test.each([[[]], [["calls"]]] as const)("may crash with the durable fields %j", async (durable) => {

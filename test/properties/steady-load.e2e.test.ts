@@ -153,6 +153,8 @@ test("a halt after the load counts although a server would take over, if the lea
   expect(text).toContain("after a burst of requests, the system stops answering, although its leader is alive");
   const outcome = await resultOf(queueWith(design, { epoch: ({ term }: Server) => [term], leads })).catch(String);
   expect(JSON.stringify(outcome)).toContain("`leads` needs a number");
+  const misspelt = await resultOf(queueWith(design, { epoch, leads: () => undefined })).catch(String);
+  expect(JSON.stringify(misspelt)).toContain("`leads` of `steadyLoad` returns undefined, not a boolean");
 });
 
 test("random runs find a stall, and name the clients beyond the 26th", async () => {

@@ -1,6 +1,6 @@
 /** Finds the code of a file that runs only on a violation or an exception, and so is not meant to run in a pass. */
 import type { Node } from "@babel/types";
-import { type AstPath, findAstPaths, isCall, isFunction, listChainNames } from "./ast-path.ts";
+import { type AstPath, findAstPaths, getFieldName, isCall, isFunction, listChainNames } from "./ast-path.ts";
 import { readName } from "./tree.ts";
 
 const FAILING_FUNCTION = /^((\w+\.)?violation|assert\.fail|assertNever|unreachable)$/;
@@ -21,7 +21,8 @@ export function findFailureCode(paths: readonly AstPath[]): ReadonlySet<unknown>
     size = nodes.size;
     for (const path of paths.toReversed()) {
       const [node] = path;
-      if (endsInFailure(path, found)) nodes.add(node);
+      // A `show` function formats values for the report of a failure.
+      if (endsInFailure(path, found) || ("key" in node && getFieldName(node) === "show")) nodes.add(node);
       const id = findFunctionId(path);
       if (id === undefined || !isFunction(node)) continue;
       if (nodes.has(node.body)) found.functions.add(readName(id));

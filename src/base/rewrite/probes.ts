@@ -8,8 +8,9 @@ import { findFailureCode } from "./failure-only.ts";
 /** The global function that a probe calls with its number. Code that is copied to another realm runs without it. */
 export const PROBE = "__synodProbe";
 
-/** Returns compiled code without its probes, which an analysis would take for side effects. */
-export const stripProbes = (code: string): string => code.replaceAll(/globalThis\.__synodProbe\?\.\(\d+\)[;,]?/g, "");
+/** Returns compiled code without its probes, which an analysis would take for side effects. 1000 may be `1e3` there. */
+export const stripProbes = (code: string): string =>
+  code.replaceAll(/globalThis\.__synodProbe\?\.\([\de]+\)[;,]?/g, "");
 
 /**
  * Returns the source with probes for the wanted lines, and the numbers of the probes of each line. A line has run if

@@ -9,7 +9,8 @@
  * 3. Messages take time, and new clients begin in every message delay. The requests of the first few rounds must be
  *    answered meanwhile, and no node may lag behind them. Only the oldest clients retry. An overloaded system may
  *    drop the other requests, so these count only if they are answered once the load has ended.
- * 4. If the network loses messages, a leader must also answer a request whose messages are lost once, at any stage.
+ * 4. With `inFlight: "lost"` or a set network, a leader must also answer a request whose messages are lost once, at any
+ *    stage.
  *
  * Two rules prevent false alarms:
  * - Being slow is no violation, so starvation counts only if the same work is far quicker without the load.

@@ -81,9 +81,8 @@ function buildNotes<State>(
   const { runner, clocks } = run;
   const unfair = localSteps.filter((each) => !isFair(each)).map(({ move }) => formatStep(move));
   const postponed = clocks!.postponedTimers.filter((move) => clocks!.isRunning(move)).map(formatStep);
-  const hasLostMessages = runner.starts.includes("empty");
   const notes = [
-    ["lost", hasLostMessages ? ["all earlier messages, as `inFlight` or a set network allows"] : []],
+    ["lost", runner.losesMessages ? ["all earlier messages, as `inFlight` or a set network allows"] : []],
     ["always reset in time", postponed.sort()],
     ["in flight, but ignored", run.isQuiescent ? listInFlightTypes(run) : []],
     ["enabled, but not fair", unfair],

@@ -69,7 +69,7 @@ export function renderStepTable(
   return [...renderLaneLegend(shown, layout), ...heading, ...appendSources(listed, layout)];
 }
 
-/** Replaces the messages of a step that also changes the state with an ellipsis. Later steps show their deliveries. */
+/** Replaces the messages of a step that also changes the state with an ellipsis. */
 function elideSends(row: LabelledStep): LabelledStep {
   const { sends, changes, shown } = row.step;
   const isKept = sends === undefined || changes.length === 0 || "within" in shown;

@@ -19,5 +19,8 @@ export class UnfinishedComparisonError extends Error {}
  */
 export const OLDER_FAILURE = "the same trace fails there too";
 
+/** The message for a trace that the revision can run too, and that only today's version of the property rejects. */
+export const CHANGED_PROPERTY = "the same trace passes there, where the property, or code that it uses, was different";
+
 export const getComparisonHint = (failure: unknown) =>
   failure instanceof CannotCompareError ? failure.hint : undefined;

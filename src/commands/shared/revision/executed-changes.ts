@@ -2,8 +2,8 @@
  * Finds the edits that a failure's report marks, among the lines that have changed since a git revision (hunks.ts).
  * That the failing run has executed a line (covered-run.ts) is not enough. A mark needs one of these kinds of evidence:
  *
- * - The line ran in a step that behaves differently in the revision or, if no such step is known, in one that wrote
- *   what the violated property read.
+ * - The line ran in a step that behaves differently in the revision or, if no such step is known, in the first
+ *   violating step, or one that gave it its input.
  * - It belongs to the model's setup, such as a constant, and the run no longer fails if its hunk alone is undone.
  * - Nothing else that ran has changed.
  */
@@ -88,7 +88,7 @@ export async function findExecutedChanges(
   const marked = await selectFunctions(inSteps, Math.max(1, MAX_CHANGES - inSetup.length), findNecessary);
   const unmarked = used.filter((group) => !marked.some((each) => each.key === group.key));
   return {
-    changes: [...marked.map(toCodeChange), ...inSetup],
+    changes: [...inSetup, ...marked.map(toCodeChange)],
     changedFunctions: unmarked.flatMap(({ within }) => within ?? []),
   };
 }

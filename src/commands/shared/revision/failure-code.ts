@@ -39,7 +39,7 @@ const MAX_SOURCE_LENGTH = 500_000;
 export async function addExecutedCode(
   explanation: FailureExplanation,
   run: CoveredRun,
-  { differing, findNecessary }: Pick<ChangeEvidence, "differing" | "findNecessary">,
+  given: Pick<ChangeEvidence, "differing" | "findNecessary"> & Partial<ChangeEvidence>,
   { folder, sources, repositories }: SourceProject,
 ): Promise<{ readonly explanation: FailureExplanation; readonly source: PageSource }> {
   const executed = run.executed.map((each) => ({
@@ -60,7 +60,8 @@ export async function addExecutedCode(
   const ran = decisive.map(({ when, functions }) => ({ when, functions }));
   // In a new model every line has changed, so that says nothing.
   const isNew = !repositories.some(({ files }) => files.some(({ path }) => sources.includes(path)));
-  const evidence = { differing, findNecessary, ...listWritingSteps(explanation, run) };
+  const evidence = { ...listWritingSteps(explanation, run), ...given };
+  const { differing } = evidence;
   const found = await findExecutedChanges(isNew && differing.length === 0 ? [] : hunks, run, evidence);
   if (differing.length > 0 && found.changes.length === 0) omission ??= "no changed line ran in the steps that differ";
   const steps = executed.filter(({ when }) => when !== "setup" && when !== "property");
@@ -103,7 +104,7 @@ const findResponsibleStep = (run: CoveredRun, step: number) =>
   run.executed.findLast(({ when, functions }) => typeof when === "number" && when < step && functions.length > 0);
 
 /**
- * Returns the steps that wrote what the property read, which are the first to violate a property and those that the
+ * Returns the steps that must have written what the property read: the first to violate a property, and those that the
  * property took itself. The former got its input from the previous step of its node, and the sender of its message.
  */
 function listWritingSteps({ breaks }: FailureExplanation, run: CoveredRun) {

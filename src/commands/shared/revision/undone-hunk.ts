@@ -28,11 +28,16 @@ export function applyOtherChanges(copy: string, changed: readonly string[], { fi
 
 /**
  * Returns whether a run fails in `current` but not in `undone`. An exception proves nothing, since the rest of the
- * change may depend on the hunk. Both are held to today's property, so that undoing that is no fix.
+ * change may depend on the hunk, and neither does a renamed action. Both are held to today's property, so
+ * that undoing that is no fix.
  */
 export function removesFailure(current: Checkable, undone: Checkable, trace: FailedRun): boolean {
+  if (hasOwnAction(current, undone) && hasOwnAction(undone, current)) return false;
   const { property } = resolveTraceSubject(current, trace);
   const fails = ({ system }: Checkable) =>
     reproduces(resolveTraceSubject({ ...current, system }, trace).model.system, [property], trace);
   return !fails(undone) && computeFate(createCatchingSystem(undone.system), trace) !== "throws" && fails(current);
 }
+
+const hasOwnAction = (one: Checkable, other: Checkable): boolean =>
+  one.system.actions.some((name) => !other.system.actions.includes(name));
