@@ -330,8 +330,8 @@ describe("the command", () => {
     expect(code).toBe(1);
     expect(text.split("\n").filter((line) => /^ +\d+ {2}|same updates/.test(line))).toMatchInlineSnapshot(`
       [
-        "   1  replica 0              insert chooses 0                       value: "" → A",
-        "   2  replica 0              insert chooses 0                       value: A → BA",
+        "   1  replica 0              insert chooses 0                       value: "" → A; …",
+        "   2  replica 0              insert chooses 0                       value: A → BA; …",
         "   3  replica 0 → replica 1  update for insert #2                   value: "" → B",
         "   4  replica 0 → replica 1  update for insert #1 (sent in step 1)  value: B → AB",
         "    replica 1 reads "AB", but replica 0 read "BA" after the same updates",

@@ -44,7 +44,8 @@ export function insertProbes(
   }
   // The source map keeps the columns of stack traces.
   const map = code.generateMap({ source: encodeURIComponent(basename(file)), hires: "boundary" });
-  return { lines, code: `${code}\n//# sourceMappingURL=${map.toUrl()}` };
+  // Written in one piece, this comment would be taken for the source map of Synod's own bundle.
+  return { lines, code: [`${code}\n//#`, `sourceMappingURL=${map.toUrl()}`].join(" ") };
 }
 
 /** Returns whether a node does something, unlike a comment, a type, a brace or the label of a `case`. */
