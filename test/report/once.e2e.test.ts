@@ -19,8 +19,8 @@ test("a vote is shown as a change of its node, and only `verbose` repeats it as 
   const properties = model.properties.filter(({ name }) => name === "agreement");
   const { counterexample } = (await check({ ...model, properties })).properties[0] ?? {};
   const vote = counterexample?.steps[3];
-  expect(vote && describeStepOutcome(vote)).toEqual(["votes[0] (epoch 0, value a1)"]);
-  expect(vote && describeStepOutcome(vote, { verbose: true })).toHaveLength(3);
+  expect(vote && describeStepOutcome(vote)).toEqual(["votes[0] (epoch 0, value a1)", "sends accepted to server 0"]);
+  expect(vote && describeStepOutcome(vote, { verbose: true })).toHaveLength(4);
   expect(counterexample?.evidence.message).toContain("a1 was chosen by server 0 and server 1 in epoch 0");
 });
 

@@ -74,7 +74,8 @@ export function renderBriefSteps(
     // The step gets one line. The event is shortened to its column if omitting constant fields is enough for that.
     // Otherwise it may use all the room that the first relevant effect does not need.
     const [first] = effects.relevant;
-    const effectRoom = first === undefined ? 0 : Math.min(measureWidth(GAP + first), Math.ceil(room * EFFECT_SHARE));
+    const effectRoom =
+      first === undefined ? 0 : Math.min(measureWidth(GAP + first + more), Math.ceil(room * EFFECT_SHARE));
     const isAligned =
       main !== "" &&
       // With `sentIn`, the event is followed by a note on when its message was sent.
@@ -83,7 +84,10 @@ export function renderBriefSteps(
     const eventRoom = isAligned ? eventColumnWidth : room - effectRoom;
     const event = padToWidth(isKey ? fullEvent : fitEvent(eventRoom, step, constantFields, strings), eventColumnWidth);
     const roomBeside = room - measureWidth(event + GAP);
-    if (main === "" || roomBeside >= Math.min(measureWidth(main + more), MIN_EFFECT_WIDTH))
+    const canFit = (suffix: string) => findFittingForm(main, (form) => fitsIn(roomBeside)(form + suffix), strings);
+    // The ellipsis must not push out an effect that the property reads.
+    const isPushedOut = relevant.length > 1 && !canFit(more) && canFit("");
+    if (main === "" || (roomBeside >= Math.min(measureWidth(main + more), MIN_EFFECT_WIDTH) && !isPushedOut))
       return [(start + event + GAP + fitEffects(roomBeside, effects, layout)).trimEnd()];
     return [(start + event).trimEnd(), " ".repeat(below) + fitEffects(layout.width - below, effects, layout)];
   });
