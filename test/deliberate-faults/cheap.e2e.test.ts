@@ -1,4 +1,4 @@
-// Each fault that is marked as cheap must be caught. The full and release suites have the others.
+// Each fault that is marked as cheap must be caught. The full suite has the others.
 import { testFaults } from "./runner.ts";
 import { checkerFaults, modelFaults } from "./tables.ts";
 

@@ -8,7 +8,7 @@ export interface Edit {
   /** The correct code, which must occur exactly once in the file, and the faulty code to replace it with. */
   readonly right: string;
   readonly wrong: string;
-  /** Runs on every commit, and not only in the full or the release suite. */
+  /** Runs on every commit, and not only in the full suite. */
   readonly cheap?: true;
 }
 

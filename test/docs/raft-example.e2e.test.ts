@@ -1,4 +1,4 @@
-// The Raft of the guide on replicated state machines. test/models/raft/bugs.release.test.ts runs its whole job.
+// The Raft of the guide on replicated state machines. test/models/raft/bugs.full.test.ts runs its whole job.
 import { check, simulate } from "synod";
 import { logModel } from "synod/properties";
 import { expect, expectTypeOf, test } from "vitest";

@@ -1,4 +1,4 @@
-// The quoted edits still fit the code. The full and release suites and the benchmark of the job run them.
+// The quoted edits still fit the code. The full suite and the benchmark of the job run them.
 
 import { cpSync, mkdtempSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";

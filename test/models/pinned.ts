@@ -1,6 +1,6 @@
 /**
  * The known results of a model's configurations. If one changes, either the protocol or the definition of a step has
- * changed. The model's own tests check the small ones, and the full and release suites check all of them.
+ * changed. The model's own tests check the small ones, and the full suite checks all of them.
  */
 import { type CheckResult, check, type Model } from "synod";
 import { expect, test } from "vitest";

@@ -1,4 +1,4 @@
-// The stored projects compile against today's package, and pass a small search. projects.release.test.ts runs their
+// The stored projects compile against today's package, and pass a small search. projects.full.test.ts runs their
 // whole checks and their tests.
 import { expect, test } from "vitest";
 import { fixServicesProject, restoreProject, STARTERS, upgradePaxosProject } from "./projects.ts";

@@ -10,7 +10,7 @@
  * variables. It gives fewer states and shorter traces than real messages. Under `Promise.all`, other code does run in
  * between: a read can fill a cache after a later write has cleared it. Anything else that could happen in between, such
  * as a crash or a broken connection, is a step of its own (call-faults.ts).
- * `test/extras/services/calls.release.test.ts` compares this with real messages on random services.
+ * `test/extras/services/calls.full.test.ts` compares this with real messages on random services.
  *
  * The special cases:
  * - The immediate and the delayed outcome are one event for fairness, and receiving a delayed answer is weakly fair.

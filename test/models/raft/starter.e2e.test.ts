@@ -1,4 +1,4 @@
-// `synod init --raft` creates a project. test/models/raft/bugs.release.test.ts runs its whole job.
+// `synod init --raft` creates a project. test/models/raft/bugs.full.test.ts runs its whole job.
 import { expect, test } from "vitest";
 import { applyEdits } from "../../edits/paxos-edits.ts";
 import { starterProject } from "../paxos/project.ts";

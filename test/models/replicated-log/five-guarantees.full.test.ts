@@ -6,7 +6,7 @@ import { mainSearch, searches } from "./five-guarantees.ts";
 
 /**
  * The main search takes longer than all of these, and is in
- * test/models/replicated-log/longest-searches.release.test.ts.
+ * test/models/replicated-log/longest-searches.full.test.ts.
  */
 const smaller = searches.filter((each) => each !== mainSearch);
 

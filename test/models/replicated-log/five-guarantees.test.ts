@@ -1,6 +1,6 @@
 // Checks the model against the data of the five guarantees. The exhaustive searches take minutes, so they are in
 // test/models/replicated-log/five-guarantees.full.test.ts and
-// test/models/replicated-log/longest-searches.release.test.ts.
+// test/models/replicated-log/longest-searches.full.test.ts.
 import { type Checkable, check } from "synod";
 import { expect, test } from "vitest";
 import { replicatedLog } from "../../../models/replicated-log/index.ts";

@@ -61,7 +61,7 @@ export const spaces: Readonly<Record<string, readonly [distinct: number, depth: 
   "served-syncs-recovery": [320_825, 46],
 };
 
-/** Only the release suite checks the depth of this space, which diagrams do not know. */
+/** Only the full suite checks the depth of this space, which diagrams do not know. */
 export const LARGEST = "members-three-clients";
 
 /** The length of the shortest counterexample for each bug. */

@@ -1,4 +1,4 @@
-// The faults that `synod torture` injects. The release suite runs it on real servers.
+// The faults that `synod torture` injects. The full suite runs it on real servers.
 import { closeSync, fsyncSync, openSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

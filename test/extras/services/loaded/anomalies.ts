@@ -1,4 +1,4 @@
-/** The flows of anomalies.release.test.ts. */
+/** The flows of anomalies.full.test.ts. */
 import {
   at,
   type Client,

@@ -1,4 +1,4 @@
-/** The flows of statements.release.test.ts. */
+/** The flows of statements.full.test.ts. */
 import { storeAt } from "synod/services";
 
 export interface Tables {

@@ -4,10 +4,8 @@ import { copyFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { Scratch } from "../testing/scratch.ts";
-import { setup as installLibraries } from "./install.ts";
 
 const LIBRARIES = import.meta.dirname;
-installLibraries();
 
 const project = new Scratch({});
 afterAll(() => project.remove());

@@ -237,5 +237,5 @@ test("a native `async` function is refused, even if nothing awaits it", async ()
   const client = defineProcess({ name: "client", once: { main: () => void native() as never } });
   const system = () => actorSystem({ nodes: { client: [client] }, network: bag({ noop: "leave" }) });
   const checking = async () => check({ name: "native", parameters: {}, system: system(), properties: [] });
-  await expect(checking()).rejects.toThrow(/client 0: main uses a native promise at .*load\.release\.test\.ts:\d+/);
+  await expect(checking()).rejects.toThrow(/client 0: main uses a native promise at .*load\.full\.test\.ts:\d+/);
 });
