@@ -54,10 +54,10 @@ const projects: readonly Settings[] = [
   { ...long, name: "full", include: ["test/**/*.full.test.ts"], exclude: [`${LIBRARIES}/**`] },
   // Part of the full suite. Vitest runs the setup of a project only if one of its files is selected.
   { ...long, name: "libraries", include: [`${LIBRARIES}/*.full.test.ts`], globalSetup: `${LIBRARIES}/install.ts` },
-  ...defineSuite("e2e", ".e2e", quick),
+  ...defineSuite("ci", ".ci", quick),
   ...defineSuite("core", "", {
     ...quick,
-    exclude: ["test/**/*.{e2e,e2e.isolated,full}.test.ts"],
+    exclude: ["test/**/*.{ci,ci.isolated,full}.test.ts"],
     // These tests never wait, and each further worker would load and optimize the sources again. Vitest allows another
     // number of workers only in a group of its own.
     maxWorkers: availableParallelism(),

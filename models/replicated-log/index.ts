@@ -1,7 +1,7 @@
 /**
  * A replicated log, which extends the Multi-Paxos of ../paxos/. Read that first, and then guarantees.ts and the seeded
  * bugs in bugs.ts. Synod's repository has a scenario for every topic of the lecture "Optimizing and Implementing Paxos"
- * in test/models/replicated-log/lecture.test.ts.
+ * in test/models/replicated-log/lecture.ci.test.ts.
  * This file defines the model, and the rest is in three directories:
  *
  * - extensions/ adds to the protocol, for example snapshots, recovery and membership changes. Its assembly.ts lists

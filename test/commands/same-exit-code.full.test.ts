@@ -29,7 +29,7 @@ test.each(FLAWS)("a small check with the flaw %s has the same exit code with eve
   await expectSameExitCode({ ...check, isStrict: true }, withWorkers(REPORTS, 2), out);
 });
 
-// The end-to-end suite has the misspelt field.
+// `npm run test:ci` has the misspelt field.
 test.each([
   { flaw: "none", top: 8, at: 10, memory: "220M", workers: 1 },
   { flaw: "overflow", top: 8, at: 14, memory: "300M", workers: 2 },

@@ -7,7 +7,7 @@ export const claimFaults: readonly CaughtByTest[] = [
     file: "properties/state-machine/storage.ts",
     right: "getFate(ids)",
     wrong: '"kept" as string',
-    test: "test/properties/quorum-across-crashes.test.ts",
+    test: "test/properties/quorum-across-crashes.ci.test.ts",
     name: "records its log again",
   },
   {
@@ -15,7 +15,7 @@ export const claimFaults: readonly CaughtByTest[] = [
     file: "properties/state-machine/storage.ts",
     right: "!crash.hasUnsyncedWrites",
     wrong: "true",
-    test: "test/properties/quorum-across-crashes.test.ts",
+    test: "test/properties/quorum-across-crashes.ci.test.ts",
     name: "records its log again",
   },
   {
@@ -39,7 +39,7 @@ export const claimFaults: readonly CaughtByTest[] = [
     file: "src/search/engine/final-audit.ts",
     right: "states > SMALL_SEARCH_STATES",
     wrong: "true",
-    test: "test/modelling/define/sampled-audits.e2e.test.ts",
+    test: "test/modelling/define/sampled-audits.ci.test.ts",
     name: "a small search",
   },
   {
@@ -55,7 +55,7 @@ export const claimFaults: readonly CaughtByTest[] = [
     file: "src/report/browser/steps.tsx",
     right: "cause.isSufficient ?",
     wrong: "true ?",
-    test: "test/report/browser/run.e2e.test.ts",
+    test: "test/report/browser/run.ci.test.ts",
     name: "does not call a step the cause",
     needsBuild: true,
   },

@@ -1,8 +1,8 @@
 /** Faults that made the checker misjudge a model that is written in an unusual but correct way. */
 import type { CaughtByTest } from "./fault.ts";
 
-const BUILDS = "test/modelling/define/builds.e2e.test.ts";
-const SEND_ORDER = "test/modelling/define/send-order.e2e.test.ts";
+const BUILDS = "test/modelling/define/builds.ci.test.ts";
+const SEND_ORDER = "test/modelling/define/send-order.ci.test.ts";
 
 export const correctModelFaults: readonly CaughtByTest[] = [
   {
@@ -66,7 +66,7 @@ export const correctModelFaults: readonly CaughtByTest[] = [
     file: "src/base/rewrite/effects.ts",
     right: " || isImportedAssertion(this.file, chain)",
     wrong: "",
-    test: "test/check/silent/idle-checks.e2e.test.ts",
+    test: "test/check/silent/idle-checks.ci.test.ts",
     name: "correct properties get none",
   },
   {
@@ -74,7 +74,7 @@ export const correctModelFaults: readonly CaughtByTest[] = [
     file: "properties/log-model/system.ts",
     right: "canAnyCrash(nodes, allFaults)",
     wrong: 'system.actions.includes("server: restart")',
-    test: "test/properties/log-model.e2e.test.ts",
+    test: "test/properties/log-model.ci.test.ts",
     name: "crashes count as covered",
   },
 ];

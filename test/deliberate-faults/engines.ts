@@ -40,7 +40,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/search/engine/evaluation/evaluator.ts",
     right: "if (this.visiblePlaces?.has(number) === false) this.hiddenPlace ??= number;",
     wrong: "",
-    test: "test/search/engine/diagrams.test.ts",
+    test: "test/search/engine/diagrams.ci.test.ts",
     name: "reads only in some states",
   },
   {
@@ -48,7 +48,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/search/engine/diagrams/progress.ts",
     right: "store.minus(others, exempt)",
     wrong: "others",
-    test: "test/search/engine/diagrams.test.ts",
+    test: "test/search/engine/diagrams.ci.test.ts",
     name: "need not reach the goal",
   },
   {
@@ -56,7 +56,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/search/analysis/conclusion.ts",
     right: "limit: stoppedBy }",
     wrong: 'limit: "states" }',
-    test: "test/search/engine/stopped-anywhere.e2e.isolated.test.ts",
+    test: "test/search/engine/stopped-anywhere.ci.isolated.test.ts",
   },
   {
     what: "diagrams forgot a violation if a limit stopped their search for a shortest run",
@@ -64,7 +64,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     right:
       "this.fallback = { decided: new Map(this.decided), checked, untimed, isViolated, end: this.sets.work + allowance };",
     wrong: "",
-    test: "test/search/engine/known-violations.test.ts",
+    test: "test/search/engine/known-violations.ci.test.ts",
     name: "the known run is reported:",
   },
   {
@@ -72,7 +72,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/check/diagrams.ts",
     right: "this.hasAnswer || this.search.knowsViolation",
     wrong: "this.hasAnswer",
-    test: "test/check/scheduler.e2e.isolated.test.ts",
+    test: "test/check/scheduler.ci.isolated.test.ts",
     name: "is reported before it is announced",
   },
   {
@@ -80,7 +80,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/check/scheduler.ts",
     right: "exception !== undefined && !isFinal(all)",
     wrong: "exception !== undefined && listViolated(all).length === 0",
-    test: "test/check/random-runs.e2e.test.ts",
+    test: "test/check/random-runs.ci.test.ts",
     name: "an exception that only guided runs reach",
   },
   {
@@ -88,7 +88,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/tools/mutants/source/mutators.ts",
     right: "code + text.slice(syntax.end)",
     wrong: "code + text.slice(syntax.end - 1)",
-    test: "test/tools/mutants/mutators.e2e.test.ts",
+    test: "test/tools/mutants/mutators.ci.test.ts",
     name: "stays valid with probes",
   },
   {
@@ -104,7 +104,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/tools/mutants/recording.ts",
     right: "if (!this.isInbox.includes(true)) return false;",
     wrong: "",
-    test: "test/tools/mutants/claims.e2e.test.ts",
+    test: "test/tools/mutants/claims.ci.test.ts",
     name: "is not said of a durable field",
     needsBuild: true,
   },

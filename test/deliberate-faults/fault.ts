@@ -40,7 +40,7 @@ export interface ModelSource {
 
 export type Fault = CaughtByTest | CaughtByProperty;
 
-export const DIFFERENTIAL = "test/differential/differential.test.ts";
+export const DIFFERENTIAL = "test/differential/differential.ci.test.ts";
 
 /** Names a case in test/differential/cases/ as the test that must catch an edit. */
 export const byFixedCase = (name: string) => ({ test: DIFFERENTIAL, name });

@@ -1,7 +1,7 @@
 /** Faults in the confirmation of a fix near its trace. */
 import type { CaughtByTest } from "./fault.ts";
 
-const test = "test/check/near.e2e.test.ts";
+const test = "test/check/near.ci.test.ts";
 
 export const nearFaults: readonly CaughtByTest[] = [
   {

@@ -1,9 +1,9 @@
 /** Faults in `recovers`. Each is caught by a test that runs on every commit. */
 import type { CaughtByTest } from "./fault.ts";
 
-const RULES = "test/random/recovery/continuation.test.ts";
-const HABITS = "test/random/recovery/habits.e2e.test.ts";
-const METHODS = "test/random/recovery/methods.e2e.test.ts";
+const RULES = "test/random/recovery/continuation.ci.test.ts";
+const HABITS = "test/random/recovery/habits.ci.test.ts";
+const METHODS = "test/random/recovery/methods.ci.test.ts";
 
 export const recoveryFaults: readonly CaughtByTest[] = [
   {
@@ -11,7 +11,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
     file: "src/random/recovery/down-nodes.ts",
     right: "[...down, ...recovering]",
     wrong: "down",
-    test: "test/random/recovery/recovering.test.ts",
+    test: "test/random/recovery/recovering.ci.test.ts",
     name: "counts as down",
   },
   {
@@ -19,7 +19,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
     file: "src/random/recovery/down-nodes.ts",
     right: "maxDown === 0 && recovering.length === 1",
     wrong: "recovering.length > maxDown",
-    test: "test/random/recovery/recovering.test.ts",
+    test: "test/random/recovery/recovering.ci.test.ts",
     name: "two recovering nodes exceed",
   },
   {
@@ -27,7 +27,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
     file: "src/random/recovery/down-nodes.ts",
     right: " && listAwaited(state, down).length === 0",
     wrong: "",
-    test: "test/random/recovery/recovering.test.ts",
+    test: "test/random/recovery/recovering.ci.test.ts",
     name: "never finishes",
   },
   {
@@ -187,7 +187,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
     file: "src/random/recovery/loaded-attempt.ts",
     right: "return this.workOffBacklog(run.runState, isGoal, within);",
     wrong: "return run;",
-    test: "test/properties/steady-load.e2e.test.ts",
+    test: "test/properties/steady-load.ci.test.ts",
     name: "a stack with a long backlog",
   },
 ];

@@ -63,7 +63,7 @@ const textOf = (directory: string, file: string) => readFileSync(join(directory,
 function namesAnExistingTest({ test: file, name = "" }: CaughtByTest): boolean {
   if (file === DIFFERENTIAL) return fixedCaseNames().includes(name);
   // Tests that two suites share are defined in a module beside the test file.
-  const shared = file.replace(/(?:\.(?:e2e|full))?\.test\.ts$/, ".ts");
+  const shared = file.replace(/(?:\.(?:ci|full))?\.test\.ts$/, ".ts");
   return [file, shared].some((each) => existsSync(join(root, each)) && textOf(root, each).includes(name));
 }
 

@@ -7,7 +7,7 @@ export const shrinkingFaults: readonly CaughtByTest[] = [
     file: "src/random/shrink/passes.ts",
     right: "isProved: isComplete && findsShortest",
     wrong: "isProved: findsShortest",
-    test: "test/random/shrink/shrink.test.ts",
+    test: "test/random/shrink/shrink.ci.test.ts",
     name: "shrinks without a search but is not marked as shortest",
   },
   {
@@ -71,7 +71,7 @@ export const shrinkingFaults: readonly CaughtByTest[] = [
     file: "src/modelling/trace/interpret.ts",
     right: "event: Event): Effect[] {\n  sendHeartbeat();",
     wrong: "event: Event): Effect[] {",
-    test: "test/random/shrink/watchdog.isolated.test.ts",
+    test: "test/random/shrink/watchdog.ci.isolated.test.ts",
     name: "keeps up the heartbeat",
   },
   {
@@ -95,7 +95,7 @@ export const shrinkingFaults: readonly CaughtByTest[] = [
     file: "src/random/walk/step-matcher.ts",
     right: "each < distances[best]!",
     wrong: "each > distances[best]!",
-    test: "test/random/shrink/shrink.test.ts",
+    test: "test/random/shrink/shrink.ci.test.ts",
     name: "with the most similar one that is",
   },
   {
@@ -111,7 +111,7 @@ export const shrinkingFaults: readonly CaughtByTest[] = [
     file: "src/random/shrink/lower-numbers.ts",
     right: "if (!steps.some(hasOutcome)) return;",
     wrong: "if (!steps.every(hasOutcome)) return;",
-    test: "test/random/shrink/faults.test.ts",
+    test: "test/random/shrink/faults.ci.test.ts",
     name: "among steps that have none",
   },
   {
@@ -127,7 +127,7 @@ export const shrinkingFaults: readonly CaughtByTest[] = [
     file: "src/testing/generated-run.ts",
     right: "!shrunkProperties.includes(failure.property)",
     wrong: "shrunkProperties.includes(failure.property)",
-    test: "test/testing/shrinking.e2e.test.ts",
+    test: "test/testing/shrinking.ci.test.ts",
     name: "a violation shrinks to the shortest counterexample",
   },
   {

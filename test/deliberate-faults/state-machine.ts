@@ -158,6 +158,6 @@ const caughtBy = (test: string, rulesByFile: typeof RULES): CaughtByTest[] =>
   );
 
 export const stateMachineFaults: readonly CaughtByTest[] = [
-  ...caughtBy("test/properties/state-machine.test.ts", RULES),
-  ...caughtBy("test/properties/termination.test.ts", TERMINATION_RULES),
+  ...caughtBy("test/properties/state-machine.ci.test.ts", RULES),
+  ...caughtBy("test/properties/termination.ci.test.ts", TERMINATION_RULES),
 ];

@@ -1,8 +1,8 @@
 /** Faults in the verdict of a job. */
 import type { CaughtByTest } from "./fault.ts";
 
-const test = "test/verdict/records.e2e.test.ts";
-const vacuity = "test/verdict/vacuity.e2e.test.ts";
+const test = "test/verdict/records.ci.test.ts";
+const vacuity = "test/verdict/vacuity.ci.test.ts";
 
 export const verdictFaults: readonly CaughtByTest[] = [
   {
@@ -98,7 +98,7 @@ export const verdictFaults: readonly CaughtByTest[] = [
     file: "src/search/analysis/conclusion.ts",
     right: "withdrawUnevaluatedPasses(found, system.initial.length)",
     wrong: "found",
-    test: "test/verdict/overlooked.isolated.test.ts",
+    test: "test/verdict/overlooked.ci.isolated.test.ts",
     name: "is no pass",
   },
   {
@@ -106,7 +106,7 @@ export const verdictFaults: readonly CaughtByTest[] = [
     file: "src/base/rewrite/later-uses.ts",
     right: "isDiscarded(stack) || !this.mayBeUsed(call, new Set())",
     wrong: "false",
-    test: "test/check/silent/unlisted-properties.e2e.test.ts",
+    test: "test/check/silent/unlisted-properties.ci.test.ts",
     name: "a property that nothing lists is named",
   },
   {
@@ -114,7 +114,7 @@ export const verdictFaults: readonly CaughtByTest[] = [
     file: "src/commands/shared/session/session.ts",
     right: "[...listEmittedWarnings(), ...warnings]",
     wrong: "listEmittedWarnings()",
-    test: "test/commands/unlisted.e2e.test.ts",
+    test: "test/commands/unlisted.ci.test.ts",
     name: "warns of an unlisted model",
   },
   {
@@ -122,7 +122,7 @@ export const verdictFaults: readonly CaughtByTest[] = [
     file: "src/commands/shared/session/skips.ts",
     right: "&& isOfCommand;",
     wrong: "&& isOfCommand && declaresRuns(entry.model);",
-    test: "test/commands/variants.e2e.test.ts",
+    test: "test/commands/variants.ci.test.ts",
     name: "without declared runs",
   },
   {
@@ -130,7 +130,7 @@ export const verdictFaults: readonly CaughtByTest[] = [
     file: "src/testing/fast-check.ts",
     right: "hasPreliminaryRuns ? makePreliminaryRuns",
     wrong: "false ? makePreliminaryRuns",
-    test: "test/testing/schedules.test.ts",
+    test: "test/testing/schedules.ci.test.ts",
     name: "however few the runs",
   },
   {
@@ -138,7 +138,7 @@ export const verdictFaults: readonly CaughtByTest[] = [
     file: "src/random/walk/evaluator.ts",
     right: "isExample || status.fields.size > knownFields",
     wrong: "isExample",
-    test: "test/verdict/vacuity.e2e.test.ts",
+    test: "test/verdict/vacuity.ci.test.ts",
     name: "in a rare branch",
   },
   {
@@ -146,7 +146,7 @@ export const verdictFaults: readonly CaughtByTest[] = [
     file: "src/base/rewrite/field-names.ts",
     right: " && !namesType(use)",
     wrong: "",
-    test: "test/verdict/vacuity.e2e.test.ts",
+    test: "test/verdict/vacuity.ci.test.ts",
     name: "even if a type of message",
   },
 ];

@@ -1,4 +1,5 @@
-// The suites stay short enough to be run on one commit.
+// The suites stay short enough for their purposes.
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { listTestFiles } from "../support/files.ts";
@@ -10,12 +11,14 @@ const testFiles = listTestFiles()
   .filter((path) => path.endsWith(".test.ts"))
   .map((path) => nameOf(join(TESTS, path)));
 
-const isOfRelease = (name: string) => name.endsWith(".release.test.ts");
+const quickFiles = testFiles.filter((name) => !/\.(ci|full)\./.test(name));
 
+// The figures leave out the build, and the start of Vitest.
 test.each([
-  { suite: "full", minutes: 80, files: testFiles.filter((name) => !isOfRelease(name)) },
-  { suite: "release", minutes: 70, files: testFiles.filter(isOfRelease) },
-])("the recorded durations of the $suite suite add up to at most $minutes minutes of CPU", ({ minutes, files }) => {
+  { suite: "npm test", minutes: 1, files: quickFiles },
+  { suite: "npm run test:ci", minutes: 28, files: testFiles.filter((name) => name.includes(".ci.")) },
+  { suite: "npm run test:full", minutes: 150, files: testFiles },
+])("the recorded durations of `$suite` add up to at most $minutes min of CPU", ({ minutes, files }) => {
   const seconds = files.reduce((sum, name) => sum + (durations[name] ?? 0), 0);
   expect(seconds).toBeGreaterThan(0);
   expect(seconds).toBeLessThanOrEqual(minutes * 60);
@@ -24,4 +27,15 @@ test.each([
 test("every test file has a recorded duration", () => {
   const missing = testFiles.filter((name) => !durations[name]);
   expect(missing, "run `npm run test:record-durations -- FILE`").toEqual([]);
+});
+
+test("`npm test` has tests for every directory of src/", () => {
+  const directories = readdirSync(join(TESTS, "../src")).filter((name) => !name.endsWith(".ts"));
+  const isTested = (directory: string) =>
+    quickFiles.some(
+      (name) =>
+        name.startsWith(`${directory}/`) || readFileSync(join(TESTS, name), "utf8").includes(`/src/${directory}/`),
+    );
+  expect(directories).toContain("report");
+  expect(directories.filter((directory) => !isTested(directory))).toEqual([]);
 });

@@ -71,7 +71,7 @@ async function passesBatch({ kind, property, batches }: Progress, fuzzing: Fuzzi
     print(errorInstance instanceof Error ? String(errorInstance.stack) : String(errorInstance));
     const name = `${kind.replaceAll(/\W+/g, "-")}-${seed}`;
     const path = writeFixedCase(name, { kind, arguments: counterexample }, directory);
-    print(`The case is now in ${relative(process.cwd(), path)}, where npm test runs it.`);
+    print(`The case is now in ${relative(process.cwd(), path)}, where npm run test:ci runs it.`);
   }
   print(`To repeat this failure: ${command}`);
   return false;

@@ -1,4 +1,4 @@
-/** Helpers for idle-checks.e2e.test.ts, which are in a file of their own because an import hides what they do. */
+/** Helpers for idle-checks.ci.test.ts, which are in a file of their own because an import hides what they do. */
 import assert, { strictEqual } from "node:assert";
 
 type Server = { readonly n: number };

@@ -28,7 +28,7 @@ interface ShortestRun {
   readonly script: string;
 }
 
-/** No finite run shows a livelock. test/models/time-and-faults.e2e.test.ts finds its loop. */
+/** No finite run shows a livelock. test/models/time-and-faults.ci.test.ts finds its loop. */
 export const livelocks: readonly Model[] = [raftPartialPartition];
 
 export const shortestRuns: readonly ShortestRun[] = [

@@ -1,4 +1,4 @@
-// Runs in which a leader could stall or repeat itself. lecture.test.ts explains the notation.
+// Runs in which a leader could stall or repeat itself. lecture.ci.test.ts explains the notation.
 import { describe, expect, test } from "vitest";
 import { ALL_FEATURES } from "../../../models/replicated-log/extensions/assembly.ts";
 import { CLOSE, OPEN } from "../../../models/replicated-log/extensions/sessions.ts";

@@ -1,4 +1,4 @@
-// The distributions of the random numbers. exact-runs.test.ts pins their sequence.
+// The distributions of the random numbers. exact-runs.ci.test.ts pins their sequence.
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { deriveRunSeed, Random } from "../../../src/random/walk/random.ts";

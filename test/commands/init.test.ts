@@ -1,5 +1,5 @@
 // What `synod init` writes and what it leaves unchanged. The generated files are run in
-// test/package/package.e2e.isolated.test.ts.
+// test/package/package.ci.isolated.test.ts.
 import {
   existsSync,
   mkdirSync,

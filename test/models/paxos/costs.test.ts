@@ -1,4 +1,4 @@
-// The costs of a request that docs/protocols/paxos.md quotes. ../costs.e2e.test.ts checks those of basic Paxos.
+// The costs of a request that docs/protocols/paxos.md quotes. ../costs.test.ts checks those of basic Paxos.
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { CostSheet } from "../../../src/tools/costs/costs.ts";

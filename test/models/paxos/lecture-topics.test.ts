@@ -84,7 +84,7 @@ describe("the page on Paxos", () => {
   });
 
   test("has a scenario for every topic of the lecture", () => {
-    const scenarios = readFileSync(new URL("test/models/replicated-log/lecture.test.ts", root), "utf8");
+    const scenarios = readFileSync(new URL("test/models/replicated-log/lecture.ci.test.ts", root), "utf8");
     const covered = scenarios.match(/(?<=^describe\(")[^":]+/gm)?.flatMap((title) => title.split("; "));
     expect(covered).toEqual(ofLecture.map(({ topic }) => topic));
   });

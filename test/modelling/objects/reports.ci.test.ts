@@ -71,7 +71,7 @@ describe("a step that throws", () => {
     writeFileSync(join(directory, "node_modules", "deep.cjs"), code);
     const descend = createRequire(join(directory, "model.js"))("deep.cjs");
     const error = await errorOf(check(modelWith([objectNode({ actions: { edit: { run: () => descend(30) } } })])));
-    expect(reportOf(error)).toMatch(/thrown at \S*deep\.cjs:2:\d+\n {4}called from \S*reports\.e2e\.test\.ts:\d+/);
+    expect(reportOf(error)).toMatch(/thrown at \S*deep\.cjs:2:\d+\n {4}called from \S*reports\.ci\.test\.ts:\d+/);
   });
 
   test("has no frame of Synod or of its ready-made models", async () => {
@@ -83,7 +83,7 @@ describe("a step that throws", () => {
       read: () => 0,
     });
     const { run } = await errorOf(check(model()));
-    expect(run.thrownAt.map(({ file }) => basename(file))).toEqual(["reports.e2e.test.ts"]);
+    expect(run.thrownAt.map(({ file }) => basename(file))).toEqual(["reports.ci.test.ts"]);
     expect(run.thrownInPackage).toBeUndefined();
   });
 
@@ -239,7 +239,7 @@ test("an impure guard is named, with its line", async () => {
   const model = () => modelWith([defineNode({ name: "peer", initial: () => ({ count: 0 }), on: {}, actions })]);
   for (const error of [await errorOf(check(model())), await errorOf(simulate(model(), { seed: 1, runs: 50 }))]) {
     expect(error.message).toContain("peer 0: the guard of commit is not deterministic");
-    expect(error.details.at(-1)).toMatch(/defined at .*reports\.e2e\.test\.ts:\d+/);
+    expect(error.details.at(-1)).toMatch(/defined at .*reports\.ci\.test\.ts:\d+/);
   }
 });
 

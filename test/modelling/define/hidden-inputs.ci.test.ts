@@ -99,7 +99,7 @@ describe("clock-or-random", () => {
 
   describe.each<Place>(["build", "initial", "guard", "handler", "observer", "property"])("in the %s", (place) => {
     const create = () => createCalling(place, () => randomUUID());
-    const message = /calls crypto\.randomUUID at \S+hidden-inputs\.e2e\.test\.ts:\d+, .*; use `choose`/;
+    const message = /calls crypto\.randomUUID at \S+hidden-inputs\.ci\.test\.ts:\d+, .*; use `choose`/;
 
     test.each<[string, (model: Model) => Parameters<typeof listWarnings>[1]]>([
       ["an explicit search", (model) => check(model, { engine: "explicit" })],
@@ -130,7 +130,7 @@ describe("clock-or-random", () => {
     ["crypto.generateKeySync", () => generateKeySync("hmac", { length: 64 })],
   ])("names %s", async (source, call) => {
     expect(await listCalls(createCalling("handler", call))).toMatchObject([
-      { subject: expect.stringContaining(`hidden-inputs.e2e.test.ts: ${source} `) },
+      { subject: expect.stringContaining(`hidden-inputs.ci.test.ts: ${source} `) },
     ]);
   });
 
@@ -261,7 +261,7 @@ describe("module-variable", () => {
 
   test("a step assigns one through a helper", async () => {
     const model = defineModel({ ...about, build: () => createCounter(() => !isRare()) })();
-    const message = /changes the module variable requests at \S+hidden-inputs\.e2e\.test\.ts:\d+/;
+    const message = /changes the module variable requests at \S+hidden-inputs\.ci\.test\.ts:\d+/;
     expect(await listVariables(model)).toEqual(["requests"]);
     expect(await listWarnings("module-variable", simulate(model, { runs: 1, seed: 1 }))).toMatchObject([
       { message: expect.stringMatching(message) },

@@ -1,5 +1,5 @@
 // Worker threads must give the same results as a single thread, even if some crash, and must stop when required.
-// test/commands/simulate-workers.e2e.test.ts checks from the command line that the runs are identical.
+// test/commands/simulate-workers.ci.test.ts checks from the command line that the runs are identical.
 
 import { pathToFileURL } from "node:url";
 import type { SimulateOptions } from "synod";

@@ -9,7 +9,7 @@ import { IN_REPOSITORY, temporaryFolder } from "../../support/folder.ts";
 
 const folder = temporaryFolder("site", IN_REPOSITORY);
 
-const here = () => Number(/site\.e2e\.isolated\.test\.ts:(\d+):/.exec(new Error().stack?.split("\n")[2] ?? "")?.[1]);
+const here = () => Number(/site\.ci\.isolated\.test\.ts:(\d+):/.exec(new Error().stack?.split("\n")[2] ?? "")?.[1]);
 const placeOf = ({ definedAt }: { readonly definedAt?: (() => readonly unknown[]) | undefined }) => definedAt?.()[0];
 const fine = () => undefined;
 

@@ -110,7 +110,7 @@ test.each<[string, (counter: Counter) => void]>([
   ["expect(received).toBe(expected) Expected: 1 Received: 0", failAsJestDoes],
   ["n is 0 instead of 2", compareAsJestDoes],
 ])("the message is %s, with its line", async (message, assertion) => {
-  expect((await messageOf(assertion))?.replace(/\d+\)$/, "N)")).toBe(`${message} (assertions.test.ts:N)`);
+  expect((await messageOf(assertion))?.replace(/\d+\)$/, "N)")).toBe(`${message} (assertions.ci.test.ts:N)`);
 });
 
 test("an assertion without a message is quoted", async () => {
