@@ -1,6 +1,6 @@
 /**
- * The *work* that some searches, or the shrinker, have left. Work is an estimate of time from counted operations
- * (search/engine/costs.ts). Unlike a time limit, an allowance therefore ends them at the same point on every machine.
+ * An *allowance* is the work (search/engine/costs.ts) that some searches, or the shrinker, have left. Unlike a time
+ * limit, it ends them at the same point on every machine.
  */
 export class WorkAllowance {
   private work: number;

@@ -2,8 +2,8 @@
  * Shortens printed values so that they fit a line of a report, without making the remainder misleading. A number is
  * shown whole or not at all.
  *
- * A text has *parts* that can be shortened: its outermost bracketed collections, and the long strings that the caller
- * lists. Each part has ever shorter *forms*, such as `[10, 20, 30, 40, 50]`, `[10, 20, … 3 more]` and `[5 items]`. The
+ * The outermost bracketed collections of a text can be shortened, and so can the long strings that the caller lists.
+ * Each such part has ever shorter versions, such as `[10, 20, 30, 40, 50]`, `[10, 20, … 3 more]` and `[5 items]`. The
  * longest part is shortened first, until the whole text fits.
  */
 import { formatCount, pluralise } from "./numbers.ts";

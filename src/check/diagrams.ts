@@ -1,6 +1,5 @@
 /**
- * Runs a search with decision diagrams in turns, so that the scheduler can interleave it with other methods. A diagram
- * stores a set of states, and has one *level* for each part of the state. *Work* is a reproducible estimate of time.
+ * Runs a search with decision diagrams in turns, so that the scheduler can interleave it with other methods.
  *
  * Diagrams first learn that a property fails in some state, and then need a run to that state. They look for one with a
  * heuristic whose work is limited. If it fails, the breadth-first layers continue without a bound, and a limit leaves

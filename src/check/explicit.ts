@@ -1,7 +1,7 @@
 /**
  * Runs the explicit (state by state) search, followed by the analysis of liveness on its states. It advances in turns,
- * so that the scheduler can interleave it with other methods. A turn is measured in *work*, a reproducible estimate of
- * time. `restoreBuild` resets the variables of the model's module, in case another model was built in between.
+ * so that the scheduler can interleave it with other methods. `restoreBuild` resets the variables of the model's
+ * module, in case another model was built in between.
  */
 
 import type { LimitKind } from "../base/long-work.ts";

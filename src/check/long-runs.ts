@@ -1,8 +1,8 @@
 /**
- * Tests an assumption about *object nodes*, which wrap a real object and represent its state by a *view* that the user
- * supplies. A search assumes that the view is complete, but compares only short histories of the object. It misses an
- * omission that shows late, such as a counter that wraps around. So after a search has passed, a few long random runs
- * through its states are replayed on real objects. They can only end the check with an error, and are not counted.
+ * Tests an assumption about object nodes (modelling/define/host.ts). A search assumes that an object view is complete,
+ * but compares only short histories of the object. It misses an omission that shows late, such as a counter that wraps
+ * around. So after a search has passed, a few long random runs through its states are replayed on real objects. They
+ * can only end the check with an error, and are not counted.
  */
 
 import { isErrorOfKind, SynodError } from "../errors.ts";

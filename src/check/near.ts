@@ -1,7 +1,7 @@
 /**
  * Confirms the fix of a trace, which is what the option `near` does. The trace is replayed as far as it can be matched.
  * If that shows no violation, random runs go on from its states (random/simulate/guided/near-trace.ts). They are
- * limited by *work*, a reproducible estimate of time.
+ * limited by work, not by time.
  */
 
 import { resolve } from "node:path";

@@ -5,8 +5,7 @@
  * longer one whenever the main search has done as much. The side search also counts the states. If there are far too
  * many, the main search is given up, and `recovers` is reported as only *sampled*.
  *
- * Until a limit is reached, every choice here depends only on *work* (an estimate of time that is computed from
- * counts), on counts of states, and on the options.
+ * Until a limit is reached, every choice here depends only on work, on counts of states, and on the options.
  */
 
 import { WorkAllowance } from "../base/allowance.ts";

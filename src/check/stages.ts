@@ -1,10 +1,9 @@
 /**
- * Staged search, for bugs that lie deeper than breadth-first search can reach. Each stage explores a restriction of the
- * model until it reaches a witness, and the next stage starts from that state. A counterexample is replayed from the
- * start on the full model, so a stage can omit behaviours but cannot add any.
+ * Staged search, for bugs that lie deeper than breadth-first search can reach. The search of each stage ends at the
+ * witness that the stage names in `reach`, and the next stage starts from that state. A counterexample is replayed from
+ * the start on the full model, so a stage can omit behaviours but cannot add any.
  *
- * A *witness* is a `sometimes` property, which a stage names in `reach`. A *component* is one part of the state, such
- * as a node or a fault budget. A stage may have fewer components than the full (`whole`) model.
+ * A stage may have fewer components than the full (`whole`) model.
  */
 
 import { findByName } from "../base/lists.ts";

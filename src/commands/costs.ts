@@ -1,7 +1,7 @@
 /**
  * `synod costs`: counts the messages and message delays that a fault-free run takes to get from one witness, or from
- * the initial state, to another. A witness is a `sometimes` property, such as "a request is answered". The measuring is
- * in tools/costs/. This file chooses the tables, called sheets, prints them and writes them to costs.md.
+ * the initial state, to another. The measuring is in tools/costs/. This file chooses the tables, called sheets, prints
+ * them and writes them to costs.md.
  */
 
 import { join, resolve } from "node:path";

@@ -1,6 +1,6 @@
 /**
- * Looks for the bugs of *saved failures* (traces kept as regression tests) that no longer fail, since a fix may only
- * have moved them. Each one that no finished search covers gets about a second of random runs near its trace.
+ * Looks for the bugs of saved failures that no longer fail, since a fix may only have moved them. Each one that no
+ * finished search covers gets about a second of random runs near its trace.
  */
 
 import { performance } from "node:perf_hooks";

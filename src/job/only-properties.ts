@@ -1,7 +1,6 @@
 /**
- * Implements `--property`: narrows the selected configurations (*job items*) to the properties that the user has named.
- * *Witnesses* (`sometimes` properties) always stay. A model that *draws* random parameters may have different
- * properties in each instance.
+ * Implements `--property`: narrows the job items to the properties that the user has named. Witnesses always stay. A
+ * model that draws parameters may have different properties in each instance.
  */
 
 import { SynodError } from "../errors.ts";

@@ -1,6 +1,5 @@
 /**
- * The options of a *job*, which checks the selected configurations of a model. The command line has each of them under
- * the same name, and a test offers a few.
+ * The options of a job (job.ts). The command line has each of them under the same name, and a test offers a few.
  */
 
 import type { Engine } from "../check/options.ts";

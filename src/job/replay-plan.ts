@@ -1,10 +1,9 @@
 /**
- * Decides which *job item* (one unit of a check) replays each *saved failure* (a trace kept as a regression test).
- * Usually that is the selected configuration that has the trace's parameters. If there is none, because the trace was
- * found with `--set` or in a configuration that is skipped, it becomes a job item of its own, with those parameters.
+ * Decides which job item replays each saved failure. Usually that is the selected configuration that has the trace's
+ * parameters. If there is none, because the trace was found with `--set` or in a configuration that is skipped, it
+ * becomes a job item of its own, with those parameters.
  *
- * The *owner* of a trace is the model that has saved it (saved/resolve.ts). A configuration *draws* parameters if its
- * random runs choose values for them.
+ * saved/resolve.ts decides which model owns a trace.
  */
 
 import { dedupeWith, findByName } from "../base/lists.ts";

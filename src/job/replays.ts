@@ -1,10 +1,8 @@
 /**
- * Replays the *saved failures* (traces kept as regression tests) of one *job item*, which is a configuration or a
- * single saved failure. Each replay has an outcome: it still `fails`, is `fixed`, or is `lost` because its steps are no
- * longer possible. If it does not fail, and no complete search rules out its bug, random runs look for that (near.ts).
+ * Replays the saved failures of one job item. Each replay has an outcome (saved/outcome.ts). If it does not fail, and
+ * no complete search rules out its bug, random runs look for that (near.ts).
  *
- * A configuration *draws* parameters if its random runs choose values for them. A trace from such a run is replayed
- * with the values that it recorded.
+ * A trace from a run with drawn parameters is replayed with the values that it recorded.
  */
 
 import { performance } from "node:perf_hooks";

@@ -1,7 +1,6 @@
 /**
- * Describes which parameter values the random runs have tried. A configuration can list several values for a parameter,
- * such as `servers: [3, 5]`. A draw is one random choice of a value for each such parameter. A value is ineffective if
- * it was drawn only together with other values under which it has no effect.
+ * Describes which parameter values the random runs have tried. A value is ineffective if it was drawn only together
+ * with other values under which it has no effect.
  */
 
 import { includesName } from "../base/lists.ts";

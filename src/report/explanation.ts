@@ -3,10 +3,10 @@
  * the reported property is defined.
  *
  * Given a second version of the model, it also looks for the cause, which is a step that has another outcome in that
- * version. The second version lacks the planted bug (a deliberate one that tests the properties), or is a git revision.
- * This file calls it the correct model, and its system `sound`. No report may call it correct, because a revision can
- * have a bug of its own. correction.ts tests whether correcting one step prevents the failure.
- * outcome-contrast.ts describes how the two outcomes of that step differ.
+ * version. The second version lacks the planted bug, or is a git revision. This file calls it the correct model, and
+ * its system `sound`. No report may call it correct, because a revision can have a bug of its own. correction.ts tests
+ * whether correcting one step prevents the failure. outcome-contrast.ts describes how the two outcomes of that step
+ * differ.
  */
 
 import { findByName, listNames } from "../base/lists.ts";

@@ -3,10 +3,10 @@
  * wording. The main reasons are:
  * - It has a warning that could hide a violation.
  * - A limit on states, depth, time or memory has stopped it.
- * - It is vacuous: it found no violation, but never enabled an action or never reached a witness (a `sometimes`
- *   condition). A model declares an action `idle` if no run needs to enable it.
+ * - It is vacuous: it found no violation, but never enabled an action or never reached a witness. A model declares an
+ *   action `idle` if no run needs to enable it.
  * - A property is undecided, because a bound of the model cuts runs off (`cut off`), or because the search covers only
- *   part of the state space (`unjudged`). A bound is a limit in the model that keeps its state space finite.
+ *   part of the state space (`unjudged`).
  */
 
 import { dedupe, exclude, findByName, listNames } from "../base/lists.ts";

@@ -3,8 +3,7 @@
  * decided the property and whether random runs have checked it.
  *
  * Guarantees are the main properties, and come before the user's own. Lemmas (the role `auxiliary`) are helper
- * invariants, which come last and may share a row. The data comes from each result's ledger, which records how
- * thoroughly each property was checked.
+ * invariants, which come last and may share a row. The data comes from each result's ledger.
  */
 
 import { groupBy } from "../base/group-by.ts";

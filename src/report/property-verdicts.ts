@@ -1,6 +1,6 @@
 /**
- * Renders the list of properties and witnesses below one result, each with its mark and remark. A witness is a
- * `sometimes` condition, which some run must reach. `VerdictMark` defines the marks.
+ * Renders the list of properties and witnesses below one result, each with its mark and remark. `VerdictMark` defines
+ * the marks.
  *
  * Without `--verbose`, reached witnesses are left out, and the guarantees (main properties) and lemmas (helper
  * invariants) that have passed are merged into one entry each.

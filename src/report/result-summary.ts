@@ -2,8 +2,7 @@
  * Puts the result of one search or simulation into words that all reporters share: its verdict, and a mark and a remark
  * for each property. inconclusive.ts adds the reasons why a result is inconclusive.
  *
- * A witness is a `sometimes` condition, which some run must reach. A result is vacuous if it found no violation, but
- * missed a witness or never enabled an action. A bound is a limit of the model that keeps its state space finite.
+ * A result is vacuous if it found no violation, but missed a witness or never enabled an action.
  *
  * If a configuration has a planted bug, its result's `expected` names the property that must be violated. `asExpected`
  * means that this violation was found or, for any other configuration, that the check passed. `replayOf` is set if the

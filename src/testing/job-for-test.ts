@@ -1,6 +1,5 @@
 /**
- * Checks one configuration on behalf of a Vitest test, through the same code as `synod check`. A *job* is everything
- * that a command checks, and a *job item* is one configuration in it.
+ * Checks one configuration on behalf of a Vitest test, through the same code as `synod check`.
  */
 
 import { performance } from "node:perf_hooks";

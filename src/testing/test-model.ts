@@ -1,7 +1,7 @@
 /**
  * Implements `testModel`, which defines one Vitest test for each configuration and saved failure of a model. Together
- * they form the model's *job*, which is everything that `synod check` would do. A *ledger* lists what one test has
- * checked, and the ledgers of all tests show whether the job has left something unchecked.
+ * they form the model's job, and so do everything that `synod check` would do. Each test gives a ledger, and the
+ * ledgers of all tests show whether the job has left something unchecked.
  */
 
 import { AsyncLocalStorage } from "node:async_hooks";

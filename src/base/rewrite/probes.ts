@@ -1,4 +1,6 @@
-/** Inserts probes into a source file. A probe is a call which records that a statement or a branch has begun. */
+/**
+ * Inserts probes into a source file. A *coverage probe* is a call which records that a statement or a branch has begun.
+ */
 import { basename } from "node:path";
 import type { Node } from "@babel/types";
 import MagicString from "magic-string";

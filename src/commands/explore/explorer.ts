@@ -1,8 +1,8 @@
 /**
  * The backend of `synod explore`, for both the web page (serve.ts) and the terminal prompt (repl.ts). The user builds a
  * run step by step, and each request names that run by its path (see `ExplorerPath`). `Explorer` returns the data to
- * display for the run, the enabled steps at its end, and the lookahead results: how far each violation or witness (a
- * state that satisfies a `sometimes` property) is from there.
+ * display for the run, the enabled steps at its end, and the lookahead results: how far each violation or witness is
+ * from there.
  */
 
 import { dedupeWith, findByName } from "../../base/lists.ts";

@@ -1,7 +1,7 @@
 /**
  * The lookahead of `synod explore`. For the current state and each enabled step, it computes an outlook: the number of
- * steps to each aim, which is a violation or a witness (a state that satisfies a `sometimes` property). It searches the
- * full state space in the background or, if that is too large, only the states near the current one.
+ * steps to each aim, which is a violation or a witness. It searches the full state space in the background or, if that
+ * is too large, only the states near the current one.
  *
  * `findNearestMatch` is a separate, on-demand search for a property or condition that the user has typed.
  */

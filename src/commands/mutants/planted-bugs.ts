@@ -1,11 +1,9 @@
 /**
  * The first part of `synod mutants`: finds out which properties catch each planted bug, and whether any property flags
- * a control. A planted bug is a configuration that is expected to violate a property, and a control is a harmless
- * change that must violate none. Each gives one row of the kill matrix, the table of bugs and the properties that catch
- * them.
+ * a control. Each gives one row of the kill matrix (tools/mutants/planted/kill-matrix.ts).
  *
- * With `--with`, the command instead runs a trial of the added properties. They must hold in the sound configurations
- * (those without a planted bug), and the report says which bugs they catch.
+ * With `--with`, the command instead runs a trial of the added properties. They must hold in the sound configurations,
+ * and the report says which bugs they catch.
  */
 import { listNames } from "../../base/lists.ts";
 import { formatWithOptions, quoteForShell } from "../../base/shell.ts";

@@ -1,6 +1,6 @@
 /**
- * Reports the progress of `synod mutants` on stderr while it checks source mutants (small changes to a model's code):
- * an estimate of the remaining time, and each finding as it is made. A finding is a mutant that the check has missed.
+ * Reports the progress of `synod mutants` on stderr while it checks source mutants: an estimate of the remaining time,
+ * and each finding as it is made.
  */
 import { basename } from "node:path";
 import { formatCount, formatSeconds, pluralise } from "../../base/numbers.ts";

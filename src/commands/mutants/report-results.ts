@@ -1,11 +1,11 @@
 /**
  * Prints the results of `synod mutants`, writes its reports and computes its exit code, whether the results come from
  * this run or from merged shards. A `MutantsRun` has two parts:
- * - `seeded` has a row for each planted bug (a configuration that is expected to fail), with the properties that catch
- *   it. The row is null if the bug belongs to another shard, or has no verdict. With `--with`, `judgesAdded` is set,
- *   and each row also has a trial, which tells how the added properties did.
- * - `source` has the outcome of each source mutant (a small change to the model's code). A survivor is a mutant that
- *   the check has missed, and its proof is a failure that it causes in a larger configuration.
+ * - `seeded` has a row for each planted bug, with the properties that catch it. The row is null if the bug belongs to
+ *   another shard, or has no verdict. With `--with`, `judgesAdded` is set, and each row also has a trial, which tells
+ *   how the added properties did.
+ * - `source` has the outcome of each source mutant. A survivor is a mutant that the check has missed, and it may have a
+ *   proof (tools/mutants/proofs.ts).
  */
 import { rmSync } from "node:fs";
 import { join, resolve } from "node:path";

@@ -1,7 +1,6 @@
 /**
- * The *outcome* of checking one configuration, as reports receive it: the result of a search or of random runs together
- * with the files that were written for its failures, or else an error. A *saved failure* is a trace that is kept as a
- * regression test.
+ * The *outcome of a configuration* is what reports receive: the result of a search or of random runs together with the
+ * files that were written for its failures, or else an error.
  */
 
 import type { ExceptionRun } from "../../modelling/trace/exception.ts";

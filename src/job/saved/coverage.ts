@@ -1,7 +1,6 @@
 /**
- * Decides which *saved failures* (traces kept as regression tests) a search has *covered*, which means that it would
- * have found their bugs. That matters most for a `lost` trace, whose steps are no longer possible: its replay says
- * nothing about whether the bug is gone.
+ * Decides which saved failures a search has *covered*, which means that it would have found their bugs. That matters
+ * most for a `lost` trace, whose steps are no longer possible: its replay says nothing about whether the bug is gone.
  */
 
 import type { Checkable } from "../../modelling/define/model.ts";

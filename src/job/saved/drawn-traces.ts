@@ -1,8 +1,7 @@
 /**
- * Relates a trace to the *draws* in which it was found. A configuration draws parameters if its random runs choose
- * values for them. Shrinking then lowers those values to the least that the bug needs, so the parameters of a trace say
- * little about the configuration that has failed. The trace therefore records in `drawn` which parameters were drawn,
- * which were *pinned* to one value with `--set`, and the `overrides` of `--draw`.
+ * Relates a trace to the draws in which it was found. Shrinking lowers the drawn values to the least that the bug
+ * needs, so the parameters of a trace say little about the configuration that has failed. The trace therefore records
+ * in `drawn` which parameters were drawn, which were pinned with `--set`, and the `overrides` of `--draw`.
  */
 
 import { exclude } from "../../base/lists.ts";

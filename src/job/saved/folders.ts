@@ -1,6 +1,6 @@
 /**
- * Finds the `traces/` folders, which hold a project's *saved failures* (traces kept as regression tests). They belong
- * to the project, so a check finds the same ones from any working folder: a subfolder, or the root of a monorepo.
+ * Finds the `traces/` folders, which hold a project's saved failures. They belong to the project, so a check finds the
+ * same ones from any working folder: a subfolder, or the root of a monorepo.
  */
 import { existsSync } from "node:fs";
 import { basename, dirname, join, relative, resolve, sep } from "node:path";

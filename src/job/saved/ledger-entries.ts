@@ -1,6 +1,5 @@
 /**
- * Turns the replays of *saved failures* (traces kept as regression tests) into entries of a *ledger*: the record of
- * what one configuration has checked, from which src/verdict/ decides whether the model passes.
+ * Turns the replays of saved failures into entries of a ledger (verdict/ledger.ts).
  */
 
 import type { Ledger, LedgerEntry } from "../../verdict/ledger.ts";

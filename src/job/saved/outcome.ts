@@ -1,6 +1,6 @@
 /**
- * The outcome of replaying a *saved failure* (a trace kept as a regression test) on the present model. It still
- * `fails`, is `fixed`, or is `lost` because it cannot be replayed to its end. It is plain data, and shards store it.
+ * The outcome of replaying a saved failure on the present model. It still `fails`, is `fixed`, or is `lost` because it
+ * cannot be replayed to its end. It is plain data, and shards store it.
  */
 
 import type { Evidence } from "../../modelling/define/evidence.ts";

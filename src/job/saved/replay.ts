@@ -1,7 +1,6 @@
 /**
- * Replays *saved failures* (traces kept as regression tests) on a built model. Each one still `fails`, is `fixed`, or
- * is `lost` because it cannot be replayed to its end. The replays come before any search, since a limit may stop the
- * search before it finds the same failures again.
+ * Replays saved failures on a built model. outcome.ts has the possible outcomes. The replays come before any search,
+ * since a limit may stop the search before it finds the same failures again.
  */
 
 import { includesName, listNames } from "../../base/lists.ts";

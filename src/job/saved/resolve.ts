@@ -1,8 +1,8 @@
 /**
- * Assigns each *saved failure* (a trace kept as a regression test) to its *owner*: the selected model that has saved
- * it. A trace names its model, and may also name that model's file. This is ambiguous if several files have same-named
- * models, or if a model was renamed or removed. A trace without an owner is reported as `lost`, so that it is not
- * mistaken for fixed. A model is saved or selected *by name* if no file was given on the command line.
+ * Assigns each saved failure to its *owner*: the selected model that has saved it. A trace names its model, and may
+ * also name that model's file. This is ambiguous if several files have same-named models, or if a model was renamed or
+ * removed. A trace without an owner is reported as `lost`, so that it is not mistaken for fixed. A model is saved or
+ * selected *by name* if no file was given on the command line.
  */
 
 import { stripConfiguration } from "../../modelling/define/configuration.ts";

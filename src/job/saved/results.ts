@@ -1,6 +1,6 @@
 /**
- * Adds the *saved failures* (traces kept as regression tests) that still fail to the result of a search or of random
- * runs. It also builds the result for a saved failure that is replayed on its own.
+ * Adds the saved failures that still fail to the result of a search or of random runs. It also builds the result for a
+ * saved failure that is replayed on its own.
  */
 
 import { listNames } from "../../base/lists.ts";

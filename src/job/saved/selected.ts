@@ -1,6 +1,5 @@
 /**
- * Applies the options of a check, namely `--property` and the limits, to the replay of *saved failures* (traces kept as
- * regression tests).
+ * Applies the options of a check, namely `--property` and the limits, to the replay of saved failures.
  */
 
 import { performance } from "node:perf_hooks";

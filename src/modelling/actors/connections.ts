@@ -3,9 +3,9 @@
  * itself drops the messages to the node. Messages from the node may be in a buffer of their receiver, so they can still
  * be delivered in order, until a `reset` event drops the rest.
  *
- * A message that is still in flight on an ended connection is called an orphan. One component (a slot of the state)
- * counts the orphans of each link. For example, `"a 0 → b 0": [2, 1]` means that the two oldest messages on that link
- * are from before one crash of `a 0`, and the next message is from before a later crash.
+ * A message that is still in flight on an ended connection is called an orphan. One component counts the orphans of
+ * each link. For example, `"a 0 → b 0": [2, 1]` means that the two oldest messages on that link are from before one
+ * crash of `a 0`, and the next message is from before a later crash.
  */
 
 import { incrementCount } from "../../base/counts.ts";

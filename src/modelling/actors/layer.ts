@@ -2,10 +2,9 @@
  * Wraps a group of steps in a layer. Pauses, partitions, connections and clocks are each implemented as a layer, so a
  * system that has none of them pays nothing for them (layers.ts).
  *
- * The state of a system is an array of values, called components. A group is a set of steps that read the same
- * components, and it returns the effect of each enabled step. A layer reads further components, and uses them to
- * replace the inner group, to rename or rule out its events, and to rewrite its effects. For example, the partition
- * layer reads the cut links, and removes from each effect the messages that are sent over them.
+ * An *actor layer* reads further components than the group that it wraps, and uses them to replace the inner group, to
+ * rename or rule out its events, and to rewrite its effects. For example, the partition layer reads the cut links, and
+ * removes from each effect the messages that are sent over them.
  */
 import { type Event, stripOutcome } from "../define/event.ts";
 import { attachSelection, createEventFilter, type Effect, type EventFilter, type Group } from "../define/system.ts";

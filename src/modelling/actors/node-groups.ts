@@ -2,9 +2,8 @@
  * Arranges the steps of one node, and the faults that strike the node or its inbox, into groups. actor-system.ts calls
  * it for every node.
  *
- * The state of a system is an array of values, called components. A group is a set of steps that read the same
- * components: deliveries read the node's state and its inbox, actions read only the state, and a fault also reads its
- * budget. The steps themselves are computed by `NodeSteps`.
+ * Deliveries read the node's state and its inbox, actions read only the state, and a fault also reads its budget. The
+ * steps themselves are computed by `NodeSteps`.
  */
 import { type Event, unwrapInterrupted } from "../define/event.ts";
 import { type EventKindWith, isNodeFault } from "../define/event-kinds.ts";

@@ -1,6 +1,6 @@
 /**
- * Turns a node's recorded events, messages and crashes into updates to the observers that watch the node. An observer
- * is a history variable: a fold over those events whose value, `seen`, is part of the state (actors.ts).
+ * Turns a node's recorded events, messages and crashes into updates to the observers that watch the node (actors.ts).
+ * An observer's value, `seen`, is part of the state.
  *
  * In "checked" mode, a sample of the observer calls is also audited: repeated with varied input, to detect an observer
  * that is impure or depends on something that the state does not preserve.

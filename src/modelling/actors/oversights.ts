@@ -2,9 +2,9 @@
  * Detects likely mistakes in an actor system, most of them typos: messages with no handler, durable fields that do not
  * exist, and observers that ignore every event. All of these are legal, so they only cause warnings.
  *
- * The checks run after a search. `valuesOf` returns the values that a component (a node's state, an inbox, an observer
- * or a budget) took in that search, and `hasSeenAll` is true if the search was exhaustive. A tentative warning is one
- * that another configuration of the model can disprove; its `lacks` lists the facts that would do so.
+ * The checks run after a search. `valuesOf` returns the values that a component took in that search, and `hasSeenAll`
+ * is true if the search was exhaustive. The `lacks` of a tentative warning lists the coverage facts that would cancel
+ * it.
  */
 
 import { dedupe, exclude } from "../../base/lists.ts";

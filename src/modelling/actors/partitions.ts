@@ -1,8 +1,7 @@
 /**
  * Adds network partitions to a system, as a layer around its groups of steps (layer.ts). A link is one direction
  * between two nodes. A cut link loses the messages that are on it, and all that are sent over it until the network
- * heals. Cuts accumulate, so cutting single links reaches any topology. One component (a slot of the state) holds the
- * cut links.
+ * heals. Cuts accumulate, so cutting single links reaches any topology. One component holds the cut links.
  */
 
 import { dedupe, exclude } from "../../base/lists.ts";

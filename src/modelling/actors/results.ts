@@ -1,7 +1,6 @@
 /**
- * The result of one event at a node, and the conversion of such results to a `Group`. A group is the unit in which the
- * engines ask for steps: it reads some components (slots of the state), and returns the effect of each enabled step. A
- * model can limit its state space with bounds, and a step that reaches a bound is cut off instead of taken.
+ * The result of one event at a node, and the conversion of such results to a `Group`. A step that reaches a bound is
+ * cut off instead of taken.
  */
 import type { Event } from "../define/event.ts";
 import type { Effect, EventFilter, Group } from "../define/system.ts";

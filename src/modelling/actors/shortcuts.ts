@@ -1,7 +1,6 @@
 /**
- * Describes the structure of an actor system to the engines, so that they can take shortcuts. A group is a set of steps
- * that read the same components (slots of the state). There are two descriptions, whose types are in
- * ../define/system.ts:
+ * Describes the structure of an actor system to the engines, so that they can take shortcuts. There are two
+ * descriptions, whose types are in ../define/system.ts:
  * - the splitting lists the inboxes whose messages are independent, which a search may then store or split separately;
  * - the wiring lists the events and inputs of each group, so that a random run can compute one step at a time.
  */

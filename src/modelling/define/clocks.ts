@@ -3,8 +3,8 @@
  * flight. A clock counts down to a *deadline*, which may be known only to lie within a range.
  *
  * A step changes the clocks through a list of `ClockOperation`s. Two modules interpret them, each through a
- * `DeadlineTracker`: actors/time/zone.ts, for the sets of possible remaining times (*zones*) that a search stores, and
- * trace/timetable.ts, for the concrete times of a trace.
+ * `DeadlineTracker`: actors/time/zone.ts, for the zones that a search stores, and trace/timetable.ts, for the concrete
+ * times of a trace. A *zone* is the set of times that the clocks may have left in a state, given as a matrix of bounds.
  */
 
 import { exclude } from "../../base/lists.ts";

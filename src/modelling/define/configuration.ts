@@ -12,7 +12,9 @@ export interface Expectation {
   readonly violates: string;
 }
 
-/** One stage of a staged search: a restriction of the configuration, and the witness that ends it unless it is last. */
+/**
+ * One *stage* of a staged search: a restriction of the configuration, and the witness that ends it unless it is last.
+ */
 export interface Stage<P extends Parameters = Parameters> {
   readonly reach?: string;
   /** Parameter overrides. They may only restrict: every run of the stage must also be a run of the configuration. */

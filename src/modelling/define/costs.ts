@@ -1,6 +1,5 @@
 /**
- * Cost definitions. A cost is the number of messages and message delays between two witnesses (`sometimes` properties)
- * of a protocol.
+ * Cost definitions. A cost is the number of messages and message delays between two witnesses of a protocol.
  */
 import { SynodError } from "../../errors.ts";
 import type { Address } from "./event.ts";

@@ -1,6 +1,5 @@
 /**
- * Adds the warnings and errors about *deferred work* to the outcome of a check. Deferred work is a timer, a callback or
- * I/O that a model's step has started and that outlives the step. values/deferred/ detects it.
+ * Adds the warnings and errors about deferred work to the outcome of a check. values/deferred/ detects that work.
  */
 
 import { SynodError } from "../../errors.ts";

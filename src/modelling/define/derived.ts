@@ -1,10 +1,10 @@
 /**
  * Implements `derived`, which makes properties cheaper to check. A property runs once for each combination of the
- * values that it reads. If it reads a value derived from a part of the state (the *source*), it does not run again for
- * other sources that give the same result.
+ * values that it reads. If it reads a derived value, it does not run again for other sources that give the same result.
+ * The *source of a derived value* is the part of the state from which it is computed.
  *
- * The engines see a derived value as a `Projection` of a state component. The projection returns a *summary*: the
- * result, encoded as a storable value (values/summaries.ts). The property receives the decoded result.
+ * The engines see a derived value as a `Projection` of a state component. The projection returns the result as a
+ * summary (values/summaries.ts). The property receives the decoded result.
  */
 
 import { SingleEntryCache } from "../../base/memo.ts";

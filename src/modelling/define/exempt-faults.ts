@@ -1,10 +1,9 @@
 /**
  * Implements the `except` option of a step property, which exempts steps that are crashes.
  *
- * A step is such a fault exactly if it decrements the fault's *budget*, the counter in the state that limits how often
- * the fault may happen. So the states before and after a step still determine the property's result, and the engines
- * can memoise it without knowing the event. A crash and an ordinary step never connect the same two states, even if
- * they leave the nodes alike.
+ * A step is such a fault exactly if it decrements the fault's budget. So the states before and after a step still
+ * determine the property's result, and the engines can memoise it without knowing the event. A crash and an ordinary
+ * step never connect the same two states, even if they leave the nodes alike.
  */
 import { SynodError } from "../../errors.ts";
 import { requireKind } from "../values/value.ts";

@@ -1,10 +1,10 @@
 /**
  * The interface between the engines and *object nodes* (modelling/objects/). Ordinary nodes do not use it.
  *
- * An object node wraps something that is not plain data, such as a `Y.Doc`. The engines store only the object's *view*,
- * a plain value that stands for it, and the node keeps the real objects outside its state. This is sound only if the
- * view is *complete*: objects with equal views must behave alike. So before a run is reported, it is *confirmed*: each
- * such node verifies that its real object agrees with what the engines computed.
+ * An object node wraps something that is not plain data, such as a `Y.Doc`. The engines store only the *object view*, a
+ * plain value that stands for the object, and the node keeps the real objects outside its state. This is sound only if
+ * the view is *complete*: objects with equal views must behave alike. So before a run is reported, it is *confirmed*:
+ * each such node verifies that its real object agrees with what the engines computed.
  *
  * The symbols are registered, because a model may import its own copy of Synod.
  */

@@ -1,7 +1,6 @@
 /**
- * Describes how an instantiated model relates to its *job*: the set of configurations that a plain `synod check` of the
- * model expects to pass. The verdict uses this to report what the user has left out, for example by checking only one
- * configuration.
+ * Describes how an instantiated model relates to the job that a plain `synod check` of the model expects to pass. The
+ * verdict uses this to report what the user has left out, for example by checking only one configuration.
  */
 
 import { listNames } from "../../base/lists.ts";

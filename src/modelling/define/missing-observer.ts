@@ -1,7 +1,7 @@
 /**
- * Explains the TypeError of a property that reads a missing observer. An *observer* keeps history for properties, which
- * read it as `state.observed.name`. A model may have one in only some configurations, although the type of its state
- * always includes it.
+ * Explains the TypeError of a property that reads a missing observer. Properties read an observer as
+ * `state.observed.name`. A model may have one in only some configurations, although the type of its state always
+ * includes it.
  */
 import { SynodError } from "../../errors.ts";
 import { isObject } from "../values/value.ts";

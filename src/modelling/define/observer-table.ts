@@ -1,6 +1,5 @@
 /**
- * The table that an observer may contribute to the HTML page of a run. An *observer* accumulates the events that nodes
- * record, such as every vote cast. The page's browser code imports these types too.
+ * The table that an observer may contribute to the HTML page of a run. The page's browser code imports these types too.
  */
 import type { Address } from "./event.ts";
 

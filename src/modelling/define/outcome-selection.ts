@@ -1,7 +1,7 @@
 /**
- * A handler that calls `choose` has one *outcome* for each sequence of choices. A search needs all outcomes, but random
- * runs and replays need only a few. They pass an `OutcomeSelection` to the group of steps that they expand (system.ts),
- * so that the handler need not run for the others.
+ * A handler that calls `choose` has one *choice outcome* for each sequence of choices. A search needs all outcomes, but
+ * random runs and replays need only a few. They pass an `OutcomeSelection` to the group of steps that they expand
+ * (system.ts), so that the handler need not run for the others.
  */
 import { combineHash } from "../../base/hash.ts";
 

@@ -1,6 +1,6 @@
 /**
  * Brings a model's list of properties into the form in which it is checked: only applicable properties, with unique
- * names. A refinement (refine/refines.ts) also gets its *companions*, the properties `<name>-initially` and
+ * names. A refinement (refine/refines.ts) also gets its *companions*, the invariant `<name>-initially` and the witness
  * `<name>-advances`, which can be created only once the system's initial states are known.
  */
 

@@ -1,6 +1,5 @@
 /**
- * Compares the budgets of a stage with those of its configuration. A deep search can be split into *stages*, each a
- * restriction of the configuration. A *budget* limits how often a fault or a timeout may happen.
+ * Compares the budgets of a stage with those of its configuration.
  */
 import { SynodError } from "../../errors.ts";
 import type { System } from "./system.ts";

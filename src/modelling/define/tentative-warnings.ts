@@ -1,8 +1,9 @@
 /**
- * A warning that says "this never happens" is true of one configuration only, so it is *tentative*. It lists the
- * *facts* that the check has not seen, such as "the field `log` has changed". Each check also reports the facts that it
- * has seen. Once all configurations of the model are checked, verdict/vacuity.ts drops the tentative warnings whose
- * missing facts another configuration has seen.
+ * A warning that says "this never happens" is true of one configuration only, so it is a *tentative warning*. It lists
+ * the *coverage facts* that the check has not seen: observations such as "the field `log` has changed". Each check also
+ * reports the facts that it has seen. Once all configurations of the model are checked, verdict/vacuity.ts drops the
+ * tentative warnings whose missing facts another configuration has seen. A *fatal* warning that remains makes the check
+ * inconclusive.
  */
 
 /** Creates the facts that a check can see. They are strings, so that threads and shards can exchange them. */

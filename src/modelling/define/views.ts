@@ -1,6 +1,6 @@
 /**
- * Builds the objects through which properties read a state. A *view* is such an object, made of getters, so that the
- * engine can track what a property reads and cache its result under those values.
+ * Builds the objects through which properties read a state. A *state view* is such an object, made of getters, so that
+ * the engine can track what a property reads and cache its result under those values.
  *
  * Objects are read field by field, so that a property depends only on the fields it uses. Views are shared between
  * properties, since constructing one would otherwise dominate the cost of a small property.

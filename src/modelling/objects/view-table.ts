@@ -1,14 +1,14 @@
 /**
- * Finds the object behind a state of an object node (object-node.ts). The engines know only views, the plain data that
- * the user's `view` function returns. An object can be built again from its history, which is the list of its inputs.
- * So the table gives each view a *representative*: the first history that has led to it.
+ * Finds the object behind a state of an object node (object-node.ts). The engines know only the object views that the
+ * user's `view` function returns. An object can be built again from its history, which is the list of its inputs. So
+ * the table gives each view a *representative history*: the first one that has led to it.
  *
- * That is sound only if the view is complete, meaning that objects with equal views behave alike. To test this, the
- * table keeps some other histories that lead to the same view, its *alternates*. Each alternate must take every known
- * step from that view with the same result. For example, if a view omits a buffer, then an alternate with a full buffer
- * reacts differently from the representative, and mismatch.ts reports it.
+ * That is sound only if the view is complete (define/host.ts). To test this, the table keeps some other histories that
+ * lead to the same view, its *alternates*. Each alternate must take every known step from that view with the same
+ * result. For example, if a view omits a buffer, then an alternate with a full buffer reacts differently from the
+ * representative, and mismatch.ts reports it.
  *
- * Before a run is reported, it is *confirmed*: a new object gets exactly the events of that run (define/host.ts).
+ * To confirm a run before it is reported, a new object gets exactly the events of that run.
  *
  * The simulator never returns to an earlier state, so its steps use one live object, and add nothing to the table.
  */

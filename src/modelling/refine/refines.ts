@@ -3,8 +3,8 @@
  * state of a specification. Every initial state must become an initial state, and every step must become either a step
  * of the specification or no change at all.
  *
- * The *abstract* state is the state of the specification. A refinement is a step property with up to two *companion*
- * properties, which check that the mapping starts in an initial state and that it is not constant.
+ * The *abstract* state is the state of the specification. A refinement is a step property. Its companions
+ * (define/property-list.ts) check that the mapping starts in an initial state and that it is not constant.
  */
 
 import { iterateWithPolling } from "../../base/long-work.ts";

@@ -2,9 +2,8 @@
  * Wraps a system so that a step that throws leads to a state containing the exception. Runs that end in an exception
  * can then be replayed and shrunk like runs that end in a violation.
  *
- * A state is an array of values, called components. A step that throws overwrites one component with a mark: a unique
- * string under which the exception is stored in `exceptionByMark`. A group is a set of steps that read the same
- * components.
+ * A step that throws overwrites one component with a mark: a unique string under which the exception is stored in
+ * `exceptionByMark`.
  */
 
 import { findUserSite, type Site } from "../../base/site.ts";

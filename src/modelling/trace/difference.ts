@@ -1,8 +1,7 @@
 /**
  * Computes the difference between two states, as a list of paths with their old and new values.
  *
- * A state is an array of values, called components, such as the local state of a node. replay.ts computes the
- * difference for each step, and change-text.ts formats it.
+ * replay.ts computes the difference for each step, and change-text.ts formats it.
  */
 
 import type { Component } from "../define/system.ts";

@@ -1,7 +1,6 @@
 /**
  * Adds references such as `(see step 3)` to the message of a violation. A property sees only a state, so its evidence
- * (the message and details that it returns) can name earlier events, but not their step numbers. This file looks the
- * numbers up in the replayed run.
+ * can name earlier events, but not their step numbers. This file looks the numbers up in the replayed run.
  */
 import type { Evidence } from "../define/evidence.ts";
 import { sameValue } from "../values/value.ts";

@@ -2,9 +2,7 @@
  * A reference interpreter that runs systems on plain values, independently of the engine. It is used to replay
  * counterexamples.
  *
- * A state is an array of values, called components. A system's steps are arranged in groups. Given the components that
- * it reads, a group returns the effect of each enabled step: writes, which replace components, and updates, which are
- * functions of their old values.
+ * ../define/system.ts defines the groups and effects that it interprets.
  *
  * A replay is synchronous, and takes seconds for a long run, so every step and every view sends a heartbeat to the
  * watchdog that detects hangs. That holds after a signal too, since a failure must be replayed to be reported.

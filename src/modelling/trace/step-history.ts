@@ -1,7 +1,6 @@
 /**
  * Describes what a step does outside the nodes, which is called its history: the events that it records, and its
- * changes to observers and to the abstract state of a refinement. An observer is a history variable, computed from the
- * events that nodes record. Observers are identified here by their component, which is their index in the state.
+ * changes to observers and to the abstract state of a refinement. Observers are identified here by their component.
  *
  * A model may have many observers with long histories, so by default a trace shows only what the violated property
  * reads. It also avoids showing one fact twice, as a recorded event and as a change.

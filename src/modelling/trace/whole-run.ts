@@ -2,9 +2,8 @@
  * Checks properties of whole runs on plain values, without the engine: whether a goal is still reachable from the last
  * state, whether the run may terminate there, and whether an infinite run violates a liveness property.
  *
- * replay.ts uses these checks to evaluate a counterexample. Each returns evidence (a message and details) for a
- * violation. A state is exempt if the property does not require its goal there. A step is cut off if it would exceed a
- * bound of the model.
+ * replay.ts uses these checks to evaluate a counterexample. Each returns evidence for a violation. A state is exempt if
+ * the property does not require its goal there. A step is cut off if it would exceed a bound of the model.
  */
 
 import { pluralise } from "../../base/numbers.ts";

@@ -1,6 +1,6 @@
 /**
  * Encodes the results of a `derived` function (define/derived.ts) as *summaries*, which the engines can store and
- * compare, and decodes them again. The *source* is the part of the state that the function receives.
+ * compare, and decodes them again. The function receives the source of the derived value.
  *
  * A property must not be able to distinguish the decoded result from the original, not even by entry order or object
  * identity. A result that cannot be restored so faithfully gets no summary. To learn which objects are new, the

@@ -1,10 +1,9 @@
 /**
- * Executes the *candidates* of the shrinker: edited copies of a failing run's steps, which may or may not still fail.
- * An event that is not enabled is replaced by the most similar enabled one or skipped, so removing an event also
- * removes its consequences. A run stops at the first violation.
+ * Executes *shrink candidates*: edited copies of a failing run's steps, which may or may not still fail. An event that
+ * is not enabled is replaced by the most similar enabled one or skipped, so removing an event also removes its
+ * consequences. A run stops at the first violation.
  *
- * The steps are taken by a *walk* (walk/walk.ts), which holds the current state and memoises steps. *Work* is a
- * machine-independent estimate of time, by which the shrinker limits itself.
+ * The steps are taken by a walk (walk/walk.ts). The shrinker limits itself by work, not by time.
  */
 
 import type { Event } from "../../modelling/define/event.ts";

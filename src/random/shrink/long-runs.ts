@@ -1,7 +1,7 @@
 /**
  * The shrinker's pass for long runs of nodes that exchange messages. It takes out whole requests and leader changes, by
- * alternating between two techniques: *pruning* removes events with their consequences (consequences.ts), and a
- * *bridge* replaces a part of the run, its *gap*, with plain deliveries (bridges.ts).
+ * alternating between two techniques: *pruning*, which removes events with their consequences (consequences.ts), and
+ * bridges (bridges.ts).
  */
 import { type BridgeLengthRange, BridgeSearch, isSpontaneous } from "./bridges.ts";
 import type { CandidateRun, CandidateRunner } from "./candidate-runner.ts";

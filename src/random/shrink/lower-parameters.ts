@@ -1,8 +1,7 @@
 /**
- * Shrinks the parameters of a failure, for a model whose parameter values are drawn at random. An *instance* is the
- * model with one set of values. The failing run is replayed in instances with lower values, without the steps of nodes
- * that no longer exist. Only values that could have been drawn are tried, because the model claims nothing about
- * others.
+ * Shrinks the parameters of a failure, for a model whose parameter values are drawn at random. The failing run is
+ * replayed in instances with lower values, without the steps of nodes that no longer exist. Only values that could have
+ * been drawn are tried, because the model claims nothing about others.
  */
 import { dedupe, exclude } from "../../base/lists.ts";
 import { extractCombination } from "../../modelling/define/draws.ts";

@@ -1,7 +1,7 @@
 /**
  * Divides the random runs of a simulation into *chunks*, the units of work that threads take. Runs come in *rounds* of
  * 256, and shards take rounds in turn. A chunk is one round or, if the model's parameters are drawn at random, the runs
- * of one *draw* (one combination of values). A chunk depends on no earlier run, so any thread can execute it.
+ * of one draw. A chunk depends on no earlier run, so any thread can execute it.
  */
 
 import { sum } from "../../base/numbers.ts";

@@ -1,10 +1,8 @@
 /**
- * Executes *chunks* of random runs in one thread, for the driver (driver.ts). A chunk is a series of runs that depends
- * on no earlier run (chunks.ts). Its results can be sent between threads, so reading the chunks in order gives the same
- * findings for any number of threads.
+ * Executes chunks of random runs in one thread, for the driver (driver.ts). The results of a chunk (chunks.ts) can be
+ * sent between threads, so reading the chunks in order gives the same findings for any number of threads.
  *
- * One run may include a *batch*: many fast runs in the simulator (simulator/simulator.ts), which only samples the
- * properties.
+ * One run may include a batch in the simulator (simulator/simulator.ts).
  */
 
 import { performance } from "node:perf_hooks";

@@ -1,6 +1,6 @@
 /**
  * Computes the step of a pending event in a random run, and handles handlers that make nondeterministic choices with
- * `choose`. Such a step has one *outcome* for each combination of options.
+ * `choose`. Such a step has several choice outcomes (modelling/define/outcome-selection.ts).
  *
  * One outcome is enough to show that the step is enabled, so the others are computed only when a run draws them or a
  * trace names them. Only a question about all outcomes, such as a fairness check, runs the handler for every one.
@@ -21,8 +21,8 @@ import { listOutcomes, NOTHING, type WalkCells, type WalkStep } from "./step.ts"
 import { createMoveFilter, type WalkTables } from "./tables.ts";
 
 /**
- * What is needed to compute the step of a move (an interned event) in the state `cells`. `values` are those of the
- * state components that the move's group of steps reads.
+ * What is needed to compute the step of a move in the state `cells`. `values` are those of the state components that
+ * the move's group of steps reads.
  */
 export interface WalkStepSource {
   readonly tables: WalkTables;

@@ -1,9 +1,7 @@
 /**
- * Lists and computes the steps of an arbitrary group for random runs. A *group* is a set of steps that read the same
- * components of the state. groups.ts falls back on this class if it knows nothing about a group's structure, as in a
- * transition system. Steps are memoised on the values of all components that the group reads.
- *
- * A *move* is an interned event, and `cells` is a state, with one value for each component.
+ * Lists and computes the steps of an arbitrary group for random runs. groups.ts falls back on this class if it knows
+ * nothing about a group's structure, as in a transition system. Steps are memoised on the values of all components that
+ * the group reads.
  */
 
 import { type Event, findCall, stripOutcome } from "../../modelling/define/event.ts";

@@ -1,7 +1,7 @@
 /**
  * Tells random runs which extra state a node's steps depend on. Pauses, partitions, connections and clocks are optional
- * *layers* around an actor system. Each adds components to the state, and a node's *groups* (sets of steps that read
- * the same components) then read those too. A component is identified by its index in the state, `cells`.
+ * actor layers (modelling/actors/layer.ts). Each adds components to the state, and a node's groups then read those too.
+ * A component is identified by its index in the state, `cells`.
  */
 
 import type { PauseState } from "../../modelling/actors/time/pauses.ts";

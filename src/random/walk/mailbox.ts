@@ -1,7 +1,7 @@
 /**
- * A *mailbox* is how random runs store a node's inbox on a built-in network: as the list of the interned events
- * (*moves*) that deliver its messages. Inboxes hardly ever repeat in a large model, so mailboxes are not interned. They
- * are immutable, and in the canonical order of modelling/define/network.ts.
+ * A *mailbox* is how random runs store a node's inbox on a built-in network: as the list of the moves that deliver its
+ * messages. Inboxes hardly ever repeat in a large model, so mailboxes are not interned. They are immutable, and in the
+ * canonical order of modelling/define/network.ts.
  */
 import { combineHash } from "../../base/hash.ts";
 import type { Inbox, InboxEnvelope, Network } from "../../modelling/define/network.ts";

@@ -1,9 +1,8 @@
 /**
- * A *place* is a piece of the state that a property reads: a whole component (such as a node's state or its inbox), one
- * field, a derived value, or the messages of one type. A `Projection` selects the piece from its component.
+ * Tracks the places that properties read (search/engine/projections.ts) during random runs. A `Projection` selects a
+ * place from its component.
  *
- * During random runs, evaluator.ts uses places to tell whether a step can have changed a property's result. A *cell* is
- * the value of one component: an interned value or a mailbox.
+ * evaluator.ts uses places to tell whether a step can have changed a property's result.
  */
 import type { Projection } from "../../modelling/define/system.ts";
 import type { InternedEvent } from "./interned-event.ts";

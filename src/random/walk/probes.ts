@@ -1,6 +1,6 @@
 /**
- * A *probe* asks what a node would do with an event that need not be pending, such as a second copy of an old message.
- * Guided runs use the answers to choose their steps.
+ * A *handler probe* asks what a node would do with an event that need not be pending, such as a second copy of an old
+ * message. Guided runs use the answers to choose their steps.
  *
  * No run may ever take such a step, so a separate copy of the system computes it, and it leaves no mark on coverage,
  * reached bounds, warnings or audits. For the same reason a handler might loop forever on it, so handlers run under a

@@ -1,7 +1,7 @@
 /**
- * The states and steps of random runs (walk.ts). A state is an array of *cells*, one for each component, such as a
- * node's state, its inbox or a fault budget. A step is a list of changes to cells, such as "set this cell" or "add this
- * message". Since a step does not contain the next state, one memoised step can be applied to many states.
+ * The states and steps of random runs (walk.ts). A state is an array of *cells*, each the value of one component: an
+ * interned value or a mailbox. A step is a list of changes to cells, such as "set this cell" or "add this message".
+ * Since a step does not contain the next state, one memoised step can be applied to many states.
  */
 import { combineHash } from "../../base/hash.ts";
 import type { Effect, Update } from "../../modelling/define/system.ts";

@@ -1,8 +1,6 @@
 /**
- * The tables that all parts of a walk (walk.ts) share: its interned values and its interned events, or *moves*. This
- * file also converts an `Effect`, which is how a system describes a step, to a `WalkStep`, which random runs apply.
- *
- * A state is an array of *cells*, one for each component. A *group* is a set of steps that read the same components.
+ * The tables that all parts of a walk (walk.ts) share: its interned values and its moves. This file also converts an
+ * `Effect`, which is how a system describes a step, to a `WalkStep`, which random runs apply.
  */
 import { type Address, type Event, stripOutcome } from "../../modelling/define/event.ts";
 import type { Inbox } from "../../modelling/define/network.ts";

@@ -1,7 +1,6 @@
 /**
  * The *walk* is a cursor in a state space, on which random runs take their steps. It holds the current state as an
- * array of *cells*, one for each component (a node's state, an inbox, a budget and so on). Pending events are interned
- * and called *moves*. They are listed by *group*, which is a set of steps that read the same components.
+ * array of cells (step.ts). Its pending events are moves (interned-event.ts), which are listed by group.
  *
  * The walk lists moves without running their reducers. A reducer runs only when the step of its move is requested, and
  * the move may then turn out to have no step: the node ignores the message, the guard is false, or a bound cuts it off.

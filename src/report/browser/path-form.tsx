@@ -1,6 +1,6 @@
 /**
- * The form of `synod explore` for finding a shortest path. The target is a violation or witness (a `sometimes`
- * condition) that is known to be reachable, or a property, witness or condition that the user enters.
+ * The form of `synod explore` for finding a shortest path. The target is a violation or witness that is known to be
+ * reachable, or a property, witness or condition that the user enters.
  */
 import { useId, useState } from "preact/hooks";
 import { toPrintable } from "../../base/printable.ts";

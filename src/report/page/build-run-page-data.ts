@@ -2,8 +2,7 @@
  * Converts a replayed run into the data that its HTML page embeds: its steps, messages and states, and the status of
  * every property in each state. run-page-data.ts describes the format and defines its terms.
  *
- * A component is one element of a state: a node, an inbox, an observer or a fault budget. The history of a step is what
- * it records and what it changes in the observers that the violated property reads.
+ * The history of a step is what it records and what it changes in the observers that the violated property reads.
  */
 
 import { actsOn } from "../../modelling/define/event-kinds.ts";

@@ -1,6 +1,6 @@
 /**
  * The data for a check's overview page, which ../html.ts builds and ../browser/check-page.tsx displays. The browser
- * loads this file, so it must not import Node modules. A witness is a `sometimes` condition, which some run must reach.
+ * loads this file, so it must not import Node modules.
  */
 import type { ExplorePageData } from "./exploring.ts";
 import type { RunPageData } from "./run-page-data.ts";

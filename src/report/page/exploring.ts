@@ -3,8 +3,7 @@
  * browser.
  *
  * The user builds a run by choosing one enabled step at a time. Meanwhile the server runs a lookahead, which is a
- * search that finds the distance to each target: a violation, a witness (a `sometimes` condition), or a goal that must
- * remain reachable.
+ * search that finds the distance to each target: a violation, a witness, or a goal that must remain reachable.
  */
 import { pluralise } from "../../base/numbers.ts";
 import { SynodError, summariseError } from "../../errors.ts";

@@ -2,8 +2,8 @@
  * Renders counterexamples, exceptions and replayed traces as text, with notes on how they were found. Each function
  * builds a `TraceView` with the heading, remarks and commands, and trace-text.ts lays it out.
  *
- * Shrinking shortens the trace of a failure, and may lower its parameters. A saved failure is a trace file from an
- * earlier check, which later checks replay. A `picture` is the path of a failure's HTML page.
+ * Shrinking shortens the trace of a failure, and may lower its parameters. A `picture` is the path of a failure's HTML
+ * page.
  */
 
 import { findByName } from "../../base/lists.ts";

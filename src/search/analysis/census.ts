@@ -1,14 +1,11 @@
 /**
  * Takes a *census* of a search or of random runs: it records which fields of the state have existed, had members or
- * changed. Each such observation is a *fact* (`FACTS` in modelling/define/tentative-warnings.ts).
+ * changed. Each such observation is a coverage fact (`FACTS` in modelling/define/tentative-warnings.ts).
  *
  * A warning such as "this field is always empty" is tentative, because another configuration of the model may fill the
  * field. A fact from that configuration then cancels the warning. The census cannot know the warnings of other
  * configurations, so it records every field. It looks at every value, and not at a sample, because the interesting
  * states are often rare.
- *
- * A *component* is one part of the state, such as a node's local state or an inbox. A *view* is the function with which
- * a property selects what it reads from the state.
  */
 
 import { listNames } from "../../base/lists.ts";

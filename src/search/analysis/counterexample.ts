@@ -2,8 +2,8 @@
  * Builds counterexamples: traces that lead to the states and steps found by a search. Each is replayed on a fresh copy
  * of the system, so that it does not depend on any result that the engine has memoised.
  *
- * The search identifies a state by its number, or by its *ids*: one interned value id for each part of the state. In a
- * *reduced* search (`--reduce`), each stored state is the *representative* of several equivalent ones.
+ * The search identifies a state by its number, or by the ids of its components' values. With `--reduce`, the search
+ * stores only representative states (reduce/reduction.ts).
  */
 
 import { IMPURITY_HINT, isErrorOfKind, SynodError, summariseError } from "../../errors.ts";
@@ -169,7 +169,7 @@ function* generateRunsTo<State>(
   for (const next of rest) path.push(...listMatchingSuccessors(path.at(-1)!, next).slice(0, 1));
   const ends = stepTo && listMatchingSuccessors(path.at(-1)!, toRepresentative(stepTo));
   const runs = ends === undefined ? [path] : ends.map((end) => [...path, end]);
-  // An *image* of a run is the same run with symmetric nodes exchanged.
+  // Each run also stands for its symmetric images.
   for (const run of runs)
     for (const arranged of reduction?.symmetry?.generateImages(run) ?? [run])
       yield { initial, steps: findStepsAlong(space, arranged), end: arranged.at(-1)! };

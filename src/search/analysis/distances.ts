@@ -1,6 +1,6 @@
 /**
  * Computes the shortest distance, in steps, from every state of an explicit search to every *aim*: the violation of a
- * property, a witness (a `sometimes` property), or the goal of a `possible` property. Each distance takes one byte.
+ * property, a witness, or the goal of a `possible` property. Each distance takes one byte.
  */
 import { type EvaluableProperty, isEvaluable, type Property, sometimes } from "../../modelling/define/property.ts";
 import type { Value } from "../../modelling/values/value.ts";

@@ -1,13 +1,13 @@
 /**
  * Warns about a property that iterates over a field which is empty in every state, such as a role without nodes, or
- * that reads a field which never exists. Such a property usually holds by accident. The warnings are *tentative*:
- * another configuration of the model cancels one by showing a *fact*, such as "this field had members".
+ * that reads a field which never exists. Such a property usually holds by accident. The warnings are tentative: the
+ * coverage fact "this field had members" from another configuration cancels one.
  *
  * The reads in a sample of states (recorded-reads.ts) show which fields are suspect. Each suspect is then read with
- * every value that its *component* (a part of the state, such as one node) has taken, so the warning is never wrong.
- * There is no warning if the field depends on several components, since combining their values could give a state that
- * the property's view cannot handle. A field is also known not to exist if the code of the model cannot create it
- * (misspelt-fields.ts), which needs no complete search.
+ * every value that its component has taken, so the warning is never wrong. There is no warning if the field depends on
+ * several components, since combining their values could give a state that the property's view cannot handle. A field
+ * is also known not to exist if the code of the model cannot create it (misspelt-fields.ts), which needs no complete
+ * search.
  */
 
 import { isProjectFile, type LazyCallStack, listStackFiles } from "../../base/site.ts";

@@ -1,7 +1,7 @@
 /**
- * Prevents *false passes*: it changes "held" to "unknown" for a property that a complete search has examined less than
- * it seems to have. One cause is a *bound* (a limit that keeps the model finite) that *stops time*: it cuts off a timer
- * or a message with a deadline, so that no run gets past that deadline. This file also lists the bounds for the result.
+ * Prevents false passes: it changes "held" to "unknown" for a property that a complete search has examined less than it
+ * seems to have. One cause is a bound that *stops time*: it cuts off a timer or a message with a deadline, so that no
+ * run gets past that deadline. This file also lists the bounds for the result.
  */
 import { exclude, findByName } from "../../base/lists.ts";
 import { NEVER_WAITED } from "../../modelling/define/fault-free-tally.ts";

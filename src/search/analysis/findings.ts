@@ -1,10 +1,10 @@
 /**
- * Collects the *findings* of an explicit search: the status of each property, the counterexamples, statistics and
- * warnings. They are what a search knows before there is a verdict, and conclusion.ts builds the result of a check from
- * them. A check may run several searches, so this file also merges findings.
+ * Collects the *search findings* of an explicit search: the status of each property, the counterexamples, statistics
+ * and warnings. They are what a search knows before there is a verdict, and conclusion.ts builds the result of a check
+ * from them. A check may run several searches, so this file also merges findings.
  *
- * A *witness* is a `sometimes` property. A *progress* property is a liveness or `possible` property, and the search
- * calls the latter `goals`. `decidedAt` is the first state that violated a property or satisfied a witness, or -1.
+ * The search calls the `possible` properties `goals`. `decidedAt` is the first state that violated a property or
+ * satisfied a witness, or -1.
  */
 
 import { dedupe, findByName, listNames } from "../../base/lists.ts";

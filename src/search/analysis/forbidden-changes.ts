@@ -3,9 +3,9 @@
  * field never changes, but that is its claim, so it must get no warning about an empty or constant field.
  *
  * Such a property differs from one that checks the members of an empty collection: the change is a violation by itself,
- * whatever the rest of the state is. To find out, the property is evaluated in a sample of states, with many *trial*
- * values in the field. Some are *stand-ins*: proxies that have every field, and record which ones are read. The change
- * is forbidden if some trial violates the property and none satisfies it. If that is unclear, it is not forbidden.
+ * whatever the rest of the state is. To find out, the property is evaluated in a sample of states, with many trial
+ * values in the field. Some are proxies that have every field, and record which ones are read. The change is forbidden
+ * if some trial violates the property and none satisfies it. If that is unclear, it is not forbidden.
  */
 import type { ViewedProperty } from "../../modelling/define/property.ts";
 import { runWithShiftedClocks } from "../../modelling/values/purity/ambient.ts";

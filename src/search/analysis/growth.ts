@@ -2,9 +2,6 @@
  * Diagnoses state explosion in a search that did not finish. It finds the part of the state that took the most values
  * and suggests ways to shrink the state space. A growing field or array takes priority over a node that merely has many
  * states.
- *
- * A *component* is one part of the state, such as a node, an inbox or a variable. Its *domain* is the set of the values
- * that it has taken. A fault *budget* is a component that counts how many faults may still happen.
  */
 
 import { countOccurrences } from "../../base/counts.ts";

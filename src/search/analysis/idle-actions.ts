@@ -1,7 +1,6 @@
 /**
- * Handles actions that are never enabled. Such an action makes a check *vacuous* (inconclusive, since a part of the
- * model was not tested), unless the model declares it `idle`. This file matches those declarations, and explains the
- * other cases.
+ * Handles actions that are never enabled. Such an action makes a check vacuous, since a part of the model was not
+ * tested, unless the model declares it `idle`. This file matches those declarations, and explains the other cases.
  */
 
 import type { AnyNodeDefinition } from "../../modelling/actors/actors.ts";

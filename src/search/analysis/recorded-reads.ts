@@ -1,8 +1,7 @@
 /**
  * Finds out which fields a property reads, for warnings about likely mistakes (tentative-warnings.ts). To avoid slowing
- * down the search, the property is evaluated again afterwards in a sample of states. Its *view* (the data that it
- * selects from the state) is then wrapped in proxies, which record each read under its path, such as
- * `nodes.server[].log`.
+ * down the search, the property is evaluated again afterwards in a sample of states. Its property view is then wrapped
+ * in proxies, which record each read under its path, such as `nodes.server[].log`.
  */
 
 import { isForMessage } from "../../base/rewrite/value-flow.ts";

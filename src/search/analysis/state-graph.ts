@@ -2,7 +2,6 @@
  * The state graph of a finished search, with states identified by number. The search does not store edges, so they are
  * recomputed on demand. Stuttering steps are omitted.
  *
- * The search stores each state as a *row*: the ids of the interned values of its parts, packed into a few 32-bit words.
  * The analyses of liveness and of distances use this graph.
  */
 
@@ -40,7 +39,6 @@ export type StateGraph<State> = ReturnType<typeof createStateGraph<State>>;
 
 export function createStateGraph<State>(search: ExplicitSearch<State>) {
   const { space, visited, reduction, isComplete } = search;
-  // The system lists its steps in *groups*, each of which reads the same parts of the state.
   const groups = [...space.system.groups.keys()];
   const steps = new SingleSteps(space);
   const batch = new SuccessorBatch(1, space.layout.words);

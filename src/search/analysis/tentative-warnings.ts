@@ -3,8 +3,7 @@
  * sample of each property's evaluations, records what they read (recorded-reads.ts), and passes that to the individual
  * checks (empty-fields.ts, view-fields.ts). Searches and random runs both use it.
  *
- * Most of these warnings are *tentative*: another configuration of the model can cancel one by showing a *fact*, such
- * as "this field exists". A *view* is the function with which a property selects what it reads from the state.
+ * Most of these warnings are tentative (modelling/define/tentative-warnings.ts).
  */
 
 import type { MemberSpan } from "../../modelling/define/evaluate.ts";

@@ -1,10 +1,7 @@
 /**
  * Finds what a search has left *unexercised*: fields that never change or never exist, and properties that had nothing
- * to check. Each case gives a *tentative warning*, which lists the *facts* (such as "this field changed") that would
- * cancel it. The search also reports the facts that it has seen. verdict/vacuity.ts compares the two across all
- * configurations of the model. A *fatal* warning that is not cancelled makes the check inconclusive.
- *
- * A *place* is something that a property can read: a part of the state, a field within it, or a derived value.
+ * to check. Each case gives a tentative warning. The search also reports the coverage facts that it has seen.
+ * verdict/vacuity.ts compares the two across all configurations of the model.
  */
 
 import { isProjectDefinition, type LazyCallStack } from "../../base/site.ts";
@@ -101,7 +98,7 @@ export function examineSample<State>(sample: Omit<FinishedSearch<State>, "hasSee
 
 /**
  * Returns whether anything that a property reads has ever changed. Its results are cached, so if nothing changes, it is
- * evaluated only once for each *span* (the whole property, or one member of the list that it checks).
+ * evaluated only once for each property part.
  */
 function hasReadSeveralValues<State>({ evaluations, spans }: TrackedProperty<State>): boolean {
   return evaluations > spans.length;
@@ -241,8 +238,8 @@ export function warnIfAllEmpty(properties: readonly ExaminedProperty[]): Tentati
 }
 
 /**
- * Examines the *companions*: the witnesses that Synod adds to refinements, to show that a mapping advances. Returns a
- * fatal warning for each unreached one, and a fact for each reached one.
+ * Examines the companions of refinements. Returns a fatal warning for each unreached one, and a coverage fact for each
+ * reached one.
  */
 export function examineCompanions(
   witnesses: readonly { name: string; reached: boolean }[],

@@ -1,7 +1,7 @@
 /**
- * Detects mistakes in the *views* passed to `over`, which select what a property reads from the state: a view that
- * returns undefined, and a property that reads a field which the view provides under a similar name. Such a property
- * compares against `undefined` and usually holds by accident.
+ * Detects mistakes in the property views passed to `over`: a view that returns undefined, and a property that reads a
+ * field which the view provides under a similar name. Such a property compares against `undefined` and usually holds by
+ * accident.
  */
 
 import { createWarning } from "../../base/warning.ts";

@@ -1,8 +1,8 @@
 /**
- * Estimates the *work* that a search has done: its running time in microseconds, computed from counts of operations.
- * The scheduler (check/scheduler.ts) divides its effort among the engines by work. Unlike measured time, work is the
- * same on every machine, so those decisions are reproducible. The costs were fitted to the bundled models, and are
- * mostly right within a factor of two.
+ * Estimates the work that a search has done. *Work* is running time in microseconds, as estimated from counts of
+ * operations. The scheduler (check/scheduler.ts) divides its effort among the engines by work. Unlike measured time,
+ * work is the same on every machine, so those decisions are reproducible. The costs were fitted to the bundled models,
+ * and are mostly right within a factor of two.
  */
 
 export const SECOND = 1e6;

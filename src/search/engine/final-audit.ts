@@ -4,8 +4,6 @@
  *
  * An impure function usually gives itself away when it is called twice in a row. But if it reads a variable that other
  * functions modify, the difference appears only later and under a different call order.
- *
- * A *group* is a set of steps that read the same components of the state, and an *effect* is the result of one step.
  */
 
 import type { SynodError } from "../../errors.ts";

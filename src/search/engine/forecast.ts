@@ -1,7 +1,7 @@
 /**
- * Forecasts the size of a breadth-first search from the sizes of its levels (the states of each depth) so far. The
- * factor by which levels grow falls from one to the next, as the model runs into its bounds. Early in a search, a
- * forecast can be a hundred times too high, so it may only decide which engine gets to run, never a verdict.
+ * Forecasts the size of a breadth-first search from the sizes of its levels so far. The factor by which levels grow
+ * falls from one to the next, as the model runs into its bounds. Early in a search, a forecast can be a hundred times
+ * too high, so it may only decide which engine gets to run, never a verdict.
  */
 
 /** The growth factor is multiplied by something in this range at each level. Both ends come from the bundled models. */

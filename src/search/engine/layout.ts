@@ -1,7 +1,7 @@
 /**
- * Packs states into bits for the explicit search. A state is a vector of *components*, such as a node's local state or
- * its inbox, and each component's value is interned to a small id. A *row* holds those ids in a few 32-bit words, and
- * starts at offset `base` in an array `rows`. The layout gives the word, shift and width of each component.
+ * Packs states into bits for the explicit search. The value of each component is interned to a small id. A *row* holds
+ * those ids in a few 32-bit words, and starts at offset `base` in an array `rows`. The layout gives the word, shift and
+ * width of each component.
  *
  * No component crosses a word boundary, so applying a step takes only a few word additions. Widths grow with the number
  * of ids. Spare bits in a word are handed out to its components in advance, because every layout change repacks all

@@ -3,15 +3,15 @@
  * checks the properties on each. src/check/ runs it in time slices. States are expanded in the order of their
  * discovery, so the first violation found has a shortest counterexample.
  *
- * A state is a *row*: the ids of its components' values, packed into 32-bit words (layout.ts). The main loop is:
+ * States are stored as rows (layout.ts). The main loop is:
  *
  * 1. `expand` adds the successors of the next visited state to a batch (state-space.ts).
  * 2. `flushBatch` checks the steps of a full batch, and inserts the new states into the visited set (visited.ts).
  * 3. `evaluateNew` checks the properties on those new states (evaluation/evaluator.ts).
  *
- * The visited set is also the queue, and `cursor` is its head. A *level* is all states of one depth. When an id
- * outgrows its bits, `repack` widens all rows. *Work* is a reproducible estimate of running time (costs.ts). A *part*
- * of a property is what is evaluated at a time, and each successor carries the set of parts that its step affects.
+ * The visited set is also the queue, and `cursor` is its head. A *breadth-first level* is all states of one depth. When
+ * an id outgrows its bits, `repack` widens all rows. Each successor carries the set of property parts that its step
+ * affects.
  */
 
 import { performance } from "node:perf_hooks";
@@ -450,7 +450,7 @@ export class ExplicitSearch<State> {
     const parts =
       affected === UNKNOWN_PARTS ? evaluator.findAffectedParts(rows, base, rows, parents[state]! * words) : affected;
     const isViolation = evaluator.evaluateState(state, rows, base, parts);
-    // With symmetry, the state also stands for its *images*, the states with the symmetric nodes permuted.
+    // With symmetry, the state also stands for its symmetric images.
     const isViolationInImage = reduction?.symmetry?.evaluateState(state, rows, base) === true;
     if (isViolation || isViolationInImage) this.recordViolation();
   }

@@ -1,10 +1,10 @@
 /**
  * Executes individual steps on states that are arrays of value ids. The search builds all successors of a state at
  * once, but a liveness check needs each step's event (a delivery, a timeout…). This module therefore caches the steps
- * of each *group* (the steps that read the same components) one by one, with their events and the ids they write.
+ * of each group one by one, with their events and the ids they write.
  *
- * `code` contains blocks and steps. A *block* lists a group's enabled steps: it is a step count followed by the offset
- * of each step. A step consists of its event, a write count followed by (component, new id) pairs, and an update count
+ * `code` contains blocks and steps. Here a block (transitions.ts) is stored as a step count followed by the offset of
+ * each step. A step consists of its event, a write count followed by (component, new id) pairs, and an update count
  * followed by the operation numbers. A step is identified by its offset, which is the same for every occurrence of an
  * effect.
  */

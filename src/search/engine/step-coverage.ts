@@ -1,7 +1,7 @@
 /**
- * Records step coverage: which kinds of steps the nodes took in each *phase*, which is the `phase` field of a node's
- * state. If a message never arrives during some phase, or is always ignored there, then its effect in that phase has
- * not been checked. Both search engines feed this recorder.
+ * Records step coverage: which kinds of steps the nodes took in each phase. A node's *phase* is its role together with
+ * the `phase` field of its state, if it has one. If a message never arrives during some phase, or is always ignored
+ * there, then its effect in that phase has not been checked. Both search engines feed this recorder.
  */
 
 import { roleOf } from "../../modelling/define/event.ts";

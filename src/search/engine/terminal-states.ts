@@ -2,7 +2,7 @@
  * Checks, for the explicit search, that every terminal state (one without successors) satisfies a property's goal. That
  * includes the check for deadlocks. States are checked in discovery order, so the first violation is the shallowest.
  *
- * If a bound of the model cuts off a step, the run might continue beyond the model, so the verdict is left *open*. A
+ * If a bound of the model cuts off a step, the run might continue beyond the model, so the verdict is left open. A
  * state is passed as its number and its packed row, which starts at `rows[base]`.
  */
 import type { Ending } from "../../modelling/define/liveness.ts";
@@ -35,7 +35,7 @@ export class TerminalStateCheck<State> {
 
   /**
    * Checks a state that may or may not be terminal, and returns whether it is the first violation. That is a state
-   * whose steps are all *idle* (they change only clocks or disks).
+   * whose steps are all *idle steps*, which change only clocks or disks.
    */
   evaluateIfTerminal(state: number, rows: Int32Array, base: number): boolean {
     const { space } = this;

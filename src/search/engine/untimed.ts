@@ -1,7 +1,6 @@
 /**
- * Zone subsumption for the explicit search of a timed system. Each state has a *zone*, a set of clock values
- * (zones.ts), and the rest of it is its *untimed state*. One state *covers* another if they have the same untimed state
- * and its zone includes the other's.
+ * Zone subsumption for the explicit search of a timed system. A state consists of a zone (zones.ts) and the rest, its
+ * *untimed state*. One state *covers* another if they have the same untimed state and its zone includes the other's.
  *
  * This file keeps a list of the visited states for each untimed state. That gives the number of untimed states, which
  * does not depend on the engine, and it finds the successors that a visited state covers.
@@ -32,7 +31,7 @@ export class UntimedStates {
   private readonly zones: ZoneDomain;
   /** Whether a larger zone covers a smaller one. If not, only equal zones count, and no distinct state is left out. */
   private readonly mayCover: boolean;
-  /** The untimed states, numbered in the order of discovery. Each is a packed state (a *row*) with its zone zeroed. */
+  /** The untimed states, numbered in the order of discovery. Each is a row with its zone zeroed. */
   private rows = new TupleTable();
   private readonly row: number[] = [];
   /** The number of the untimed state of each successor in the current batch. */

@@ -1,8 +1,8 @@
 /**
- * The visited set of the explicit search (search.ts). A state is stored as a *row* of a few 32-bit words (layout.ts).
- * The set is exact: every row is stored and compared in full, with no fingerprinting. The rows serve as the set's
- * storage, as the BFS queue (they are in discovery order) and, with one parent pointer per row, as the tree from which
- * counterexamples are reconstructed.
+ * The visited set of the explicit search (search.ts). A state is stored as a row (layout.ts). The set is exact: every
+ * row is stored and compared in full, with no fingerprinting. The rows serve as the set's storage, as the BFS queue
+ * (they are in discovery order) and, with one parent pointer per row, as the tree from which counterexamples are
+ * reconstructed.
  *
  * Memory is reserved as the set grows. Reserving the whole limit up front would avoid the copying, but Linux refuses to
  * fork a process whose reservations exceed the machine's memory.

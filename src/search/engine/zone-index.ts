@@ -1,6 +1,5 @@
 /**
- * An index of zones, for untimed.ts. A *zone* is a set of clock values, given by a list of bounds (zones.ts), and it
- * *covers* the zones that it includes. The index finds the zones that cover a given one, or that it covers, without
+ * An index of zones, for untimed.ts. It finds the zones that cover (include) a given one, or that it covers, without
  * comparing it with all of them. That matters because a short timer beside a long one gives thousands of states that
  * differ only in their zones, none of which covers another.
  *

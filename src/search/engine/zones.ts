@@ -1,7 +1,6 @@
 /**
- * Interns the zones of a timed system in typed arrays. A *zone* is the set of values that the clocks may have in a
- * state, given as a matrix of bounds (modelling/define/clocks.ts). There may be as many zones as states, so a zone
- * exists as an object only for the moment in which a step reads it.
+ * Interns the zones of a timed system (modelling/define/clocks.ts) in typed arrays. There may be as many zones as
+ * states, so a zone exists as an object only for the moment in which a step reads it.
  */
 
 import type { ClockName, Zone } from "../../modelling/define/clocks.ts";

@@ -1,8 +1,8 @@
 /**
  * Implements `conforms`, which tests a real implementation of one role (such as `replica`) against its model. It
  * generates random runs of the model, gives each step of that role to the implementation (player.ts), and shrinks the
- * first run in which the two differ. Such a difference is a *departure*. A *host* runs the implementation, in this
- * process or in a child process.
+ * first run in which the two differ. Such a difference is a *departure*. The implementation runs on a host (host.ts),
+ * in this process or in a child process.
  */
 
 import { pluralise } from "../../base/numbers.ts";

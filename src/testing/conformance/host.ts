@@ -1,7 +1,6 @@
 /**
  * Defines the *host* of a conformance test (conforms.ts): the adapter that gives steps to the implementation and
- * returns its answers. in-process.ts and child-process.ts implement it. A *departure* is a step in which the
- * implementation differs from the model.
+ * returns its answers. in-process.ts and child-process.ts implement it.
  */
 import { performance } from "node:perf_hooks";
 import { clearTimeout, setTimeout } from "node:timers";

@@ -1,7 +1,7 @@
 /**
  * Plays one run of the model against an implementation, for a conformance test (conforms.ts). It gives the
  * implementation each step of the role under test, and compares each answer with the model. A state of the model is an
- * array of *cells*, one interned value for each component.
+ * array of cells (random/walk/step.ts).
  */
 
 import { SynodError, summariseError } from "../../errors.ts";

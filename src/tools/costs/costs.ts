@@ -1,6 +1,6 @@
 /**
- * Computes the tables of `synod costs`: how many messages and message delays a fault-free run needs to reach a
- * *witness* (a `sometimes` property, such as "a value is chosen"), at several system sizes. report.ts renders them.
+ * Computes the tables of `synod costs`: how many messages and message delays a fault-free run needs to reach a witness,
+ * such as "a value is chosen", at several system sizes. report.ts renders them.
  */
 
 import { SynodError } from "../../errors.ts";

@@ -1,14 +1,8 @@
 /**
  * Mutation testing of a model's source, for `synod mutants`. A *mutant* is the model with one small edit. The unchanged
- * model is checked once, which gives the *baselines*. Each mutant then gets the *routine check*, which is what
- * `synod check` does, in the configurations that it may affect. If it survives, it is tried in larger configurations.
- *
- * - A *hole* is a survivor that fails in a larger configuration. Its *proof* is the command that shows this, and its
- *   status is "proven".
- * - A *lead* is a step in which a survivor differs from the original.
- * - A *sound* configuration is one without a planted bug.
- * - An *abridged* check gives mutants only a part of a long routine check (baselines.ts).
- * - A *dismissal* is the author's note that a mutant may survive.
+ * model is checked once (baselines.ts). Each mutant then gets the routine check (routine-check.ts) in the
+ * configurations that it may affect. If it survives, it is tried in larger configurations (larger-configurations.ts).
+ * The *lead of a survivor* is a step in which it differs from the original.
  */
 
 import { relative, sep } from "node:path";

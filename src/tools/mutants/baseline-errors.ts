@@ -1,6 +1,6 @@
 /**
- * Creates the errors (SYN025) with which `synod mutants` stops if the unchanged model, its *baseline*, does not pass.
- * With such a model, every mutant would seem caught.
+ * Creates the errors (SYN025) with which `synod mutants` stops if the unchanged model does not pass. With such a model,
+ * every mutant would seem caught.
  */
 
 import { isErrorOfKind, SynodError, summariseError } from "../../errors.ts";

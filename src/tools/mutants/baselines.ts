@@ -1,14 +1,13 @@
 /**
  * Checks the unchanged model before mutation testing (analysis.ts). The results are the *baselines* with which mutants
- * are compared. The check has limits, since a state space may be infinite. A *target* is a configuration to check, and
- * it is *sound* if it has no planted bug.
+ * are compared. The check has limits, since a state space may be infinite. A *target* is a configuration to check,
+ * possibly with overridden parameters, and it is *sound* if it has no planted bug.
  *
  * A configuration beyond `--max-states` or the default size is left out, and the report names it. Surviving mutants are
  * still tried there, and are caught if they fail.
  *
  * A long check that includes random runs is *abridged*: mutants get a few of the runs, which catch most of them, and
- * the small searches, which find vacuity and the stalls that a retry hides. *Work*, a machine-independent estimate of
- * time, decides this, and never the time itself.
+ * the small searches, which find vacuity and the stalls that a retry hides. Work decides this, and never time.
  */
 
 import { WorkAllowance } from "../../base/allowance.ts";

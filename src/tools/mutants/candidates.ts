@@ -1,7 +1,7 @@
 /**
- * Selects the *candidates* of mutation testing: the configurations that `synod check` does not cover, in which a
- * surviving mutant may still fail (larger-configurations.ts). A *target* is a configuration with overridden parameters.
- * The *routine* ones are those that the check covers, and a *sound* one has no planted bug.
+ * Selects the *candidate configurations* of mutation testing: the configurations that `synod check` does not cover, in
+ * which a surviving mutant may still fail (larger-configurations.ts). The routine check covers the other targets
+ * (baselines.ts).
  */
 
 import { findByName } from "../../base/lists.ts";

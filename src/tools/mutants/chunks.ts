@@ -1,6 +1,6 @@
 /**
  * Lets mutation testing make a part of a configuration's random runs (declared-runs.ts). `synod check` makes its runs
- * in *chunks* (simulate/chunks.ts), each of which depends on no earlier run. So a mutant can be given the first runs of
+ * in chunks (simulate/chunks.ts), each of which depends on no earlier run. So a mutant can be given the first runs of
  * any chunk alone, and a failure there is also a failure of the full check.
  */
 

@@ -2,9 +2,8 @@
  * Tries mutants on the random runs that a configuration declares, and that `synod check` makes: on a few of them, or on
  * all.
  *
- * The runs come in independent *chunks* (chunks.ts). The unchanged model first makes some chunks with *probes*, which
- * count how each mutable expression evaluates (source/probes.ts). These counts, or *tallies*, show in which chunks a
- * mutant would behave differently. *Work* is a machine-independent estimate of time.
+ * The runs come in independent chunks (chunks.ts). The unchanged model first makes some chunks with mutation probes
+ * (source/probes.ts). Their tallies show in which chunks a mutant would behave differently.
  */
 
 import { setImmediate } from "node:timers/promises";

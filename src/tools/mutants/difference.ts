@@ -2,9 +2,8 @@
  * Describes in one sentence how a mutant's step differs from the original's, for the report of `synod mutants`. An
  * example is "on prepare, server 0 does not send promise".
  *
- * It compares the *effects* of the step in both versions. An effect has `writes`, which replace the values of
- * components such as a node's state, and `updates`, which modify inboxes, observers or disks. The `key` of an update is
- * a value that identifies what it does.
+ * It compares the effects of the step in both versions: their `writes` and `updates`. The `key` of an update is a value
+ * that identifies what it does.
  */
 
 import { dedupe } from "../../base/lists.ts";

@@ -1,7 +1,7 @@
 /**
- * Collects *facts* for mutation testing: the local states that the nodes of each role take during a search, and the
- * steps between those states. proposals.ts compares the facts of the original with those of a mutant, to propose an
- * invariant that would catch the mutant.
+ * Collects *behavioural facts* for mutation testing: the local states that the nodes of each role take during a search,
+ * and the steps between those states. proposals.ts compares the facts of the original with those of a mutant, to
+ * propose an invariant that would catch the mutant.
  */
 
 import { roleOf } from "../../modelling/define/event.ts";

@@ -1,8 +1,7 @@
 /**
  * Decides which source edits `synod mutants` tries: those that change the protocol, as opposed to its properties, its
  * configurations or the code that assembles it. A model may be a single file, so the decision rests on when each
- * function ran, and not on file names. *Probes* have counted that during the *baselines*, which are the checks of the
- * unchanged model. A baseline is *sound* if it has no planted bug.
+ * function ran, and not on file names. Mutation probes have counted that during the baselines.
  *
  * Handlers that never run are mutated too. They are found in the syntax tree, in *tables* such as the `on` field of a
  * node. Observers, initial states, values that are computed while the model is built, code in node_modules and files

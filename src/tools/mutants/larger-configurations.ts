@@ -1,6 +1,6 @@
 /**
- * Tries a mutant that has survived the routine check (`synod check`) in larger configurations, the *candidates*. If it
- * fails in one, the check has a *hole*, and a command that shows the failure is the *proof* (proofs.ts).
+ * Tries a mutant that has survived the routine check in the larger candidate configurations (candidates.ts). A survivor
+ * that fails in one is a *hole*, and gets the status "proven" once there is a proof (proofs.ts).
  *
  * Every attempt is first made with the unchanged model, and that run is shared by all mutants. It shows that the
  * original does not fail there, and which mutants could.

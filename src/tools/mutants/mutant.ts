@@ -1,7 +1,7 @@
 /**
  * Represents one mutant in `synod mutants`: the model's source with one edit applied. It compiles and runs the mutant
- * within a budget. It also predicts where the mutant can differ, from the *tallies* of the unchanged model, which count
- * how the edited expression evaluated there (source/probes.ts).
+ * within a budget. It also predicts where the mutant can differ, from the probe tallies of the unchanged model
+ * (source/probes.ts).
  */
 
 import { sum } from "../../base/numbers.ts";

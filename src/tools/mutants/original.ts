@@ -1,8 +1,7 @@
 /**
- * Runs the unchanged model for mutation testing, to learn which of its code runs, when, and with what outcomes. A
- * *probe* is a call that is inserted at each function and mutable expression, and a *tally* counts the outcomes of all
- * probes (source/probes.ts). The steps of a run are recorded too (recording.ts), so that those of a mutant can be
- * compared with them.
+ * Runs the unchanged model for mutation testing, to learn which of its code runs, when, and with what outcomes.
+ * Mutation probes count those (source/probes.ts). The steps of a run are recorded too (recording.ts), so that those of
+ * a mutant can be compared with them.
  */
 
 import { SynodError } from "../../errors.ts";

@@ -1,7 +1,7 @@
 /**
- * Confirms the *holes* that mutation testing finds (larger-configurations.ts). A hole is a mutant that passes the
- * routine check, but fails with some other command. That command is a *proof* only if it has been seen to pass with the
- * unchanged model and to fail with the mutant, with exactly the options that the report prints.
+ * Confirms the holes that mutation testing finds (larger-configurations.ts). A command is the *proof* of a hole only if
+ * it has been seen to pass with the unchanged model and to fail with the mutant, with exactly the options that the
+ * report prints.
  */
 
 import { checkWithin } from "../../check/check.ts";

@@ -1,9 +1,10 @@
 /**
  * Proposes an invariant that would catch a surviving mutant: one that holds in all local states and steps of the
- * unchanged model (its *facts*, see facts.ts), but not in those of the mutant.
+ * unchanged model (its behavioural facts, see facts.ts), but not in those of the mutant.
  *
- * A *term* is a number in a node's state, such as `log.length`. A *claim* says that one term is at least another, or
- * that a term never decreases. More complex claims that happen to hold are mostly accidents of the configurations.
+ * A *term* is a number in a node's state, such as `log.length`. A *proposed claim* says that one term is at least
+ * another, or that a term never decreases. More complex claims that happen to hold are mostly accidents of the
+ * configurations.
  */
 import { isRecord } from "../../modelling/define/views.ts";
 import type { Value } from "../../modelling/values/value.ts";

@@ -1,10 +1,9 @@
 /**
  * Records the steps that a search of the unchanged model computes, and repeats them on a mutant.
  *
- * A system computes its steps in *groups*, such as the deliveries to one node. A group's function `expand` takes the
- * values that the group reads, and returns the *effects* of its steps, which depend on nothing else. So if a mutant
- * gives the same answer to every recorded call, it has exactly the state space of the original, and need not be
- * searched.
+ * A group's function `expand` takes the values that the group reads, and returns the effects of its steps, which depend
+ * on nothing else. So if a mutant gives the same answer to every recorded call, it has exactly the state space of the
+ * original, and need not be searched.
  */
 
 import type { Checkable } from "../../modelling/define/model.ts";

@@ -1,8 +1,5 @@
 /**
  * Defines the results of source mutation (`synod mutants`), as plain data. Every report is generated from them.
- *
- * The *routine check* is what `synod check` does. A *hole* is a mutant that passes it, but fails in a larger
- * configuration. A *dismissal* is the author's note that a mutant may survive.
  */
 import type { ParameterValues } from "../../modelling/define/parameters.ts";
 import type { MutatorName } from "./source/mutators.ts";

@@ -1,7 +1,7 @@
 /**
- * Determines whether the *routine check* (`synod check`) would fail for a mutant, without repeating the searches that
- * the mutant cannot affect. For each search of the unchanged model (a *baseline*), it first repeats the recorded steps
- * on the mutant (recording.ts), and searches only if one differs. A *sound* configuration is one without a planted bug.
+ * Determines whether the *routine check*, which is what `synod check` does, would fail for a mutant, without repeating
+ * the searches that the mutant cannot affect. For each baseline, it first repeats the recorded steps on the mutant
+ * (recording.ts), and searches only if one differs.
  *
  * Every thread and shard checks the unchanged model once, because recorded steps cannot be shared. That check is
  * limited by counts and not by time, so that all of them leave out the same configurations. Code that also runs outside

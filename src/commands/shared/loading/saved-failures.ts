@@ -1,6 +1,6 @@
 /**
- * Loads the saved failures, which are the traces that `--save` has kept in `traces/` as regression tests, and plans
- * which of them `synod check` or `synod simulate` replays for the selected configurations.
+ * Loads the saved failures that `--save` has put into `traces/`, and plans which of them `synod check` or
+ * `synod simulate` replays for the selected configurations.
  */
 
 import { dirname, join, sep } from "node:path";

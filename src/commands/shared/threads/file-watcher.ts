@@ -1,6 +1,6 @@
 /**
  * Detects changes to the files that `--watch` watches, by polling. A file's stamp consists of its modification time,
- * size and inode. A round is one execution of the command, which the supervisor repeats after every change.
+ * size and inode. A *watch round* is one execution of the command, which the supervisor repeats after every change.
  */
 import { type Stats, statSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";

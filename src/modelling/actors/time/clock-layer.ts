@@ -1,7 +1,7 @@
 /**
  * Adds clocks to a system with `time`, as a layer around its groups of steps (../layer.ts). Each running timer, each
- * pause and each message with a deadline has a clock. One component (a slot of the state) holds the zone: the set of
- * possible remaining times of all clocks (zone.ts). This file translates each step into operations on that zone.
+ * pause and each message with a deadline has a clock. One component holds the zone (zone.ts). This file translates each
+ * step into operations on that zone.
  *
  * Every step may happen after any delay that misses no deadline, so only the groups that fire timers have to read the
  * zone. All others update it without reading it.

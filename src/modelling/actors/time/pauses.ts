@@ -3,8 +3,8 @@
  * the messages to and from it have no deadline until it resumes. Its timers keep running. A timer that runs out becomes
  * overdue, and fires at the moment of resuming, though possibly after other steps of that moment.
  *
- * Each node that may pause has a component (a slot of the state) that holds its `PauseState`. The steps also update the
- * zone, which holds the remaining times of all clocks (zone.ts). They do so with these operations:
+ * Each node that may pause has a component that holds its `PauseState`. The steps also update the zone (zone.ts). They
+ * do so with these operations:
  * - `["start", clock, min, max]` starts a clock that runs out after a time between `min` and `max`;
  * - `["run out", clock]` requires that it runs out now, and `["stop", clock, 0]` removes it;
  * - `["renew", node, delay]` restarts the clocks of a node's messages, with no deadline while it is paused.

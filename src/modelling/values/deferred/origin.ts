@@ -1,6 +1,6 @@
 /**
- * Finds the line of the model that has deferred some work (started a timer, a callback or I/O that outlives its step),
- * or has called a clock or a random number generator, by inspecting the call stack. watch.ts calls it in each case.
+ * Finds the line of the model that has deferred some work (deferred-work.ts), or has called a clock or a random number
+ * generator, by inspecting the call stack. watch.ts calls it in each case.
  *
  * The origin also provides the label by which a user can accept the warning in `acceptWarnings`. The label contains
  * hashes of source text instead of line numbers, so it survives edits elsewhere in the file, but never moves to another

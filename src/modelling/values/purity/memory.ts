@@ -1,7 +1,8 @@
 /**
- * Describes and rebuilds the memory layout of bytes (a Uint8Array or a Buffer). Bytes may be a *view* of a larger
- * buffer, which other views may share. A state stores only their content, which would hide bugs such as ignoring
- * `byteOffset`. So the audit that reruns handlers on plain data lays the bytes out again as they were (plain-copy.ts).
+ * Describes and rebuilds the memory layout of bytes (a Uint8Array or a Buffer). Bytes may be a *buffer view*: a window
+ * onto a larger buffer, which other views may share. A state stores only their content, which would hide bugs such as
+ * ignoring `byteOffset`. So the audit that reruns handlers on plain data lays the bytes out again as they were
+ * (plain-copy.ts).
  */
 import { type BytesExtent, getBytesExtent } from "../bytes.ts";
 

@@ -1,7 +1,7 @@
 /**
  * Connects the audits of the nodes of one system. Synod drops undefined fields from messages and copies their bytes,
- * but a real transport may not. So the audit of a receiver (plain-audit.ts) reruns its handler on each *form* in which
- * the sender wrote the message (sent-forms.ts).
+ * but a real transport may not. So the audit of a receiver (plain-audit.ts) reruns its handler on each form of the
+ * message (sent-forms.ts).
  *
  * A search computes each delivery only once, perhaps before an equal message is first sent in a new form. This class
  * therefore keeps the audits of the earliest deliveries, and runs them again when a new form appears.

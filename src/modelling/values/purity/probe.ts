@@ -1,7 +1,6 @@
 /**
- * Runs *probes* safely. A probe is a speculative call of a handler, by which random runs learn how a node would react
- * to an event (random/walk/probes.ts). The handler may get a message that no run would give it, so even a correct one
- * may print errors or loop forever. Its console is silenced, and a timeout stops it.
+ * Runs handler probes (random/walk/probes.ts) safely. The handler may get a message that no run would give it, so even
+ * a correct one may print errors or loop forever. Its console is silenced, and a timeout stops it.
  */
 
 import { Console } from "node:console";

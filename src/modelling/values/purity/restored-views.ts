@@ -1,8 +1,8 @@
 /**
  * Rebuilds the memory layout of the bytes in a plain copy of a state (plain-copy.ts). A state stores each Uint8Array by
- * content alone, but the model may have created it as a *view* of a larger buffer. The recorded *traits* of its
- * location say so (traits.ts): `offset` for unused bytes around it, and `overlap` for memory shared with another
- * location. Views that overlap form a *group*, which is laid out in one new buffer.
+ * content alone, but the model may have created it as a buffer view (memory.ts). The recorded traits of its location
+ * say so (traits.ts): `offset` for unused bytes around it, and `overlap` for memory shared with another location. Views
+ * that overlap are laid out together in one new buffer.
  */
 import { isBytes } from "../bytes.ts";
 import type { Value } from "../value.ts";

@@ -2,8 +2,8 @@
  * Detects a handler that overwrites bytes of its state through a buffer outside that state, such as the scratch space
  * of an encoder. The state stores a copy, so the model would never see that change, although a real program would.
  *
- * The audit (plain-audit.ts) records each *view* of such a buffer that a step stores. Before it reruns a handler, it
- * puts the stored content back into the view, and afterwards checks whether the handler has overwritten it.
+ * The audit (plain-audit.ts) records each view of such a buffer that a step stores. Before it reruns a handler, it puts
+ * the stored content back into the view, and afterwards checks whether the handler has overwritten it.
  */
 import { createHandlerWarning } from "../../../base/warning.ts";
 import { isBytes, toCanonicalBytesText } from "../bytes.ts";

@@ -1,9 +1,9 @@
 /**
- * Audits a receiver with bytes that were sent as *views* of a larger buffer. Synod delivers copies, whereas
- * `postMessage` or a direct call would keep their offsets, and the memory that they share. So the step is repeated with
- * that layout restored, and a different result causes a warning.
+ * Audits a receiver with bytes that were sent as buffer views (memory.ts). Synod delivers copies, whereas `postMessage`
+ * or a direct call would keep their offsets, and the memory that they share. So the step is repeated with that layout
+ * restored, and a different result causes a warning.
  *
- * A *form* is a message as its sender wrote it (sent-forms.ts). A *trait* is one offset or overlap in it (traits.ts).
+ * The traits (traits.ts) here are the offsets and overlaps in one form of a message (sent-forms.ts).
  */
 import { createHandlerWarning } from "../../../base/warning.ts";
 import { MEMORY_HINTS } from "./memory.ts";

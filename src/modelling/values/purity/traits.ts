@@ -1,5 +1,5 @@
 /**
- * A trait is a feature of plain JavaScript data that a stored state does not preserve. States are stored by value, so
+ * A *trait* is a feature of plain JavaScript data that a stored state does not preserve. States are stored by value, so
  * array holes, undefined fields, object identity and the memory around bytes are lost between steps. This module
  * records where model functions have produced such traits, so that the audit can restore them (plain-copy.ts).
  *

@@ -1,7 +1,6 @@
 /**
- * Checks the properties of a model during random runs. It wraps the *walk* (walk/walk.ts), a cursor that holds the
- * current state and takes steps. The strategies only pick the steps and pass them to `take`, so they cannot affect a
- * verdict.
+ * Checks the properties of a model during random runs. It wraps the walk (walk/walk.ts). The strategies only pick the
+ * steps and pass them to `take`, so they cannot affect a verdict.
  *
  * Invariants, step properties, witnesses and liveness are checked after every step. Two costly checks are only sampled:
  * the audit, which repeats computations to detect impure code, and `recovers` properties, each evaluation of which

@@ -5,8 +5,8 @@
  *
  * `CheckedWalk` calls `checkState` in every state. A *wait* is a part of a run that begins when a property is
  * triggered, and ends when its goal holds or the state is exempt (`unless`). During a wait, a state that recurs closes
- * a cycle. The cycle is a violation unless it starves an event that fairness requires. *Depth* is the number of steps
- * so far.
+ * a cycle. The cycle is a violation unless it starves an event that fairness requires. A depth is a number of steps
+ * since the start of the run.
  */
 
 import { type Ending, type Eventual, type Fairness, findStarvedEvent } from "../../../modelling/define/liveness.ts";
@@ -67,8 +67,8 @@ const NO_WAITS: WaitStartDepths = [];
 export class RunLivenessChecker<State> {
   private readonly walk: RandomWalk<State>;
   /**
-   * Only for a system with *idle* steps, which change nothing but clocks or sync marks. It recognises the states that
-   * have no other steps.
+   * Only for a system with idle steps (search/engine/terminal-states.ts). It recognises the states that have no other
+   * steps.
    */
   private readonly terminalStates: TerminalStateDetector | undefined;
   readonly monitors: readonly LivenessMonitor<State>[];

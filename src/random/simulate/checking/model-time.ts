@@ -2,9 +2,9 @@
  * Estimates the time that passes in a random run of a model with timers, so that strategies can let a fault outlast a
  * timeout. The estimate only steers the choice of steps.
  *
- * A state has no current time. It has a *zone*: a matrix of bounds on the time that each running clock has left. The
- * time of a step is taken to be the amount by which the upper bounds shrink. A *heartbeat* is a timer that starts again
- * when it fires, and its duration is its *period*.
+ * A state has no current time. It has a zone, with bounds on the time that each running clock has left. The time of a
+ * step is taken to be the amount by which the upper bounds shrink. A *heartbeat* is a timer that starts again when it
+ * fires, and its period is its duration.
  */
 
 import {

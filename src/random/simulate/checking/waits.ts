@@ -1,6 +1,6 @@
 /**
- * Tallies how long random runs wait for the goal of a liveness property, and warns if every run seems stuck. A *wait*
- * lasts from the step that triggers the property until its goal holds, and is measured in steps.
+ * Tallies how long random runs wait for the goal of a liveness property, and warns if every run seems stuck. A wait
+ * (liveness.ts) is measured in steps.
  */
 import { incrementCount } from "../../../base/counts.ts";
 import { pluralise } from "../../../base/numbers.ts";

@@ -1,8 +1,8 @@
 /**
- * Removes false warnings when a model's parameters are drawn at random, so that each *draw* is another instance of the
- * model. Some warnings say that a name does not exist, or that an option has no effect. One draw in which the name
- * exists, or the option has an effect, *refutes* such a warning for the whole configuration. A draw that merely lacks
- * the warning does not, since it may lack the faulty option too.
+ * Removes false warnings when a model's parameters are drawn at random. Some warnings say that a name does not exist,
+ * or that an option has no effect. One draw in which the name exists, or the option has an effect, *refutes* such a
+ * warning for the whole configuration. A draw that merely lacks the warning does not, since it may lack the faulty
+ * option too.
  */
 
 import { listNames } from "../../../base/lists.ts";

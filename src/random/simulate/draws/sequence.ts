@@ -1,7 +1,7 @@
 /**
- * Draws the parameter values for each random run of a configuration with `draw`. A *draw* is one combination of values,
- * which a few consecutive runs share. It depends only on the seed and the run's number. Within a *round* of 256 runs,
- * the values of each parameter are drawn without replacement, so a short job meets all of them.
+ * Draws the parameter values for each random run of a configuration with `draw`. A few consecutive runs share a draw.
+ * The draw depends only on the seed and the run's number. Within a round, the values of each parameter are drawn
+ * without replacement, so a short job meets all of them.
  */
 
 import { type DrawDomain, pickCombination } from "../../../modelling/define/draws.ts";

@@ -1,14 +1,11 @@
 /**
  * The top level of *guided* random runs, which work like a coverage-guided fuzzer. A *campaign* is a series of short
- * runs that save unusual states in corpora (corpora.ts). Most runs continue from a saved state for a few *waves*, so a
- * deep bug is reached in stages that are each likely. A wave is one step and the deliveries that follow from it
- * (waves.ts).
+ * runs that save unusual states in corpora (corpora.ts). Most runs continue from a saved state for a few waves
+ * (waves.ts), so a deep bug is reached in stages that are each likely.
  *
  * Two signs of damage get extra runs:
- * - An *inversion*, where two numbers of a node are in an unusual order (inversions.ts), gets a *sweep*, which tries
- *   each next step of that node (sweeps.ts).
- * - A *forgetting step*, where a node loses the effect of a message that it has handled (forgotten-state.ts), gets a
- *   *focus*, which is a series of runs from that step (focus.ts).
+ * - An inversion (inversions.ts) gets a sweep of its node (sweeps.ts).
+ * - A forgetting step (forgotten-state.ts) gets a focus (focus.ts).
  *
  * To confirm a fix, about half of the steps go to runs that follow its trace (near-trace.ts).
  *
@@ -43,8 +40,8 @@ const FULL_RUN_ONE_IN = 512;
 /** The steps that sweeps, focuses and runs near a trace may take for each step of the other runs. */
 const SHARES = { sweeps: 0.2, focuses: 0.1, near: 1 };
 /**
- * This many first runs ignore forgetting steps. Detecting one takes *probes*, which are costly trial calls of handlers
- * (walk/probes.ts), and a brief campaign should not pay for them.
+ * This many first runs ignore forgetting steps. Detecting one takes costly handler probes (walk/probes.ts), and a brief
+ * campaign should not pay for them.
  */
 const PROBES_AFTER = 64;
 /** Each batch of probes starts a thread for its timeout, so it collects the steps of this many calls of `play`. */

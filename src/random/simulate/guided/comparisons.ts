@@ -1,7 +1,7 @@
 /**
  * Compares values for guided runs, which use the results to recognise unusual states (corpora.ts). The result of a
- * comparison is a set of *facts* (facts.ts), such as "`term` is less on the left". It is returned as a bit mask or as a
- * hash, and cached by the hashes of the two values. A collision merely misleads the search.
+ * comparison is a set of comparison facts (facts.ts), such as "`term` is less on the left". It is returned as a bit
+ * mask or as a hash, and cached by the hashes of the two values. A collision merely misleads the search.
  */
 import { combineHash } from "../../../base/hash.ts";
 import { type InternedValue, LEAF, RECORD } from "../../walk/interned-value.ts";

@@ -1,11 +1,10 @@
 /**
  * Decides which states of guided runs are unusual, saves them, and chooses the one from which the next run continues
- * (campaign.ts). Each state is described by *keys*, which are hashes of some of its features. As in a fuzzer, a state
- * with a new key is unusual. There are three kinds of keys, and each has a corpus (corpus.ts) with its own share of the
- * runs:
+ * (campaign.ts). Each state is described by *corpus keys*, which are hashes of some of its features. As in a fuzzer, a
+ * state with a new key is unusual. There are three kinds of keys, and each has a corpus (corpus.ts) with its own share
+ * of the runs:
  *
- * - `rank`: how one field of a *participant* (usually a node) compares with that of its peers (ranks.ts), together with
- *   the history;
+ * - `rank`: the rank of a participant in one field (ranks.ts), together with the history;
  * - `disks`: how the disks of two nodes differ in all their fields at once, together with the history;
  * - `message`: the type of a message in a built-in network, alone or with the type of a step that has overtaken it.
  *
@@ -15,7 +14,7 @@
  *
  * The *history* is the part of the state that consists of the observers, pauses, cut links, unsynced writes and clocks.
  * Nearly every step changes the clocks, but without them a stale read after a pause takes longer to find. If a run may
- * continue past a violation, states are kept in *levels* by the number of violated properties.
+ * continue past a violation, states are kept in *corpus levels* by the number of violated properties.
  */
 import { combineHash, hashText } from "../../../base/hash.ts";
 import { sum } from "../../../base/numbers.ts";
@@ -45,9 +44,9 @@ const ALL_KINDS = Object.keys(KINDS) as CorpusKind[];
 const LEVELS = 5;
 const WEIGHT_PER_LEVEL = 2;
 /**
- * A state with a new rank is a *lead*, which gets `runs` runs at once. Up to `most` leads wait, the latest goes first,
- * and together they get up to `share` of the runs. They are ignored during the first `after` runs of a campaign, in
- * which most ranks are new.
+ * A state with a new rank is a *corpus lead*, which gets `runs` runs at once. Up to `most` leads wait, the latest goes
+ * first, and together they get up to `share` of the runs. They are ignored during the first `after` runs of a campaign,
+ * in which most ranks are new.
  */
 const LEADS = { runs: 8, share: 0.5, most: 8, after: 512 };
 /** The number of recent states that are recognised, so that they need not be described again. */

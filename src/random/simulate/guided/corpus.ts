@@ -1,7 +1,7 @@
 /**
  * A corpus of saved states from which guided runs continue, as in a fuzzer. The caller (corpora.ts) offers each state
- * under a *key*, which is a hash of some of its features. The corpus keeps one cheap state for each key, where a
- * state's *cost* is the number of timeouts, faults and actions that led to it.
+ * under a corpus key. The corpus keeps one cheap state for each key, where a state's *cost* is the number of timeouts,
+ * faults and actions that led to it.
  *
  * `pick` prefers the keys that it has tried least and that the fewest runs have shown. So a key that turns up late gets
  * much of the effort.

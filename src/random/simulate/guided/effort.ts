@@ -1,8 +1,7 @@
 /**
  * Decides how many steps the runner gives the campaign (campaign.ts) each time that the plan calls for a guided run.
- * The budget is a multiple of the mean length of the paced runs, which are plain runs from an initial state, so a small
- * model stays cheap. The multiple grows for as long as the campaign discovers unusual states, and otherwise shrinks. It
- * starts afresh in each *round* of 256 runs.
+ * The budget is a multiple of the mean length of the paced runs, so a small model stays cheap. The multiple grows for
+ * as long as the campaign discovers unusual states, and otherwise shrinks. It starts afresh in each round.
  */
 
 /** The mean length that is assumed if there are no paced runs, and the lower limit on the mean length. */

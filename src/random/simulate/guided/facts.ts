@@ -1,7 +1,7 @@
 /**
  * Describes how two values differ without knowing the protocol, so that guided runs can recognise unusual states
- * (corpora.ts). A *fact* pairs a path, in which indices and keys are wildcards, with a relation such as "less" or "only
- * on the left". A *signature* is a set of facts. Paths and facts are stored as hashes.
+ * (corpora.ts). A *comparison fact* pairs a path, in which indices and keys are wildcards, with a relation such as
+ * "less" or "only on the left". A *signature* is a set of facts. Paths and facts are stored as hashes.
  *
  * For example, comparing `{ log: [{ term: 1 }] }` with `{ log: [{ term: 2 }, { term: 2 }] }` gives two facts:
  * `log[*].term` is less, and `log` has an element only on the right.

@@ -1,7 +1,7 @@
 /**
- * A field in which guided runs compare the *participants* (usually the nodes) of one role with each other (ranks.ts).
- * Fields form a tree that mirrors a participant's state: a root is a whole component of the state, and its children are
- * the fields of that object, and then those of nested objects.
+ * A field in which guided runs compare the participants of one role with each other (ranks.ts). Fields form a tree that
+ * mirrors a participant's state: a root is a whole component of the state, and its children are the fields of that
+ * object, and then those of nested objects.
  */
 import { combineHash, hashText } from "../../../base/hash.ts";
 import { type InternedValue, LEAF, RECORD } from "../../walk/interned-value.ts";

@@ -1,11 +1,11 @@
 /**
- * A *focus* is a series of guided runs that try to turn one *forgetting step* into a violation. In such a step, a node
- * loses the effect of a message or timer that it has handled (forgotten-state.ts). campaign.ts starts a focus, which:
+ * A *focus* is a series of guided runs that try to turn one forgetting step (forgotten-state.ts) into a violation.
+ * campaign.ts starts a focus, which:
  *
  * - shortens the run that led to the step (trimming.ts), whose last state becomes the first *root*;
  * - lets the loss spread: a message that the node sent earlier arrives, and if its receiver then forgets something too,
  *   that state becomes another root;
- * - continues from random roots with *phases*, in each of which a bare majority works without faults (phases.ts).
+ * - continues from random roots with majority phases (phases.ts).
  */
 import type { ForgottenState, ForgottenStates } from "./forgotten-state.ts";
 import { playPhases } from "./phases.ts";

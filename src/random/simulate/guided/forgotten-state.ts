@@ -5,9 +5,9 @@
  * entry is.
  *
  * Guided runs (campaign.ts) continue from such steps, since they often lead to a violation. To detect one, the node's
- * last few events are tried again as *probes* (walk/probes.ts), which do not affect the run. Probes are costly, so only
- * a sample of the steps in which something shrinks is examined. Forgetting steps are counted by kind, and a kind is
- * *due* when the campaign should continue from it again.
+ * last few events are tried again as handler probes (walk/probes.ts), which do not affect the run. Probes are costly,
+ * so only a sample of the steps in which something shrinks is examined. Forgetting steps are counted by kind, and a
+ * *due kind* is one from which the campaign should continue again.
  */
 
 import { combineHash, hashText } from "../../../base/hash.ts";

@@ -1,7 +1,7 @@
 /**
  * Finds the *participants* of a system, whose states guided runs compare with each other to recognise unusual states
  * (ranks.ts). In an actor system they are the nodes. In a transition system they are guessed from the entries of its
- * variables. A state, `cells`, is an array with one value for each *component*, such as a node's state or a variable.
+ * variables.
  */
 
 import { groupBy } from "../../../base/group-by.ts";

@@ -1,7 +1,7 @@
 /**
  * Ends a guided run with ordinary progress, which exposes earlier damage, as in "elect, request, commit". focus.ts uses
- * this after a node has forgotten something. In one *phase*, a random bare majority of each role works without faults:
- * it may catch up on old messages, may fire a timer, and serves actions.
+ * this after a node has forgotten something. In one *majority phase*, a random bare majority of each role works without
+ * faults: it may catch up on old messages, may fire a timer, and serves actions.
  *
  * Unlike the fault-free runs of `recovers`, a phase assumes nothing about timing and proves nothing by itself. It is
  * part of a real run, which is subject to the model's budgets.

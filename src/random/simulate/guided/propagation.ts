@@ -2,8 +2,6 @@
  * Takes the steps of a guided run (campaign.ts), and keeps track of their *consequences*: the deliveries of the
  * messages that they have just sent. One *hop* delivers the current consequences, which produces the next ones. To
  * *settle* is to repeat that until none are left. The strategies in this directory are built from these operations.
- *
- * A *move* is an interned event, and a *group* is a set of steps that read the same state (walk/walk.ts).
  */
 
 import type { Event } from "../../../modelling/define/event.ts";

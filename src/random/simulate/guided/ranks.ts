@@ -1,8 +1,8 @@
 /**
  * Describes a state by *ranks*, so that guided runs can tell which states are unusual (corpora.ts). The rank of a
- * *participant* (usually a node) in a field says how its value there compares with those of the other participants of
- * its role: which *facts* (facts.ts), such as "longer" or "less", hold against some of them, and which against a
- * majority. "Its log is longer than some, but not than most" is a rank. Each rank is reported as a hash.
+ * participant in a field says how its value there compares with those of the other participants of its role: which
+ * comparison facts (facts.ts), such as "longer" or "less", hold against some of them, and which against a majority.
+ * "Its log is longer than some, but not than most" is a rank. Each rank is reported as a hash.
  */
 import { combineHash } from "../../../base/hash.ts";
 import { type InternedValue, RECORD } from "../../walk/interned-value.ts";

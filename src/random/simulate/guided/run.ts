@@ -1,7 +1,6 @@
 /**
- * The current run of a *campaign*, which is a series of short guided runs that continue from saved states
- * (campaign.ts). This class takes the steps on the checked walk, enforces the limits, and can save a state and return
- * to it later.
+ * The current run of a campaign (campaign.ts). This class takes the steps on the checked walk, enforces the limits, and
+ * can save a state and return to it later.
  */
 import type { PendingMove } from "../../walk/interned-event.ts";
 import type { Random } from "../../walk/random.ts";

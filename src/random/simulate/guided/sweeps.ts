@@ -1,7 +1,7 @@
 /**
- * A *sweep* tries each thing that can happen next at one node, returning to the same saved state each time. Guided runs
- * (campaign.ts) use it on suspicious states. A dangerous state often lasts only until the next message repairs it, so a
- * random next step is seldom the one that exposes it.
+ * A *node sweep* tries each thing that can happen next at one node, returning to the same saved state each time. Guided
+ * runs (campaign.ts) use it on suspicious states. A dangerous state often lasts only until the next message repairs it,
+ * so a random next step is seldom the one that exposes it.
  */
 import type { InternedEvent } from "../../walk/interned-event.ts";
 import type { Propagation } from "./propagation.ts";

@@ -1,10 +1,9 @@
 /**
- * Lets time pass in a guided run, which waves.ts sometimes does instead of an ordinary step. In such a *wait*, timers
+ * Lets time pass in a guided run, which waves.ts sometimes does instead of an ordinary step. While it waits, timers
  * fire as they come due, messages arrive promptly, and no fault begins or ends. So a partition or a pause can outlast a
  * timeout, however many heartbeats fit into that.
  *
- * Only systems with heartbeats (timers that restart when they fire) wait. In others a timeout is only a step or two
- * away, and waits slow the search.
+ * Only systems with heartbeats wait. In others a timeout is only a step or two away, and waits slow the search.
  */
 
 import type { PauseState } from "../../../modelling/actors/time/pauses.ts";

@@ -1,6 +1,6 @@
 /**
  * Chooses the steps of guided runs (campaign.ts). A *wave* takes one step, and then delivers the messages that the step
- * has sent, then the messages that those send, and so on, *hop* by hop (propagation.ts). It delivers them only within a
+ * has sent, then the messages that those send, and so on, hop by hop (propagation.ts). It delivers them only within a
  * random group of nodes. Most protocols make progress in just this way, with a bare majority, whereas independent
  * choices of single steps hardly ever do. The other messages stay in flight for later waves.
  */

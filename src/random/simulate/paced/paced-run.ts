@@ -1,7 +1,7 @@
 /**
  * Makes the simplest kind of random run, which picks one pending event at a time until the run ends. A *uniform* run
- * picks among all events with equal probability. A *paced* run spreads timeouts, faults and actions over its length
- * (pacing.ts). The steps are taken on a `CheckedWalk`, which holds the state and checks the properties.
+ * picks among all events with equal probability. pacing.ts picks the events of a paced run. The steps are taken on a
+ * `CheckedWalk`, which holds the state and checks the properties.
  */
 
 import type { Random } from "../../walk/random.ts";

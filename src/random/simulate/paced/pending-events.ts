@@ -1,7 +1,6 @@
 /**
  * Keeps the list of events that a paced random run (paced-run.ts) chooses from. Events are listed without running their
- * handlers, by *group* (a set of steps that read the same state, such as the deliveries to one node). An event that
- * turns out to do nothing is *dropped*, and another is drawn.
+ * handlers, by group. An event that turns out to do nothing is *dropped*, and another is drawn.
  *
  * A dropped event may have an effect later, so it is tried again when the state that it reads changes. Most dropped
  * messages are obsolete for good, and a long run collects dozens of them. A change to a node therefore retries only one

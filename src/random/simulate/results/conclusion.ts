@@ -3,9 +3,8 @@
  * its own first failure. Rounds after the earliest failure are discarded, so the result is the same as if a single
  * thread had executed all runs in order.
  *
- * A *round* is a block of 256 runs, and a *part* is one thread or shard. A failure is *decisive* if it stops the
- * simulation. A *tentative warning* (`doubts` in the result) is one that facts from other runs or configurations can
- * still settle.
+ * Each of the `parts` is the findings of one thread or shard. A failure is *decisive* if it stops the simulation. The
+ * result keeps tentative warnings in `doubts`.
  */
 
 import { dedupe, dedupeBy, exclude, listNames } from "../../../base/lists.ts";
@@ -95,15 +94,14 @@ export function buildSimulationResult(
   const { runs, steps, cut, failures, properties, witnesses, rounds, furthest } = sums;
   const { part, doubts = [], seen: stateFacts = [] } = outline.basis ?? {};
 
-  // Collect the facts that can settle tentative warnings: which liveness properties were triggered, and which
-  // *companions* (the witnesses that Synod adds to a refinement) were reached. Only a liveness property has
-  // `goalTimes`, and only if no failure has cut it short.
+  // Collect the coverage facts that can settle tentative warnings: which liveness properties were triggered, and which
+  // companions were reached. Only a liveness property has `goalTimes`, and only if no failure has cut it short.
   const triggered = properties.filter(({ goalTimes, saysNothing }) => goalTimes && saysNothing === undefined);
   const companions = examineCompanions(witnesses, outline.basis?.companions);
   const seen = mergeSeenFacts([...stateFacts, ...companions.seen, ...triggered.map(createTriggeredFact)]);
 
-  // A *fatal* warning, such as a property that was never triggered, makes the result vacuous. It is excused if the
-  // facts settle it, or if it may wait for another configuration of the model to do so.
+  // A fatal warning, such as a property that was never triggered, makes the result vacuous. It is exempted if the facts
+  // settle it, or if it may wait for another configuration of the model to do so.
   const mayWait = hasAlternatives(part) && expected === undefined;
   const fatal = exemptFatalWarnings(
     [...warnAboutUntriggered(properties), ...warnIfAllEmpty(properties), ...companions.doubts],

@@ -1,7 +1,7 @@
 /**
  * Records the coverage of one thread's random runs, which coverage.ts adds up: the states, and the types of steps in
- * each *phase*. A node's phase is its role together with the `phase` field of its state, if it has one. States are
- * identified by fingerprint, which all threads agree on.
+ * each phase of a node (search/engine/step-coverage.ts). States are identified by fingerprint, which all threads agree
+ * on.
  */
 import { roleOf } from "../../../modelling/define/event.ts";
 import { findZoneComponent, indexLocalComponents, type System } from "../../../modelling/define/system.ts";

@@ -1,6 +1,6 @@
 /**
- * Counts how many runs each parameter value got, when a simulation draws parameters at random. A *draw* is one
- * combination of values. The size of a tally does not depend on the number of draws.
+ * Counts how many runs each parameter value got, when a simulation draws parameters at random. The size of a tally does
+ * not depend on the number of draws.
  *
  * A parameter may declare `needs`: the values that other parameters must have for it to have an effect. The field
  * `effective` lists the values with which such a parameter did have one.

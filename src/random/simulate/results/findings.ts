@@ -1,7 +1,6 @@
 /**
- * What random runs have found out about each property, witness and action, and how to merge that. Each *part* (a
- * thread, a shard, or one combination of drawn parameters) has its own findings. conclusion.ts turns the merged
- * findings into the result.
+ * What random runs have found out about each property, witness and action, and how to merge that. Each thread, shard or
+ * draw has its own findings. conclusion.ts turns the merged findings into the result.
  */
 import { sum } from "../../../base/numbers.ts";
 import type { GoalTimes, PropertyExamination, PropertyResult } from "../../../verdict/result.ts";

@@ -1,7 +1,7 @@
 /**
  * An *inventory* lists the properties, witnesses and actions on which a simulation reports, and the properties that it
- * skips. If parameters are drawn at random, each *draw* is another instance of the model with its own inventory, and
- * these are merged. An *idle* action is one that the configuration expects never to be enabled.
+ * skips. If parameters are drawn at random, each draw has its own inventory, and these are merged. An *idle action* is
+ * one that the configuration expects never to be enabled.
  */
 
 import { dedupe, dedupeBy, dedupeWith, findByName, includesName, listNames } from "../../../base/lists.ts";

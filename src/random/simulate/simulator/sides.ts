@@ -1,6 +1,7 @@
 /**
  * Tracks which nodes can reach each other during one run of the simulator, and draws the changes that timeline.ts
- * requests. The *members* (usually the servers) are divided into two sides, and the *outsiders* reach everybody.
+ * requests. The *cluster members* (usually the servers) are divided into two sides, and the *outsiders* reach
+ * everybody.
  *
  * The simulator does not know the protocol, so its *leader* is a guess: the node that last replied to a client, or that
  * was last picked to time out. The *rival* is the previous leader. In a *duel*, two candidates time out at once.

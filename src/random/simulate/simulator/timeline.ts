@@ -2,9 +2,8 @@
  * Chooses the steps of one run of the simulator (simulator.ts), as a discrete-event simulation: messages, timers and
  * faults get random delays, and are taken from a queue in the order of time. conditions.ts draws the rates.
  *
- * A run goes through the phases "before", "faulty" and "calm" (fault-free). In the faulty phase, *disturbances* happen
- * at intervals. Each splits the nodes into two sides or forces a *leader change* by firing a node's timer (sides.ts),
- * and may crash a node.
+ * A run goes through the phases "before", "faulty" and "calm" (fault-free). In the faulty phase, disturbances happen at
+ * intervals (conditions.ts, sides.ts). Each may also crash a node.
  *
  * A split only delays messages, which needs no fault budget, but it may come with a real partition. A message that goes
  * missing is lost if the budget allows that, and otherwise stays in flight.

@@ -3,8 +3,8 @@
  * loop back to that state that repeats forever. If the loop is empty, the run terminates. Several loop entry points are
  * tried in order to keep the total length short.
  *
- * In an *open* state the goal is still pending, and a *live* state may lie on a violating run (open-states.ts). The
- * entry point is always open, so a fair loop through it also violates a goal that must stay true (`eventuallyAlways`).
+ * open-states.ts defines open and live states. The entry point is always open, so a fair loop through it also violates
+ * a goal that must stay true (`eventuallyAlways`).
  */
 import type { EventWithFairness } from "../../engine/event-attributes.ts";
 import { findStateNumber, type StateGraph } from "../state-graph.ts";

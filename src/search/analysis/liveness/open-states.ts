@@ -1,10 +1,11 @@
 /**
- * Tracks the states of an exhaustive search for one progress property (a liveness or `possible` property). liveness.ts
- * runs the algorithm, and this file holds its marks.
+ * Tracks the states of an exhaustive search for one progress property. liveness.ts runs the algorithm, and this file
+ * holds its marks.
  *
  * A property has three conditions: its *trigger* (`from`, or else being an initial state), its *goal*, which must
- * follow, and its *exemption* (`unless`). A state is *open* if it neither satisfies the goal nor is exempt. It is
- * *live* while it may still be part of a violation, and is *discharged* once it is known not to be.
+ * follow, and its *exemption* (`unless`). An *open state* neither satisfies the goal nor is exempt. It is *live* while
+ * it may still be part of a violation (as in "live candidate", not "liveness holds"), and is *discharged* once it is
+ * known not to be.
  */
 import type { Eventual, Possible } from "../../../modelling/define/liveness.ts";
 import { sometimes } from "../../../modelling/define/property.ts";

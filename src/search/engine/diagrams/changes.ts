@@ -1,10 +1,6 @@
 /**
  * Translates the model's steps into changes of single levels of the decision diagrams, and caches them for relation.ts.
- *
- * - A *level* is one variable of the diagrams, and a *label* is the id of its value (levels.ts).
- * - A *split* inbox is spread over several levels, its *buckets*.
- * - A *group* is a set of steps that read the same components of the state. An *effect* is what one step changes.
- * - An *operation* is a numbered function from a level's old label to its new one (operations.ts).
+ * levels.ts maps states to levels, and an operation (operations.ts) maps a level's old label to its new one.
  *
  * Model code runs only when the search meets a reachable combination of the values that a group reads. The results do
  * not depend on the order of the levels, so they survive reordering.
@@ -142,10 +138,7 @@ export class TransitionCache {
     this.footprints[this.footprintNumbers.intern(levels.map(({ id }) => id))] ??= levels;
   }
 
-  /**
-   * Splits an effect into one change per level. It omits levels whose label it reads and leaves as it is. An effect has
-   * *writes*, which set a component's value, and *updates*, which are functions of the old value, such as a send.
-   */
+  /** Splits an effect into one change per level. It omits levels whose label it reads and leaves as it is. */
   private toLevelChanges(
     effect: Effect,
     reads: readonly DiagramLevel[],

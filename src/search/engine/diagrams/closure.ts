@@ -1,7 +1,7 @@
 /**
  * Double-checks the result of a search with decision diagrams before it counts as complete. The set of reached states
- * must be *closed*: it contains the initial states, and no step leads out of it. The check does not rely on anything
- * that saturation.ts recorded while it built the set.
+ * must contain the initial states, and no step may lead out of it. The check does not rely on anything that
+ * saturation.ts recorded while it built the set.
  */
 
 import type { Coroutine } from "./coroutine.ts";

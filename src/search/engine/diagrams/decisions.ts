@@ -1,7 +1,6 @@
 /**
- * The findings of a search with decision diagrams (search.ts). A property is *decided* once it is violated or, if it is
- * a witness (`sometimes`), reached. The search first uses *saturation*, which is fast but knows no depths, and then
- * breadth-first *layers* (layers.ts) to find shortest runs.
+ * The findings of a search with decision diagrams (search.ts): which properties are decided so far. The search first
+ * uses saturation (saturation.ts), and then breadth-first layers (layers.ts) to find shortest runs.
  */
 import type { Property } from "../../../modelling/define/property.ts";
 import type { EncodedRun } from "./layers.ts";

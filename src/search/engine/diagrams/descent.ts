@@ -2,10 +2,10 @@
  * Finds some run to a reached state in a decision diagram, without the breadth-first layers that a shortest run needs.
  * The search (search.ts) uses it to get a first counterexample quickly.
  *
- * A state is a path of *labels*, the ids of its values (levels.ts). Labels are numbered in the order of discovery, so a
- * state with a lower sum of labels, its *height*, tends to be nearer to the start. The *descent* walks backwards within
- * the reached states: a breadth-first search on sets leads to the nearest lower state, and begins again there. Most of
- * these searches take one step, and cycles cannot trap the walk, because the height keeps falling.
+ * Labels (levels.ts) are numbered in the order of discovery, so a state with a lower sum of labels, its *height*, tends
+ * to be nearer to the start. The *descent* walks backwards within the reached states: a breadth-first search on sets
+ * leads to the nearest lower state, and begins again there. Most of these searches take one step, and cycles cannot
+ * trap the walk, because the height keeps falling.
  *
  * It follows only the steps that are already known (known-steps.ts). Computing all steps instead would run reducers
  * on states that the search has not expanded yet, which may throw. It would also give ids to new values, and so change

@@ -1,8 +1,8 @@
 /**
  * Finds the reachable states for the search with decision diagrams (search.ts), by driving saturation.ts. Saturation is
  * interrupted at *checkpoints*, each after several times as much work as the last. There the states found so far are
- * examined, so that a broken or infinite model fails early, and the levels (the variables of the diagrams) are
- * reordered if that makes the diagrams much smaller (sifting.ts).
+ * examined, so that a broken or infinite model fails early, and the levels are reordered if that makes the diagrams
+ * much smaller (sifting.ts).
  *
  * After a reordering, saturation restarts from the initial states. Three alternatives were rejected: continuing from
  * the set found so far, restarting for a small predicted gain, and sifting on states assembled from the local states of

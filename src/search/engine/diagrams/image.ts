@@ -1,20 +1,20 @@
 /**
- * Computes *images*: the result of applying the system's steps to a set of states in a decision diagram. A state is a
- * path with one *label* (value id) per *level* (variable), and a level's *position* counts from the root (levels.ts).
+ * Computes *images*: the result of applying the system's steps to a set of states in a decision diagram. levels.ts
+ * defines levels and labels, and relation.ts defines step sources, cursors, chains and tops.
  *
  * A step is known only once the walk down the diagram has passed the last level that it reads. Its changes are two
- * linked *chains* (relation.ts). The chain below that level is applied at once. The chain above it is handed upwards in
- * a *list*: a diagram node whose labels are the chains that remain to be applied, and whose children are the sets to
- * which they belong. Reducers and observers therefore see only reachable values.
+ * chains. The chain below that level is applied at once. The chain above it is handed upwards in a *list*: a diagram
+ * node whose labels are the chains that remain to be applied, and whose children are the sets to which they belong.
+ * Reducers and observers therefore see only reachable values.
  *
  * For example, a step reads level 2 and changes levels 1 and 3. At level 2, the walk applies the change of level 3 to
  * the child, and returns the list {"change level 1" → new set}. Level 1 applies that change to its own label.
  *
- * The *top* of a step is the position of its highest level, 1 in the example. The steps are applied separately for each
- * top. To *emit* a result is to push it onto the stack `results`.
+ * The steps are applied separately for each top, which is 1 in the example. To *emit* a result is to push it onto the
+ * stack `results`.
  *
- * A *source* is a group of steps that read the same levels, and its *cursor* remembers the labels read so far. If it
- * handles messages, its *picker* gives one cursor per message of the inbox, which is spread over several levels.
+ * If a step source handles messages, its *picker* gives one cursor per message of the inbox, which is spread over
+ * several levels.
  *
  * The methods take the edge that the walk is at as `position`, `label` and `child`. They build a node by pushing its
  * edges onto a second stack, the store's, from which `store.make(base)` or `store.makeSorted(base)` takes them.

@@ -3,11 +3,10 @@
  * Counterexamples are traced with it. Unlike an image (image.ts), this can work backwards. It runs no model code, so it
  * cannot throw on a state that the search has not expanded yet.
  *
- * A state is a path with one *label* (value id) per *level* (variable), and a level's *position* counts from the root.
  * An *expansion* is the steps that the model returned for one combination of labels (changes.ts).
  *
  * A set is a node of the store. A result is built by pushing its edges (label, child) onto the store's stack, from
- * which `makeSorted(base)` takes them. A *kind* is the key under which the store caches the results of one operation.
+ * which `makeSorted(base)` takes them. The store caches the results of each operation under its cache kind.
  */
 import { type LevelChange, type LevelTransition, NONE, type SourceExpansion, type TransitionCache } from "./changes.ts";
 import type { DiagramLevel } from "./levels.ts";

@@ -1,7 +1,7 @@
 /**
- * A breadth-first search on decision diagrams. *Layer* `d` is the set of states whose shortest run has `d` steps. This
- * is much slower than saturation (saturation.ts), which knows no depths, so it is used to find shortest runs. Every set
- * is the number of its root node (store.ts), and a state is a *path* with one value id per level.
+ * A breadth-first search on decision diagrams. The *breadth-first layer* `d` is the set of states whose shortest run
+ * has `d` steps. This is much slower than saturation (saturation.ts), which knows no depths, so it is used to find
+ * shortest runs. Every set is the number of its root node (store.ts).
  */
 
 import type { Coroutine } from "./coroutine.ts";

@@ -1,7 +1,7 @@
 /**
- * Stores sets of steps as decision diagrams. A state is a path with one *label* (value id) per level. A step is a path
- * too, in which each level that changes is labelled with an interned pair of labels. For example, the step from state
- * [0, 3, 1] to [0, 4, 1] is the path [0, (3, 4), 1]. A step that changes nothing has the same path as its state.
+ * Stores sets of steps as decision diagrams. A state is a path of labels (levels.ts). A step is a path too, in which
+ * each level that changes is labelled with an interned pair of labels. For example, the step from state [0, 3, 1] to
+ * [0, 4, 1] is the path [0, (3, 4), 1]. A step that changes nothing has the same path as its state.
  */
 import { TupleTable } from "../interner.ts";
 import { type ImageLabelling, TARGETS } from "./image.ts";

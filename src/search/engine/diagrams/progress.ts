@@ -1,13 +1,12 @@
 /**
- * Decides the *progress properties* for the search with decision diagrams (search.ts). Each has a *goal*, a predicate
- * on states:
+ * Decides the progress properties for the search with decision diagrams (search.ts). Each has a goal:
  *
  * - `Ending`: every terminal state (an *end*) satisfies the goal.
  * - `Possible`: the goal is reachable from every state.
  * - `Eventual`: a liveness property, which liveness/ decides under fairness.
  *
- * If a bound of the model cuts off a step in an end that misses the goal, the run might go on, so the verdict is
- * *open*. Every set of states is the number of its root node (store.ts).
+ * If a bound of the model cuts off a step in an end that misses the goal, the run might go on, so the verdict is left
+ * open. Every set of states is the number of its root node (store.ts).
  */
 
 import { sum } from "../../../base/numbers.ts";

@@ -2,10 +2,9 @@
  * Shrinks a set of states to what a property can see of it, so that set-evaluator.ts evaluates the property once per
  * combination of the values that it reads, not once per state.
  *
- * In a decision diagram, a state is a path with one *label* (value id) per *level* (variable). A property reads only
- * some *places*, such as one field of a node's state (projections.ts). Two labels of a level are equivalent if they
- * have the same value at all of those places. The first label seen in each equivalence class is its *representative*.
- * *Projecting* a set replaces each label with its representative, and drops the levels that have no such place.
+ * A property reads only some places (projections.ts). Two labels of a level are equivalent if they have the same value
+ * at all of those places. The first label seen in each equivalence class is its *representative label*. *Projecting* a
+ * set replaces each label with its representative, and drops the levels that have no such place.
  *
  * For example, a property reads only `server.term`. The server's labels 0 = {term: 1, log: []} and
  * 1 = {term: 1, log: [x]} both have the representative 0. So the paths [0, 5] and [1, 7] over (server, client) both

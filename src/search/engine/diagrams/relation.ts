@@ -1,15 +1,13 @@
 /**
  * Arranges the steps of a system for one order of the levels, so that image.ts can apply them while it walks down a
- * decision diagram. No transition relation is stored as a diagram. A state is a path with one *label* (value id) per
- * *level* (variable), and a level's *position* counts from the root (levels.ts).
+ * decision diagram. No transition relation is stored as a diagram. levels.ts defines levels, labels and positions.
  *
- * - A *source* is a group of steps together with the levels that it reads (changes.ts).
+ * - A *step source* is a group of steps together with the levels that it reads (changes.ts).
  * - A *cursor* is a node in a source's lazily built trie. It consumes one label per level read, and at the lowest of
  *   those levels it yields the steps.
  * - A step consists of two *chains*, linked lists of changes: one from that level upwards, and one downwards. Chains
  *   with equal tails share them, and so share the cached results of applying them.
  * - The *top* of a step is the position of its highest level, and its *start* is that of its first read.
- * - A *split* inbox is spread over several levels, its *buckets*.
  *
  * For example, a step reads levels 2 and 4, and changes levels 1, 4 and 6. Its top is 1 and its start is 2. Its cursor
  * yields it at level 4, with the upward chain 4 → 1 and the downward chain 6.
@@ -51,9 +49,9 @@ export interface SourceCursor {
 }
 
 /**
- * Chooses the message that a source handles, from an inbox that is split over several levels (*buckets*). Such a source
- * does not read the buckets, so a reducer runs once per message, whatever else is in the inbox. It picks a message in
- * each bucket that it passes, and after its last read, in all buckets below.
+ * Chooses the message that a source handles, from an inbox that is split into buckets. Such a source does not read the
+ * buckets, so a reducer runs once per message, whatever else is in the inbox. It picks a message in each bucket that it
+ * passes, and after its last read, in all buckets below.
  */
 export interface MessagePicker {
   readonly inbox: number;

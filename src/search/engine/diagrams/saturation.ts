@@ -1,5 +1,5 @@
 /**
- * Computes the reachable states in a decision diagram by saturation (Ciardo, Lüttgen and Siminiceanu, TACAS 2001). A
+ * Computes the reachable states in a decision diagram by *saturation* (Ciardo, Lüttgen and Siminiceanu, TACAS 2001). A
  * diagram node is *closed* if no step that stays at or below its level leads out of its set, and its *closure* is the
  * smallest closed superset. Nodes are closed from the bottom up, so intermediate diagrams are far smaller than the
  * levels of a breadth-first search.
@@ -9,7 +9,7 @@
  * remain.
  *
  * The recursion is kept in one frame per level, so that the search can pause and collect garbage between any two calls
- * of `advance`. A set is the number of its root node (store.ts), and a level's *position* counts from the root.
+ * of `advance`. A set is the number of its root node (store.ts).
  */
 import { growArray } from "../memory.ts";
 import { ImageOperator, TARGETS } from "./image.ts";

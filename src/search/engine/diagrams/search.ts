@@ -1,12 +1,11 @@
 /**
  * The second search engine: an exhaustive search that stores sets of states as decision diagrams (store.ts). It has two
- * ways to explore: *saturation* (saturation.ts), which is fast but knows no depths, and breadth-first *layers*
- * (layers.ts).
+ * ways to explore: saturation (saturation.ts), which is fast but knows no depths, and breadth-first layers (layers.ts).
  *
- * It computes the reachable states by saturation and evaluates the properties on them. A *hit* is a state or step that
- * *decides* a property, by violating it or by satisfying a witness (`sometimes`). After a violation, it first finds
- * some run that shows it, so that no limit can lose the violation. Then, or if model code throws, it searches again in
- * layers to find a shortest run. Meanwhile, the findings of saturation are kept as the *fallback*.
+ * It computes the reachable states by saturation and evaluates the properties on them. It looks for hits
+ * (set-evaluator.ts). After a violation, it first finds some run that shows it, so that no limit can lose the
+ * violation. Then, or if model code throws, it searches again in layers to find a shortest run. Meanwhile, the findings
+ * of saturation are kept as the *fallback*.
  *
  * The work is written as generators that pause often, so that it can run in time slices. No decision depends on time.
  * A set is the number of its root node. Garbage collection moves nodes, but updates the handles given to `runHolding`.

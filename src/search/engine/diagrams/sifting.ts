@@ -1,8 +1,8 @@
 /**
- * Finds a better order of the levels (variables) of the decision diagrams by sifting (Rudell, ICCAD 1993), for
- * exploration.ts. It works on a copy of a diagram, with one *layer* of nodes per level (swapper.ts). Each level in turn
- * is moved through the copy by swapping it with its neighbours, and is left where the steps are cheapest. A step has to
- * traverse all nodes between its highest and lowest levels, so its cost is the size of that part of the diagram.
+ * Finds a better order of the levels of the decision diagrams by sifting (Rudell, ICCAD 1993), for exploration.ts. It
+ * works on a copy of a diagram, with one sifting layer per level (swapper.ts). Each level in turn is moved through the
+ * copy by swapping it with its neighbours, and is left where the steps are cheapest. A step has to traverse all nodes
+ * between its highest and lowest levels, so its cost is the size of that part of the diagram.
  *
  * The size of the whole diagram would be a poor measure. It can place a small level far from the nodes that use it,
  * which multiplies the work.

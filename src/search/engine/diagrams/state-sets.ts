@@ -2,10 +2,9 @@
  * The operations on sets of states that the search with decision diagrams (search.ts) is built from. This class ties
  * together the node store (store.ts), the mapping of states to levels (levels.ts) and the steps (relation.ts).
  *
- * A set is the number of its root node, and a state is a *path* with one *label* (value id) per level. The *image* of a
- * set is the result of applying steps to it (image.ts). Garbage collection moves nodes, so a set that is needed after a
- * pause must be *held* through a root (gc-roots.ts). An image with the labelling TARGETS is the successors of a set,
- * and one with SOURCES is those of its states that have a step.
+ * A set is the number of its root node. Garbage collection moves nodes, so a set that is needed after a pause must be
+ * *held* through a root (gc-roots.ts). An image (image.ts) with the labelling TARGETS is the successors of a set, and
+ * one with SOURCES is those of its states that have a step.
  *
  * A node is built on the store's stack: save `store.top` as `base`, `push` the edges (label, child), and `make(base)`.
  */

@@ -1,6 +1,6 @@
 /**
  * Multi-valued decision diagrams, stored in one array. A diagram represents a set of states: each path from its root to
- * END is one state, and the *labels* on the path's edges are the ids of that state's values (levels.ts).
+ * END is one state, given by the labels on its edges (levels.ts).
  *
  * A node is an offset into the array: a header, followed by edges (label, child) that are sorted by label. Every path
  * has a node at every level, and equal nodes are stored once, so two sets are equal exactly if their nodes are.
@@ -214,7 +214,7 @@ export class DiagramStore {
     return all;
   }
 
-  /** Returns a new *kind*, the number that distinguishes one operation's entries in the shared cache. */
+  /** Returns a new *cache kind*, the number that distinguishes one operation's entries in the shared cache. */
   allocateCacheKind(): number {
     return ++this.lastCacheKind;
   }

@@ -1,6 +1,6 @@
 /**
- * Swaps adjacent levels (variables) in a copy of a decision diagram, for sifting.ts. A *layer* holds the nodes of one
- * level. To swap two layers, the two-edge *paths* (upper label, lower label, child) below each upper node are regrouped
+ * Swaps adjacent levels in a copy of a decision diagram, for sifting.ts. A *sifting layer* holds the nodes of one
+ * level. To swap two layers, the two-edge paths (upper label, lower label, child) below each upper node are regrouped
  * by their lower label. Each group becomes a new lower node, and equal nodes are merged.
  *
  * For example, an upper node with the paths (a, x, 1), (a, y, 2) and (b, x, 3) gets the edges x → {a → 1, b → 3} and

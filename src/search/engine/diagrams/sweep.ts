@@ -1,6 +1,6 @@
 /**
  * Computes a result for every node of a decision diagram, level by level from the bottom up. Unlike a recursion, this
- * *sweep* can pause and collect garbage between any two nodes. Images (image.ts) are computed in this way.
+ * *diagram sweep* can pause and collect garbage between any two nodes. Images (image.ts) are computed in this way.
  */
 
 import type { Coroutine } from "./coroutine.ts";

@@ -27,7 +27,7 @@ const MAX_EXAMPLES = 32;
 
 /**
  * The sampled evaluations of one property. Keeping those with the lowest hashes gives a pseudo-random sample that does
- * not depend on their order. An example's *rank* is the hash of its values.
+ * not depend on their order. Examples are ranked by the hash of their values.
  */
 export class ExampleSample {
   private readonly typical = new LowestKeySample();

@@ -1,7 +1,6 @@
 /**
- * Memoises the results of properties for evaluator.ts, keyed by the values that they read. A *part* is a whole property
- * or one member of a per-member property. A *place* is a location in the state (projections.ts), and an *id* stands for
- * the value there.
+ * Memoises the results of properties for evaluator.ts, keyed by the values that they read. The keys are the ids of the
+ * values at the places (projections.ts) that a property part has read.
  */
 import { SynodError } from "../../../errors.ts";
 import { growArray } from "../memory.ts";

@@ -1,15 +1,14 @@
 /**
- * Checks that two nodes are symmetric, for `--reduce` (node-symmetry.ts), and maps every value to its *image*: the
- * value that takes its place when the two nodes are swapped. A *reaction* is what a node does in one local state on one
- * input (reactions.ts). A *domain* assigns ids to the values of one component of the state, or to the messages of one
- * inbox.
+ * Checks that two nodes are symmetric, for `--reduce` (node-symmetry.ts), and maps every value to its *symmetric
+ * image*: the value that takes its place when the two nodes are swapped.
  *
  * Images are found by simulation: if a message takes server 0 to some state, then the image of that state is the one
  * that the image of the message takes server 1 to. It therefore does not matter how a value refers to nodes, or in
  * which order it lists them.
  *
- * Every reaction that the search discovers is compared with its image, which is itself a reaction and is compared in
- * turn. The nodes are asymmetric if a value has two images, or if one node does something that the other does not.
+ * Every reaction (reactions.ts) that the search discovers is compared with its image, which is itself a reaction and is
+ * compared in turn. The nodes are asymmetric if a value has two images, or if one node does something that the other
+ * does not.
  */
 import type { Inbox, InboxEnvelope } from "../../../modelling/define/network.ts";
 import type { Effect } from "../../../modelling/define/system.ts";
@@ -31,7 +30,7 @@ export class Automorphism {
   private readonly domainImages: readonly number[];
   /** For each domain, maps an id to the id of its image. */
   private readonly images: readonly number[][];
-  /** Maps each *operation*, a numbered update such as that of an observer (operations.ts), to its image. */
+  /** Maps each operation (operations.ts) to its image. */
   private readonly operationImages = new Map<number, number>();
   /** Describes what is being compared, for `difference`. Each comparison sets it first, and `fail` reads it. */
   private describeSubject = () => "in the initial state";

@@ -3,10 +3,9 @@
  * both now and in every local state that the receiver can still reach, so removing it does not change any behaviour.
  *
  * Reachable local states are discovered during the search, so a removal may turn out to be *premature*. The search then
- * starts a new *round* from the initial states, with what it has learned. A message type is never removed if a property
- * reads it from an inbox, or if it has been removed prematurely several times. A *budget* is a component of the state
- * that counts how many more faults of some kind may happen. A *mailbox* describes a node's inbox, with the components
- * and groups of steps that belong to it (reactions.ts). Local states and inboxes are passed as their interned ids.
+ * starts a new reduction round from the initial states, with what it has learned. A message type is never removed if a
+ * property reads it from an inbox, or if it has been removed prematurely several times. Local states and inboxes are
+ * passed as their interned ids. A `mailbox` is a `ReducibleInbox` (reactions.ts).
  */
 import { incrementCount } from "../../../base/counts.ts";
 import type { Inbox, InboxEnvelope } from "../../../modelling/define/network.ts";

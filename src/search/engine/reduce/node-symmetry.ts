@@ -1,11 +1,11 @@
 /**
- * Symmetry reduction, for `--reduce` (reduction.ts). One *representative* state is stored for all states that differ
- * from it only by a permutation of symmetric nodes. Those states are its *images*. An *orbit* is a set of nodes that
- * are symmetric to each other.
+ * Symmetry reduction, for `--reduce` (reduction.ts). One representative state is stored for all states that differ from
+ * it only by a permutation of symmetric nodes. Those states are its symmetric images (automorphism.ts). An *orbit* is a
+ * set of nodes that are symmetric to each other.
  *
  * Symmetry is assumed, and checked against everything that the nodes do during the search (automorphism.ts). If it is
- * refuted, the search starts a new *round*. Properties may distinguish between the nodes, so they are evaluated on
- * every image.
+ * refuted, the search starts a new reduction round. Properties may distinguish between the nodes, so they are evaluated
+ * on every image.
  */
 import type { PropertyEvaluator } from "../evaluation/evaluator.ts";
 import type { StateSpace } from "../state-space.ts";
@@ -73,7 +73,7 @@ export class NodeSymmetry<State> {
     this.automorphisms = automorphisms;
     this.nodes = nodes;
     this.differences = differences;
-    // A live log of *reactions*: what a node did in one local state on one input. Each is compared only once.
+    // A live log of reactions. Each is compared only once.
     const recorded = reactions.startRecording();
     let compared = 0;
     this.compareAll = () => {
@@ -212,10 +212,9 @@ export class NodeSymmetry<State> {
   /**
    * Like `evaluateOthers`, but skips images that no property can distinguish from one already evaluated.
    *
-   * An image's *key* is its ids in the components that any property has read, and in their counterparts at symmetric
+   * An image is keyed by its ids in the components that any property has read, and in their counterparts at symmetric
    * nodes. A permutation moves those components only among themselves, so states with equal keys have images with equal
-   * keys. If the key of `ends` is known, all its images have therefore been evaluated. A *place* is a location in the
-   * state that a property has read (projections.ts).
+   * keys. If the key of `ends` is known, all its images have therefore been evaluated.
    */
   private evaluateUnseen(category: string, ends: StateSequence, evaluate: (ids: StateSequence) => void): void {
     const { evaluated, permutations } = this;

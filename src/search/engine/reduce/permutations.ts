@@ -1,9 +1,9 @@
 /**
  * Enumerates the permutations of the symmetric nodes, for node-symmetry.ts, and applies them to states. A state is an
- * array with one value id per component, and its *image* is the result of permuting it. The canonical form of a state
- * is its lexicographically smallest image.
+ * array with one value id per component. The canonical form of a state is its lexicographically smallest symmetric
+ * image.
  *
- * Permutations are numbered, and built from *transpositions* (swaps of two nodes). Tables give the component that each
+ * Permutations are numbered, and built from transpositions (transpositions.ts). Tables give the component that each
  * permutation moves to each position, and the image of each value.
  */
 import { growArray } from "../memory.ts";

@@ -1,11 +1,11 @@
 /**
- * The state-space reduction of `--reduce`, for the explicit search. It stores one *representative* for many states, by
- * removing messages that can never have an effect (inert-messages.ts) and by permuting symmetric nodes
- * (node-symmetry.ts).
+ * The state-space reduction of `--reduce`, for the explicit search. It stores one *representative state* for many
+ * equivalent ones, by removing messages that can never have an effect (inert-messages.ts) and by permuting symmetric
+ * nodes (node-symmetry.ts).
  *
- * Both rest on assumptions, which are checked against everything that the nodes do during the search. A *round* is one
- * search under fixed assumptions. If one proves false, the round is *invalid*: its results are discarded, and the next
- * round starts with what was learned (check/check.ts).
+ * Both rest on assumptions, which are checked against everything that the nodes do during the search. A *reduction
+ * round* is one search under fixed assumptions. If one proves false, the round is *invalid*: its results are discarded,
+ * and the next round starts with what was learned (check/check.ts).
  */
 import type { Checkable } from "../../../modelling/define/model.ts";
 import { UNKNOWN_PARTS } from "../evaluation/read-sets.ts";
@@ -69,7 +69,7 @@ export class Reduction<State> {
       this.inertMessages.recordTransitions(effects, ids),
     );
     const hasGoals = properties.some(({ kind }) => kind === "possible");
-    // A *mailbox* is an inbox whose messages can be treated one by one (reactions.ts). Two kinds keep all messages: an
+    // Only the messages of a `ReducibleInbox` (reactions.ts) can be treated one by one. Two kinds keep all messages: an
     // ordered inbox, where even an ignored message blocks those behind it, and, if there are reachability goals, an
     // inbox whose messages can be lost or duplicated.
     const canBeInert = reactions.mailboxes.filter(

@@ -2,9 +2,7 @@
  * Finds candidate pairs of symmetric nodes for `--reduce`, from their names and from what they read. Whether they
  * really are symmetric is decided by comparing their behaviour (automorphism.ts).
  *
- * A *transposition* swaps two nodes, and the *image* of something is what takes its place. An *orbit* is a set of
- * interchangeable nodes. A *component* is one slot of the state, and a *group* is a set of steps that read the same
- * components.
+ * A *transposition* swaps the two nodes of such a pair.
  */
 import { roleOf } from "../../../modelling/define/event.ts";
 import { indexReaders, type System } from "../../../modelling/define/system.ts";

@@ -1,7 +1,7 @@
 /**
- * Evaluates the properties that `synod mutants --with` adds to a model: whether they hold in its *sound* configurations
- * (those without a bug), which planted bugs they catch, and how much earlier than the model's own properties. A *trial*
- * is the search of one configuration with the added properties.
+ * Evaluates the properties that `synod mutants --with` adds to a model: whether they hold in its sound configurations,
+ * which planted bugs they catch, and how much earlier than the model's own properties. A *trial* is the search of one
+ * configuration with the added properties.
  */
 
 import { includesName, listNames } from "../../../base/lists.ts";

@@ -1,6 +1,6 @@
 /**
- * Renders the report of `synod mutants --with` as text. For each added property, it shows whether it holds in the
- * *sound* configurations (those without a bug), and which planted bugs it catches.
+ * Renders the report of `synod mutants --with` as text. For each added property, it shows whether it holds in the sound
+ * configurations, and which planted bugs it catches.
  */
 
 import { listNames } from "../../../base/lists.ts";

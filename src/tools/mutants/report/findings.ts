@@ -1,7 +1,6 @@
 /**
  * Groups and explains the results of source mutation, for all report formats of `synod mutants`. A *finding* is a group
- * of nearby mutants that need attention. result.ts defines the statuses. A *dismissal* is the author's note that a
- * mutant may survive.
+ * of nearby mutants that need attention. result.ts defines the statuses.
  */
 
 import { formatCount, pluralise } from "../../../base/numbers.ts";

@@ -1,6 +1,6 @@
 /**
  * Renders the kill matrix of `synod mutants`, which shows the properties that catch each planted bug, as text and as
- * Markdown. A *kill* is a violated property, and a *control* is a harmless change that no property should flag.
+ * Markdown. A *kill* is a violated property.
  */
 
 import { formatCount, pluralise } from "../../../base/numbers.ts";

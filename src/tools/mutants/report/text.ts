@@ -1,7 +1,6 @@
 /**
- * Renders the results of source mutation (`synod mutants`) for the terminal. A *finding* is a group of nearby mutants
- * that need attention (findings.ts). *Proven holes* come first: they are mutants that pass the check but fail with some
- * other command.
+ * Renders the results of source mutation (`synod mutants`) for the terminal. findings.ts groups the mutants that need
+ * attention. Proven holes come first.
  */
 
 import { basename } from "node:path";

@@ -1,7 +1,7 @@
 /**
- * Reads the *dismissals* of `synod mutants`, with which an author declares that a mutant may survive. They are comments
- * in the source (dismissals.ts), or entries of a `synod-dismissals.json` in the same directory. An entry quotes the
- * code that it dismisses, so it stays valid when lines move.
+ * Reads the dismissals of `synod mutants`. They are comments in the source (dismissals.ts), or entries of a
+ * `synod-dismissals.json` in the same directory. An entry quotes the code that it dismisses, so it stays valid when
+ * lines move.
  */
 import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";

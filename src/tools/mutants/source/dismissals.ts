@@ -1,7 +1,8 @@
 /**
- * Finds the comments that dismiss surviving mutants: `// synod-dismiss [a < b → a <= b]: reason`, or without the
- * brackets for every mutant of the code. No blank line may come between a comment and the code that it covers. After
- * code, it covers its own line. The reason may continue in `//` comments on the following lines.
+ * A *dismissal* is the author's note that the mutants on some lines may survive `synod mutants`. This file finds those
+ * that are written as comments: `// synod-dismiss [a < b → a <= b]: reason`, or without the brackets for every mutant
+ * of the code. No blank line may come between a comment and the code that it covers. After code, it covers its own
+ * line. The reason may continue in `//` comments on the following lines.
  */
 import type { Comment } from "@babel/types";
 import { DISMISS_KEYWORD } from "../result.ts";

@@ -1,7 +1,7 @@
 /**
- * Decides which mutants a *dismissal* covers. A dismissal is the author's note that the mutants on some lines may
- * survive `synod mutants`. It can name each mutant by its change, as reports show it: `a < b → a <= b`. Unlike a number
- * alone, a change cannot come to mean another mutant when the code is edited.
+ * Decides which mutants a dismissal (dismissals.ts) covers. A dismissal can name each mutant by its change, as reports
+ * show it: `a < b → a <= b`. Unlike a number alone, a change cannot come to mean another mutant when the code is
+ * edited.
  */
 import { describeMutation } from "../result.ts";
 import type { WrittenDismissal } from "./dismissals-file.ts";

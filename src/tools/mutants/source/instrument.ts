@@ -1,7 +1,7 @@
 /**
- * Inserts *probes* into a source file for mutation testing. They are calls to a `ProbeRuntime` (probes.ts), which
- * counts how the code evaluates. For example, `a < b` becomes `$synod.order(7, a, "<", b)`, where 7 is the number of
- * the probe. The result behaves like the original.
+ * Inserts mutation probes into a source file. They are calls to a `ProbeRuntime` (probes.ts), which counts how the code
+ * evaluates. For example, `a < b` becomes `$synod.order(7, a, "<", b)`, where 7 is the number of the probe. The result
+ * behaves like the original.
  */
 import { applyInsertions, type Insertion } from "../../../base/rewrite/insertions.ts";
 import { loadBabelTypes } from "../../../base/rewrite/tools.ts";

@@ -1,6 +1,7 @@
 /**
  * The mutation operators of `synod mutants`. Each looks at one node of the syntax tree and proposes edits to the text.
- * An edit names a *probe* (probes.ts), which observes in the unchanged model whether the edit would make a difference.
+ * An edit names a mutation probe (probes.ts), which observes in the unchanged model whether the edit would make a
+ * difference.
  *
  * - A condition, and each operand of `&&` and `||`, becomes true or false.
  * - `a < b` becomes `a <= b` and `a > b`, `a + 1` becomes `a`, and `a + b` becomes `a - b`, and so on.

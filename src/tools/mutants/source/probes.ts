@@ -1,8 +1,8 @@
 /**
- * The runtime of the *probes* that instrument.ts inserts into a model for mutation testing. Probes count how each
- * instrumented expression turns out while the unchanged model runs. If an outcome on which a mutant would compute
- * something else never occurs, then the mutant behaves exactly like the original. In a mutant, probes stop endless
- * loops and enforce the budget.
+ * The runtime of the *mutation probes*: the calls that instrument.ts inserts at each function and mutable expression of
+ * a model. Probes count how each instrumented expression turns out while the unchanged model runs, and a *probe tally*
+ * holds the counts of all probes. If an outcome on which a mutant would compute something else never occurs, then the
+ * mutant behaves exactly like the original. In a mutant, probes stop endless loops and enforce the budget.
  */
 import { readMilliseconds } from "../budget.ts";
 

@@ -1,8 +1,7 @@
 /**
  * Finds the states in which a fair run can stay forever, by ending or by looping, for a liveness check on decision
  * diagrams (liveness.ts). The run must visit the *recurring* states, such as those that miss the goal, infinitely
- * often. A step is *reversible* if it may lie on a cycle (reversible.ts), and *due* if a fair run cannot end while it
- * is enabled (fair-events.ts).
+ * often. reversible.ts finds the reversible steps, and fair-events.ts the due ones.
  *
  * These rules prune a set of states until none applies (Emerson and Lei, LICS 1986). They follow only the reversible
  * steps between the remaining states.
@@ -16,7 +15,8 @@
  * such an end or loop.
  *
  * A set of states or steps is a diagram node, kept in a handle that survives garbage collection. A step that changes
- * nothing is encoded like its state (pairs.ts), so intersecting steps with states selects exactly those *idle* steps.
+ * nothing is encoded like its state (pairs.ts), so intersecting steps with states selects exactly the steps that change
+ * nothing.
  */
 import { type EventWithFairness, getFairnessAssumption } from "../../event-attributes.ts";
 import { findStatesUnableToReach } from "../backwards.ts";

@@ -1,7 +1,7 @@
 /**
- * Lists what the transitions of a complete search do to each level (variable) of the decision diagrams, without regard
- * to any state. A *move* is a pair of a level's labels (value ids), before and after a transition. The liveness check
- * uses moves to classify transitions cheaply (reversible.ts, fair-events.ts).
+ * Lists what the transitions of a complete search do to each level of the decision diagrams, without regard to any
+ * state. A *label move* is a pair of a level's labels, before and after a transition. The liveness check uses moves to
+ * classify transitions cheaply (reversible.ts, fair-events.ts).
  *
  * The closure check (../closure.ts) has taken every step, so these moves include all that occur between reachable
  * states.

@@ -1,7 +1,7 @@
 /**
  * Finds the states in which a liveness property is waiting for its goal, and runs that lead to them (liveness.ts). A
- * run *waits* from a trigger (a state in `starts`) on, for as long as it stays in the set `within`. A state is
- * *pending* if some run is waiting in it. Every set is a decision diagram.
+ * run waits for the goal from a trigger (a state in `starts`) on, for as long as it stays in the set `within`. A state
+ * is *pending* if some run is waiting in it. Every set is a decision diagram.
  */
 
 import type { Coroutine } from "../coroutine.ts";

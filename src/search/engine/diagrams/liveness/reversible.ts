@@ -2,9 +2,9 @@
  * Finds the *reversible* transitions, those that may lie on a cycle of states, without looking at any state. The
  * liveness check (fair-states.ts) needs to follow only these.
  *
- * A cycle returns every level (variable) of the diagrams to its label (value id), so a transition cannot be on one
- * unless other transitions can undo each of its changes. Discarding some transitions exposes more: first those that
- * spend a fault budget, then those that only a crash undoes, then deliveries of messages that nothing sends again.
+ * A cycle returns every level of the diagrams to its label, so a transition cannot be on one unless other transitions
+ * can undo each of its changes. Discarding some transitions exposes more: first those that spend a fault budget, then
+ * those that only a crash undoes, then deliveries of messages that nothing sends again.
  */
 import type { LevelTransition } from "../changes.ts";
 import type { Coroutine } from "../coroutine.ts";
