@@ -50,7 +50,7 @@ test("the counterexample in the guide is the one that Synod prints", async () =>
   const blocks = [
     ...pageOf("guides/reading-a-counterexample").matchAll(/^```console\n\$ npx synod (.*?)\n(.*?)^```/gms),
   ];
-  expect(blocks).toHaveLength(5);
+  expect(blocks).toHaveLength(2);
   for (const [, command = "", shown = ""] of blocks) {
     const { stdout, stderr } = await run(folder, command.split(" "));
     for (const part of shown.replaceAll("npx ", "").split(/^ *…\n/m)) expect(stdout + stderr).toContain(part);

@@ -55,6 +55,15 @@ test("the README's simulation fails with a shrunk trace, which replays", async (
   expect(replayed).toMatchObject({ code: 1, stdout: expect.stringContaining("paxos/large") });
 });
 
+const countWords = (text: string) => text.trim().split(/\s+/).length;
+
 test("the README has at most 1,200 words", () => {
-  expect(readme.trim().split(/\s+/).length).toBeLessThanOrEqual(1200);
+  expect(countWords(readme)).toBeLessThanOrEqual(1200);
+});
+
+test("the README and its numbered pages lead from nothing to CI within 6,000 words", () => {
+  const pages = [...readme.matchAll(/^\d+\. \[.*?\]\((.*?)\)/gm)].map(([, page = ""]) => page);
+  expect([pages[0], pages.at(-1)]).toEqual(["docs/guides/getting-started.md", "docs/guides/ci.md"]);
+  const texts = pages.map((page) => readFileSync(join(root, page), "utf8"));
+  expect(countWords([readme, ...texts].join("\n"))).toBeLessThanOrEqual(6000);
 });

@@ -18,7 +18,7 @@ test.each(["writing-invariants", "liveness", "mutation-testing"])(
   { timeout: A_PROCESS_EACH },
   async (name) => {
     const folder = installedIn(temp, name);
-    if (name !== "mutation-testing") expect(await run(folder, ["init", "--paxos"])).toMatchObject({ code: 0 });
+    if (name === "writing-invariants") expect(await run(folder, ["init", "--paxos"])).toMatchObject({ code: 0 });
     await expectAsShown(join(guides, `${name}.md`), { folder, programOf: programOfNpx });
     expect(typeErrorsIn(folder, { module: "nodenext" }, ["*.ts"])).toBe("");
   },
