@@ -1,7 +1,7 @@
 // Runs engine.ts in ordinary nodes, which record the events that the guarantees of a replicated log need.
 import { actorSystem, bag, defineModel, defineNode } from "synod";
 import { type Fact, replicatedStateMachine } from "synod/properties";
-import { type Client, type Data, type Mutation, onPulled, onPush, type Pulled, type Server, toggle } from "./engine.js";
+import { type Client, type Data, type Mutation, onPulled, onPush, type Pulled, type Server, toggle } from "./engine.ts";
 
 type Message = { type: "push"; mutations: Mutation[] } | ({ type: "pulled" } & Pulled);
 
