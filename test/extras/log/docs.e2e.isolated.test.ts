@@ -28,6 +28,10 @@ test("servers started from any directory sell a seat once, change membership and
     servers.push(spawn(process.execPath, [server, self, "--create"], { stdio: "inherit" }));
   const { stdout } = await promisify(execFile)(process.execPath, ["--import", "tsx", "client.ts"], { cwd: folder });
   expect(stdout).toBe("Ada Ada 1\n");
+  const [, changeOfMembers] = /`(await client\.members\(.*\))`/.exec(page) ?? [];
+  expect(changeOfMembers).toBeDefined();
+  const client = readFileSync(join(folder, "client.ts"), "utf8");
+  writeFileSync(join(folder, "members.ts"), client.replace(/^console\.log.*/m, `${changeOfMembers};`));
   await promisify(execFile)(process.execPath, [await programOf("members.ts")], { cwd: folder });
   for (const each of servers) {
     const ended = new Promise((resolve) => each.once("exit", resolve));

@@ -37,9 +37,10 @@ const repaired = `${shop.slice(0, start)}${blockWith("ts", "lock: true")}${shop.
 
 test("the guide's fix works, even with a crash", async () => {
   expect(await checked("repaired", repaired)).toContain("✓ tickets  no violation");
-  const [, settings = "", states = "nothing"] =
-    /synod check tickets (.*)\n.*\n…\n +([\d,]+ states\n)/.exec(blockWith("", "crashes=1")) ?? [];
-  expect(await checked("crashing", repaired, ...settings.split(" "))).toContain(states);
+  expect(page).toContain("`--set crashes=1`");
+  const report = await checked("crashing", repaired, "--set", "crashes=1");
+  expect(report).toContain("✓ tickets  no violation  with crashes=1");
+  expect(report).toContain("300,100 states\n");
 });
 
 test("the fix fails without the lock, and the first statement shows the transaction's isolation level", async () => {

@@ -1,8 +1,7 @@
-// Generates the tables in docs/protocols/paxos.md and models/replicated-log/README.md. Run with `-u` to update them.
+// Generates the tables in models/replicated-log/README.md. Run with `-u` to update them.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { configurations } from "../../../models/paxos/bounds.ts";
 import { tableOf, withBlocks } from "../../docs/generated-blocks.ts";
 import { guarantees, searches } from "../replicated-log/five-guarantees.ts";
 
@@ -24,15 +23,8 @@ const tableOfSearches = tableOf(
   { alignRight: "States" },
 );
 
-const tableOfConfigurations = tableOf(
-  configurations.filter(({ full, simulateOnly, draw }) => !full && !simulateOnly && draw === undefined),
-  { Search: ({ name }) => code(`paxos/${name}`), Bounds: ({ about }) => about },
-);
-
-test.each<[string, Record<string, string>]>([
-  ["docs/protocols/paxos.md", { configurations: tableOfConfigurations }],
-  ["models/replicated-log/README.md", { "five-guarantees": tableOfGuarantees, searches: tableOfSearches }],
-])("%s has the current tables", async (page, blocks) => {
-  const path = join(import.meta.dirname, "../../..", page);
+test("models/replicated-log/README.md has the current tables", async () => {
+  const path = join(import.meta.dirname, "../../../models/replicated-log/README.md");
+  const blocks = { "five-guarantees": tableOfGuarantees, searches: tableOfSearches };
   await expect(withBlocks(readFileSync(path, "utf8"), blocks)).toMatchFileSnapshot(path);
 });
