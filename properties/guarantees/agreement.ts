@@ -2,9 +2,6 @@
  * Agreement: all nodes decide the same in each slot, and no decision changes.
  *
  * The history keeps the first decision of each slot, and every later decision or execution is compared with it.
- *
- * The *history* is the part of the state that summarises the facts which the nodes record
- * (../state-machine/history.ts). A *slot* is a position in the log, and a *breach* is a violation.
  */
 import { always, sameValue } from "synod";
 import {
@@ -15,11 +12,10 @@ import {
   type SlotContent,
   toIds,
 } from "../state-machine/facts.ts";
-import { type MachineHistory, recordBreach } from "../state-machine/history.ts";
+import type { MachineHistory } from "../state-machine/history.ts";
 import { getHistory, type ObservedMachine } from "../state-machine/observed.ts";
-import { findFirstChecked, type MachineSettings } from "../state-machine/options.ts";
+import type { MachineSettings } from "../state-machine/options.ts";
 import { listSlots } from "../state-machine/sequential.ts";
-import { findDroppedEntry, findUnstoredEntry } from "../state-machine/storage.ts";
 import { formatId } from "../state-machine/text.ts";
 import {
   type GuaranteeCheck,
@@ -28,24 +24,7 @@ import {
   toViolation,
   warnOfUnknownLog,
 } from "./guarantee.ts";
-
-export function defineAgreement(context: GuaranteeContext): GuaranteeCheck {
-  const { settings, mayBeEmpty } = context;
-  const findBreach = (history: MachineHistory) =>
-    history.broken.agreement ?? findMissingQuorum(history, settings) ?? findWaitingConflict(history);
-  const check = (state: ObservedMachine) => {
-    const history = getHistory(state);
-    warnOfUnknownLog(history, context);
-    return toViolation(findBreach(history));
-  };
-  const about = "All nodes decide the same in each slot, and no decision changes.";
-  return {
-    invariant: always("agreement", check, { about, mayBeEmpty }),
-    findBreach,
-    shows: ["decided", "executed", ...listStorageFacts(settings)],
-    witness: { name: "a-slot-is-decided", needs: "decided", isReached: ({ decided }) => decided.size > 0 },
-  };
-}
+import { findMissingQuorum, recordBreach } from "./reporting.ts";
 
 /** Remembers the first decision of a slot, and compares a later one with it. */
 export function observeDecision(
@@ -56,11 +35,7 @@ export function observeDecision(
 ): MachineHistory {
   const firstDecision = history.decided.get(slot);
   if (firstDecision === undefined) return { ...history, decided: new Map(history.decided).set(slot, toIds(id)) };
-  return recordBreach(
-    history,
-    findFirstChecked(settings, "agreement"),
-    findConflict(node, "decided", slot, id, firstDecision),
-  );
+  return recordBreach(history, "conflict", findConflict(node, "decided", slot, id, firstDecision), settings);
 }
 
 /** Checks that a replica has executed what was decided, if it says what it has executed. */
@@ -71,7 +46,7 @@ export function checkExecutedContent(
   settings: MachineSettings,
 ): MachineHistory {
   const conflict = id === undefined ? undefined : findConflict(node, "executed", slot, id, history.decided.get(slot));
-  return recordBreach(history, findFirstChecked(settings, "agreement"), conflict);
+  return recordBreach(history, "conflict", conflict, settings);
 }
 
 /** Returns a violation if a node takes a slot to hold something other than `held`. */
@@ -105,17 +80,6 @@ function findWaitingConflict({ waiting, decided }: MachineHistory): Breach | und
   return undefined;
 }
 
-/** With the option `quorum`: finds an entry that is decided although too few nodes have stored it. */
-function findMissingQuorum(
-  { storage, decided }: MachineHistory,
-  { quorum, without }: MachineSettings,
-): Breach | undefined {
-  if (storage === undefined) return undefined;
-  // An entry that loses its quorum later violates GC safety, unless that is left out.
-  const lost = without.includes("gc-safety") ? findDroppedEntry(storage, decided, quorum) : undefined;
-  return lost ?? findUnstoredEntry(storage, decided, quorum);
-}
-
 /**
  * With the option `refusals`: checks that the replicas refuse the same requests. The first one to execute a slot
  * determines which those are.
@@ -136,7 +100,7 @@ export function checkRefusals(
   const undecidedId = listed.find((id) => !slots.flatMap(getDecidedIds).includes(id));
   if (undecidedId !== undefined) {
     const message = `${node} refused request ${formatId(undecidedId)} in slot ${last}, which holds ${formatContent(getDecidedIds(last))}`;
-    return recordBreach(history, findFirstChecked(settings, "agreement"), { message, node, slot: last });
+    return recordBreach(history, "conflict", { message, node, slot: last }, settings);
   }
   const { executions } = machine.run(history);
   for (const slot of slots)
@@ -145,12 +109,28 @@ export function checkRefusals(
       if (isDuplicate || listed.includes(id) === refused.get(slot)?.includes(id)) continue;
       const [ownVerb, otherVerb] = listed.includes(id) ? ["refused", "executed"] : ["executed", "refused"];
       const message = `${node} ${ownVerb} request ${formatId(id)} in slot ${slot}, where it has already been ${otherVerb}`;
-      return recordBreach(history, findFirstChecked(settings, "agreement"), {
-        message,
-        earlier: [{ type: "executed", slot }],
-        node,
-        slot,
-      });
+      const earlier = [{ type: "executed", slot }];
+      return recordBreach(history, "conflict", { message, earlier, node, slot }, settings);
     }
   return history;
+}
+
+// ---- The property
+
+export function defineAgreement(context: GuaranteeContext): GuaranteeCheck {
+  const { settings, mayBeEmpty } = context;
+  const findBreach = (history: MachineHistory) =>
+    history.broken.agreement ?? findMissingQuorum(history, "agreement", settings) ?? findWaitingConflict(history);
+  const check = (state: ObservedMachine) => {
+    const history = getHistory(state);
+    warnOfUnknownLog(history, context);
+    return toViolation(findBreach(history));
+  };
+  const about = "All nodes decide the same in each slot, and no decision changes.";
+  return {
+    invariant: always("agreement", check, { about, mayBeEmpty }),
+    findBreach,
+    shows: ["decided", "executed", ...listStorageFacts(settings)],
+    witness: { name: "a-slot-is-decided", needs: "decided", isReached: ({ decided }) => decided.size > 0 },
+  };
 }

@@ -1,7 +1,7 @@
 /**
  * The option `catchUp` of termination: every live replica executes the requests that another one has executed. The
- * *history* of recorded facts knows each replica's next slot. After a crash, that slot may be out of date, so the
- * replica is marked as *unrestored* until it records where it stands. Termination warns about such replicas.
+ * history of recorded facts knows each replica's next slot. After a crash, that slot may be out of date, so the
+ * replica is marked as `unrestored` until it records where it stands. Termination warns about such replicas.
  */
 
 import type { Address, Crash } from "synod";

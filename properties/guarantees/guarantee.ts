@@ -1,7 +1,4 @@
-/**
- * What the five guarantees of `replicatedStateMachine` have in common. Each checks the *history*: the part of the state
- * that summarises the facts which the nodes record (../state-machine/history.ts). A *breach* is a violation of one.
- */
+/** What the five guarantees of `replicatedStateMachine` have in common. Each is an invariant over the history. */
 import { type Property, violation } from "synod";
 import type { AnyFact, Breach } from "../state-machine/facts.ts";
 import type { MachineHistory } from "../state-machine/history.ts";

@@ -2,49 +2,20 @@
  * In-order execution: a replica executes decided slots only, one after another.
  *
  * The history keeps the next slot of each replica. Only a snapshot or the loss of its disk may move it elsewhere.
- *
- * The *history* is the part of the state that summarises the facts which the nodes record
- * (../state-machine/history.ts). A *claim* is a recorded state that waits to be compared with the decided log, and a
- * *breach* is a violation.
  */
 import { always } from "synod";
 import type { Breach, ExecutedFact } from "../state-machine/facts.ts";
-import {
-  addClaim,
-  getSlot,
-  type MachineClaim,
-  type MachineHistory,
-  recordBreach,
-  setSlot,
-} from "../state-machine/history.ts";
+import { addClaim, getSlot, type MachineClaim, type MachineHistory, setSlot } from "../state-machine/history.ts";
 import { getHistory, type ObservedMachine } from "../state-machine/observed.ts";
-import { findFirstChecked, type Guarantee, type MachineSettings } from "../state-machine/options.ts";
+import type { Guarantee, MachineSettings } from "../state-machine/options.ts";
 import { type DecidedLog, listSlots } from "../state-machine/sequential.ts";
 import { type GuaranteeCheck, type GuaranteeContext, toViolation } from "./guarantee.ts";
 import { lacksCommand } from "./integrity.ts";
-
-export function defineInOrderExecution(context: GuaranteeContext): GuaranteeCheck {
-  const { settings, mayBeEmpty } = context;
-  const findBreach = (history: MachineHistory) =>
-    history.broken["in-order-execution"] ?? findUndecidedSlot(history, "in-order-execution", context);
-  const check = (state: ObservedMachine) => toViolation(findBreach(getHistory(state)));
-  const about = "A replica executes decided slots only, one after another.";
-  return {
-    invariant: always("in-order-execution", check, { about, mayBeEmpty }),
-    findBreach,
-    shows: ["decided", "executed", "restored", "replaced"],
-    witness: {
-      name: "two-slots-are-executed",
-      needs: "executed",
-      isOutOfReach: settings.slots < 2,
-      isReached: ({ hasExecutedTwo }) => hasExecutedTwo,
-    },
-  };
-}
+import { findReporter, recordBreach } from "./reporting.ts";
 
 // ---- One slot after another
 
-/** Checks that a replica has executed its next slot, and moves it on. Its new state becomes a claim. */
+/** Checks that a replica has executed its next slot. */
 export function observeExecution(
   before: MachineHistory,
   fact: ExecutedFact,
@@ -53,23 +24,30 @@ export function observeExecution(
 ): MachineHistory {
   const { slot, first = slot } = fact;
   const expected = getSlot(before.next, node, settings);
+  const history = advanceReplica(before, fact, node, expected, settings);
+  if (first === expected) return history;
+  const hints = suggestMissingFact(before, first, expected);
+  const message = [`${node} executed slot ${first}, but its next slot was ${expected}`, ...hints].join("; ");
+  const earlier = [{ type: "executed", slot: first < expected ? first : expected - 1, by: node }];
+  return recordBreach(history, "out-of-order", { message, earlier, node, slot: first }, settings);
+}
+
+/** Moves a replica past the slots that it has executed. Its new state becomes a claim. */
+function advanceReplica(
+  before: MachineHistory,
+  fact: ExecutedFact,
+  node: string,
+  expected: number,
+  settings: MachineSettings,
+): MachineHistory {
+  const { slot, first = slot } = fact;
   const moved = { ...before, next: setSlot(before.next, node, slot + 1, settings) };
   const earlier = before.orders?.get(node);
   if (first === expected && earlier === undefined) return addClaim(moved, { node, fact });
   // The other guarantees still apply to a replica that is out of order.
   const done = earlier ?? listSlots(settings.firstSlot, expected);
   const order = [...new Set([...done, ...listSlots(first, slot + 1)])];
-  const history = addClaim({ ...moved, orders: new Map(before.orders).set(node, order) }, { node, fact, order });
-  if (first === expected) return history;
-  return recordBreach(history, findFirstChecked(settings, "in-order-execution"), {
-    message: [
-      `${node} executed slot ${first}, but its next slot was ${expected}`,
-      ...suggestMissingFact(before, first, expected),
-    ].join("; "),
-    earlier: [{ type: "executed", slot: first < expected ? first : expected - 1, by: node }],
-    node,
-    slot: first,
-  });
+  return addClaim({ ...moved, orders: new Map(before.orders).set(node, order) }, { node, fact, order });
 }
 
 /** Returns a hint, if any, since a replica that seems to be out of order may only have left out a fact. */
@@ -100,10 +78,7 @@ export function resumeAt(
 const LATE_DECISION_HINT =
   "; if a node records `decided` in a later step, pass lateDecisions: true, which excuses a slot that is never decided";
 
-/**
- * Finds an execution or a snapshot that still waits for the decision of a slot at the end of a step. A snapshot counts
- * against GC safety, unless that is left out.
- */
+/** Finds an execution or a snapshot whose slot is undecided at the end of a step, if this guarantee reports it. */
 export function findUndecidedSlot(
   history: MachineHistory,
   guarantee: Guarantee,
@@ -111,8 +86,7 @@ export function findUndecidedSlot(
 ): Breach | undefined {
   const isOfGuarantee = ({ fact }: MachineClaim) =>
     fact.type !== "answered" &&
-    guarantee ===
-      findFirstChecked(settings, fact.type === "executed" ? "in-order-execution" : "gc-safety", "in-order-execution");
+    guarantee === findReporter(fact.type === "executed" ? "undecided-execution" : "undecided-snapshot", settings);
   const claim = history.waiting.find(isOfGuarantee);
   if (claim === undefined || settings.lateDecisions || lacksCommand(history, settings)) return undefined;
   const { node, fact, order } = claim;
@@ -125,3 +99,24 @@ export function findUndecidedSlot(
 /** Says why the outcome of a slot is unknown. With the option `refusals`, it takes an execution to determine it. */
 export const describeOpenSlot = ({ decided }: DecidedLog, slot: number) =>
   decided.has(slot) ? "is not executed by any replica" : "is not decided";
+
+// ---- The property
+
+export function defineInOrderExecution(context: GuaranteeContext): GuaranteeCheck {
+  const { settings, mayBeEmpty } = context;
+  const findBreach = (history: MachineHistory) =>
+    history.broken["in-order-execution"] ?? findUndecidedSlot(history, "in-order-execution", context);
+  const check = (state: ObservedMachine) => toViolation(findBreach(getHistory(state)));
+  const about = "A replica executes decided slots only, one after another.";
+  return {
+    invariant: always("in-order-execution", check, { about, mayBeEmpty }),
+    findBreach,
+    shows: ["decided", "executed", "restored", "replaced"],
+    witness: {
+      name: "two-slots-are-executed",
+      needs: "executed",
+      isOutOfReach: settings.slots < 2,
+      isReached: ({ hasExecutedTwo }) => hasExecutedTwo,
+    },
+  };
+}

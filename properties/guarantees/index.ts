@@ -2,9 +2,8 @@
  * `replicatedStateMachine`: assembles the observers and the properties of a replicated state machine. Each guarantee is
  * stated and checked in the file with its name.
  *
- * The nodes record *facts*, such as "slot 3 is decided". An *observer* folds them into a *history*, which is part of
- * the state, and each guarantee is an invariant over that history. Each also has a *witness*: a state that must be
- * reachable, or else the guarantee would hold vacuously.
+ * An observer folds the facts that the nodes record into a history, and each guarantee is an invariant over that. Each
+ * also has a witness, without which it would hold vacuously.
  */
 import type { Crash } from "synod";
 import { type Property, type RecordedEvent, sometimes } from "synod";

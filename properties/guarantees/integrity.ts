@@ -9,21 +9,6 @@ import { type DecidedLog, requestList } from "../state-machine/sequential.ts";
 import { formatId } from "../state-machine/text.ts";
 import { type GuaranteeCheck, type GuaranteeContext, toViolation } from "./guarantee.ts";
 
-export function defineIntegrity({ mayBeEmpty }: GuaranteeContext): GuaranteeCheck {
-  const check = (state: ObservedMachine) => toViolation(findUnsubmittedRequest(getHistory(state)));
-  const about = "Only submitted requests and no-ops are decided.";
-  return {
-    invariant: always("integrity", check, { about, mayBeEmpty }),
-    findBreach: findUnsubmittedRequest,
-    shows: ["submitted", "decided", "executed"],
-    witness: {
-      name: "a-request-is-decided",
-      needs: "decided",
-      isReached: ({ decided }) => [...decided.values()].some((ids) => ids.length > 0),
-    },
-  };
-}
-
 /** Finds the first decided request that no client has submitted. A no-op holds no request, so it always passes. */
 function findUnsubmittedRequest({ decided, submitted }: DecidedLog): Breach | undefined {
   const isUnsubmitted = (id: string) => !submitted.has(id);
@@ -55,8 +40,25 @@ export function observeSubmission(history: MachineHistory, fact: SubmittedFact, 
 
 /**
  * Returns whether the user's program cannot run, because a decided request has no submitted command. The checks that
- * need the program then wait, since integrity is violated anyway.
+ * need the program then wait, since integrity is violated anyway. Without clients, the id is the command.
  */
-export function lacksCommand(log: DecidedLog, { program, without }: MachineSettings): boolean {
-  return program !== requestList && !without.includes("integrity") && findUnsubmittedRequest(log) !== undefined;
+export function lacksCommand(log: DecidedLog, { program, hasClients }: MachineSettings): boolean {
+  return program !== requestList && hasClients && findUnsubmittedRequest(log) !== undefined;
+}
+
+// ---- The property
+
+export function defineIntegrity({ mayBeEmpty }: GuaranteeContext): GuaranteeCheck {
+  const check = (state: ObservedMachine) => toViolation(findUnsubmittedRequest(getHistory(state)));
+  const about = "Only submitted requests and no-ops are decided.";
+  return {
+    invariant: always("integrity", check, { about, mayBeEmpty }),
+    findBreach: findUnsubmittedRequest,
+    shows: ["submitted", "decided", "executed"],
+    witness: {
+      name: "a-request-is-decided",
+      needs: "decided",
+      isReached: ({ decided }) => [...decided.values()].some((ids) => ids.length > 0),
+    },
+  };
 }

@@ -2,9 +2,8 @@
  * No stale reads: a read that takes no slot sees every write that a client had seen when the read was submitted. It
  * needs the option `reads`, and a violation is reported as one of exactly-once.
  *
- * A *position* is a number of executed requests. A read must return the state at a position that is not before its
- * *floor*, the latest one that a client had seen. Taking the first such position leaves the most room for later reads,
- * so no other has to be tried.
+ * A read must return the state at a position that is not before its floor (../state-machine/reads.ts). Taking the first
+ * such position leaves the most room for later reads, so no other has to be tried.
  */
 import { sameValue } from "synod";
 import type { AnsweredFact, Breach, SubmittedFact } from "../state-machine/facts.ts";

@@ -1,10 +1,7 @@
 /**
- * Updates the *history* (../state-machine/history.ts) with a fact that a node has recorded, by passing the fact to the
+ * Updates the history (../state-machine/history.ts) with a fact that a node has recorded, by passing the fact to the
  * guarantees that it concerns. A violation that one fact shows is stored in `history.broken`. Rules that relate
  * different kinds of facts are evaluated at the end of a step instead, so their order within it does not matter.
- *
- * A *claim* is a recorded state or reply. It waits until enough of the log is decided, and is then compared with a
- * single machine that executes that log.
  */
 import type { Crash } from "synod";
 import type { AnyFact } from "../state-machine/facts.ts";

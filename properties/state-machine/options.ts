@@ -40,19 +40,25 @@ export interface SafetyOptions<State = unknown, Command = never> {
   readonly quorum?: number;
   /** How many slots these bounds can fill. With only one, no run is required to execute two. */
   readonly slots?: number;
-  /** The guarantees that do not apply, such as `gc-safety` in a protocol without snapshots. */
+  /**
+   * The guarantees that are not reported, such as `gc-safety` in a protocol without snapshots. A mistake that also
+   * breaks another guarantee is then reported under that one. Without `integrity`, requests need not be `submitted`,
+   * and the program gets the id of one that is not.
+   */
   readonly without?: readonly Guarantee[];
 }
 
 /** The options with their defaults. A `quorum` of 0 means that storage is not recorded. */
 export interface MachineSettings extends Required<SafetyOptions> {
+  /** Whether every request is recorded as `submitted`. A model without clients says so by leaving out integrity. */
+  readonly hasClients: boolean;
   /** Set if Synod's own client records `submitted` and `answered`, so that advice on those facts is of no use. */
   readonly isClientSupplied?: boolean;
   /** How many slots a correct protocol may fill before it discards one. */
   readonly slotsToDiscard?: number;
 }
 
-const DEFAULTS: MachineSettings = {
+const DEFAULTS: Required<SafetyOptions> = {
   program: requestList,
   firstSlot: 0,
   snapshots: "own",
@@ -82,7 +88,7 @@ export function resolveSettings(options: SafetyOptions, others: readonly unknown
       `has no option ${unknown}`,
       `It has ${OPTION_NAMES.join(", ")}. Write it as in: ${USAGE_EXAMPLE}`,
     );
-  const settings: MachineSettings = { ...DEFAULTS, ...Object.fromEntries(given) };
+  const settings: Required<SafetyOptions> = { ...DEFAULTS, ...Object.fromEntries(given) };
   const { program, firstSlot, snapshots, replicas, reads, quorum, without } = settings;
   if (typeof program?.apply !== "function" || program.initial === undefined)
     throw createOptionError("needs a program with `initial` and `apply`");
@@ -104,9 +110,5 @@ export function resolveSettings(options: SafetyOptions, others: readonly unknown
     throw createOptionError("cannot check `reads` without exactly-once", "Remove it from `without`.");
   if (quorum > 0 && without.includes("gc-safety") && without.includes("agreement"))
     throw createOptionError("needs gc-safety or agreement to check `quorum`", "Remove one of them from `without`.");
-  return settings;
+  return { ...settings, hasClients: !without.includes("integrity") };
 }
-
-/** Returns the first of these guarantees that is not left out, under which a rule that they share is reported. */
-export const findFirstChecked = ({ without }: MachineSettings, ...guarantees: readonly Guarantee[]) =>
-  guarantees.find((each) => !without.includes(each));

@@ -9,8 +9,15 @@ export interface StateClaim {
   readonly node: string;
   readonly fact: ExecutedFact | SnapshotFact;
   readonly slots: readonly number[];
-  /** A protocol that does not guarantee exactly-once may execute its duplicates. */
-  readonly allowsDuplicates: boolean;
+}
+
+/** Returns whether a recorded state is the result of executing the duplicates too. */
+export function isResultOfDuplicates(
+  machine: SequentialMachine,
+  log: DecidedLog,
+  { fact, slots }: StateClaim,
+): boolean {
+  return sameValue(fact.state, machine.runSlots(log, slots, () => true).state);
 }
 
 /**
@@ -22,11 +29,10 @@ export function findStateDifference(
   log: DecidedLog,
   claim: StateClaim,
 ): Breach | undefined {
-  const { node, fact, slots, allowsDuplicates } = claim;
+  const { node, fact, slots } = claim;
   const { state, executions } = machine.runSlots(log, slots);
   if (sameValue(fact.state, state)) return undefined;
   const isExplainedBy = (choice: ExecutionFilter) => sameValue(fact.state, machine.runSlots(log, slots, choice).state);
-  if (allowsDuplicates && isExplainedBy(() => true)) return undefined;
   const states = `${formatValue(fact.state)} instead of ${formatValue(state)}`;
   if (fact.type !== "executed") {
     const message = `${node} ${fact.type} a wrong state for the slots before ${fact.next}: ${states}`;

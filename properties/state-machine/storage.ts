@@ -25,7 +25,7 @@ interface RecordedDisk {
   readonly unrecorded: number;
   /** The first slot after its snapshot. */
   readonly covered: number;
-  /** It has discarded the slots before this one. They count as kept, because gc-safety requires a snapshot of them. */
+  /** It has left the slots before this one to the snapshots of others. They count as kept, as gc-safety checks. */
   readonly discarded: number;
   /** The disk that this one has replaced. */
   readonly former?: RecordedDisk;
@@ -42,7 +42,7 @@ export const NO_STORAGE: RecordedStorage = { disks: new Map(), droppedBy: new Ma
 const EMPTY_DISK: RecordedDisk = { entries: new Map(), doubted: new Map(), unrecorded: 0, covered: 0, discarded: 0 };
 const ALL_SLOTS = Number.MAX_SAFE_INTEGER;
 
-function applyFactToDisk(disk: RecordedDisk, fact: AnyFact, { without, firstSlot }: MachineSettings): RecordedDisk {
+function applyFactToDisk(disk: RecordedDisk, fact: AnyFact, { snapshots, firstSlot }: MachineSettings): RecordedDisk {
   const keepSlots = (stays: (slot: number) => boolean): RecordedDisk => ({
     ...disk,
     entries: new Map([...disk.entries].filter(([slot]) => stays(slot))),
@@ -63,7 +63,7 @@ function applyFactToDisk(disk: RecordedDisk, fact: AnyFact, { without, firstSlot
     case "restored":
       return { ...disk, covered: fact.next };
     case "discarded": {
-      const discarded = without.includes("gc-safety") ? 0 : Math.max(disk.discarded, fact.before);
+      const discarded = snapshots === "own" ? 0 : Math.max(disk.discarded, fact.before);
       return { ...keepSlots((slot) => slot >= fact.before), discarded };
     }
     case "replaced": {

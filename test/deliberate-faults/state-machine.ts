@@ -38,10 +38,15 @@ const RULES: Readonly<Record<string, readonly Rule[]>> = {
   ],
   "guarantees/exactly-once.ts": [
     ["replicas may diverge in undecided slots", "? findDivergence(history)", "? undefined"],
-    ["a late decision is refused", "|| !hasClients) return lateDecisions;", "|| !hasClients) return false;"],
+    ["a late decision is refused", "return lateDecisions;", "return false;"],
     ["an answered request may stay undecided", 'if (reply?.fact.type !== "answered" ||', "if (true ||"],
+    [
+      "a duplicate may always be executed",
+      "if (differences.includes(undefined))",
+      "if (differences.includes(undefined) || claims.some((claim) => isResultOfDuplicates(machine, history, claim)))",
+    ],
     ["any reply is right", "if (sameValue(reply, execution.reply))", "if (execution)"],
-    ["a request that nobody made may be answered", "hasClients && !history.submitted.has(fact.id)", "false"],
+    ["a request that nobody made may be answered", 'return "unsubmitted";', 'return "undecided";'],
     ["a read need not see an answered write", "executions.indexOf(execution) + 1", "executions.indexOf(execution)"],
   ],
   "guarantees/gc-safety.ts": [
@@ -99,17 +104,16 @@ const RULES: Readonly<Record<string, readonly Rule[]>> = {
       "history.waiting.length === 0",
     ],
   ],
-  "state-machine/options.ts": [
+  "guarantees/reporting.ts": [
     [
       "a state goes unchecked without its guarantee",
-      "guarantees.find((each) => !without.includes(each))",
-      "guarantees.slice(0, 1).find((each) => !without.includes(each))",
+      "[kind].find((each) => !without.includes(each))",
+      "[kind].slice(0, 1).find((each) => !without.includes(each))",
     ],
   ],
   "state-machine/states.ts": [
     ["any state is right", "if (sameValue(fact.state, state)) return undefined;", "return undefined;"],
-    ["a duplicate may always be executed", "allowsDuplicates && isExplainedBy", "isExplainedBy"],
-    ["a duplicate may never be executed", "&& isExplainedBy(() => true)", "&& false"],
+    ["a duplicate may never be executed", "slots, () => true).state);", "slots, () => true).state) && false;"],
   ],
   "state-machine/sequential.ts": [
     ["a read in a slot changes the state", "if (reads?.open.has(id) || reads?.closed.has(id)) continue;", ""],
@@ -134,7 +138,7 @@ const RULES: Readonly<Record<string, readonly Rule[]>> = {
       "covered: fact.next }",
       "covered: Math.max(disk.covered, fact.next) }",
     ],
-    ["a discarded slot counts as a copy without gc-safety", 'without.includes("gc-safety") ? 0', "false ? 0"],
+    ["a discarded slot counts as a copy without gc-safety", 'snapshots === "own" ? 0', "false ? 0"],
     ["a replaced disk is blamed on the protocol", "former !== undefined && keeps(former)", "false"],
     ["one copy less than a quorum is enough", "=> keepers.length < quorum)", "=> keepers.length < quorum - 1)"],
     ["an entry may be decided without a quorum", "if (unstored === undefined) return", "return"],

@@ -43,10 +43,8 @@ export function violatedBy(facts: readonly Recorded[], options: Options, isEnd =
       }
     return done;
   }
-  const gives = (slots: readonly number[], state: unknown) =>
-    [false, without.includes("exactly-once")].some((withDuplicates) =>
-      same(execute(slots, withDuplicates).at(-1)?.state ?? program.initial, state),
-    );
+  const gives = (slots: readonly number[], state: unknown, withDuplicates = false) =>
+    same(execute(slots, withDuplicates).at(-1)?.state ?? program.initial, state);
   let end: number = firstSlot;
   while (isKnown(end)) end++;
   const log = execute(range(firstSlot, end));
@@ -80,7 +78,8 @@ export function violatedBy(facts: readonly Recorded[], options: Options, isEnd =
       if (mustWait && !lateDecisions) blame("in-order-execution");
       if (mustWait && lateDecisions && isInOrder) unconfirmed.push(fact);
       if (mustWait) continue;
-      blame("exactly-once", "in-order-execution");
+      if (known.some((slots) => gives(slots, fact.state, true))) blame("exactly-once");
+      else blame("exactly-once", "in-order-execution");
     }
     const { refused = [] } = fact;
     if (refused.some((id) => !slotsOf(fact).flatMap(content).includes(id))) blame("agreement");
@@ -94,7 +93,9 @@ export function violatedBy(facts: readonly Recorded[], options: Options, isEnd =
 
   for (const { next, state } of [...all("snapshotted"), ...all("restored")]) {
     if (next > end && !lateDecisions) blame("gc-safety", "in-order-execution");
-    if (next <= end && !gives(range(firstSlot, next), state)) blame("gc-safety", "in-order-execution", "exactly-once");
+    if (next > end || gives(range(firstSlot, next), state)) continue;
+    if (gives(range(firstSlot, next), state, true)) blame("exactly-once");
+    else blame("gc-safety", "in-order-execution", "exactly-once");
   }
 
   const mustBeDecided = isEnd || !lateDecisions;
@@ -130,7 +131,7 @@ export function violatedBy(facts: readonly Recorded[], options: Options, isEnd =
 
   for (const fact of all("decided").filter((each) => each === decision(each.slot))) {
     const counts = range(facts.indexOf(fact), facts.length).map((at) =>
-      copiesOf(fact, facts.slice(0, at + 1), without),
+      copiesOf(fact, facts.slice(0, at + 1), options),
     );
     if ((counts.at(-1) ?? 0) >= quorum) continue;
     if (counts.some((count, at) => count < (counts[at - 1] ?? 0))) blame("gc-safety", "agreement");
@@ -164,7 +165,7 @@ function hasDiscardedTooMuch(facts: readonly Recorded[], options: Options): bool
   });
 }
 
-function copiesOf({ slot, id }: Decision, facts: readonly Recorded[], without: readonly Guarantee[]): number {
+function copiesOf({ slot, id }: Decision, facts: readonly Recorded[], { snapshots = "own" }: Options): number {
   const isOnDisk = (written: readonly Recorded[]) => {
     const snapshot = written.findLast((fact) => fact.type === "restored" || ("next" in fact && fact.next > slot));
     const isDiscarded = (fact: Recorded) => fact.type === "discarded" && fact.before > slot;
@@ -176,7 +177,7 @@ function copiesOf({ slot, id }: Decision, facts: readonly Recorded[], without: r
     );
     return (
       (snapshot !== undefined && "next" in snapshot && snapshot.next > slot) ||
-      (!without.includes("gc-safety") && written.some(isDiscarded)) ||
+      (snapshots !== "own" && written.some(isDiscarded)) ||
       (entry?.type === "stored" && same(listOf(entry.id), listOf(id)))
     );
   };

@@ -4,7 +4,7 @@ import { listOf, type Options, type Recorded, range } from "../oracle/guarantees
 
 type Fact = LogFact | StorageFact;
 
-const GUARANTEES: Guarantee[] = ["agreement", "integrity", "in-order-execution", "exactly-once", "gc-safety"];
+export const GUARANTEES: Guarantee[] = ["agreement", "integrity", "in-order-execution", "exactly-once", "gc-safety"];
 const NODES = ["node 0", "node 1", "node 2"];
 
 /** Its states repeat, so that a read can match several positions. */

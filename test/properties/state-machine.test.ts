@@ -186,6 +186,7 @@ describe("a violation names its guarantee", () => {
       ],
       { program: { initial: 0, apply: () => undefined as never } },
     ],
+    ["exactly-once: node 1 snapshotted a wrong state", [...COMPLETE, [1, decided(2, "a"), snapshotted(3, "aba")]]],
     ["gc-safety: node 1 has discarded slot 1", [...COMPLETE, [1, discarded(1), restored(1, "a")]]],
     [
       "gc-safety: node 1 has discarded slot 1, which its own snapshot does not cover (see step 6)",
@@ -355,6 +356,11 @@ describe("the guarantees hold with", () => {
       "a read that falls back to the log",
       [...COMPLETE, [1, read("r"), decided(2, "r"), executed(2, "ab"), answered("r", "ab")]],
       READS,
+    ],
+    [
+      "entries that are left to the snapshots of others, without gc-safety",
+      [...STORED, [0, discarded(1)]],
+      { ...QUORUM, snapshots: "any", without: ["gc-safety"] },
     ],
     ["an older snapshot after a newer one", [...COMPLETE, [1, snapshotted(1, "a")]]],
     [
