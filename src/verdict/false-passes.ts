@@ -1,7 +1,5 @@
 /**
- * Finds *false passes*: properties that a job was asked to check, but that none of its configurations has checked. A
- * *job* is all the selected configurations of one model. Each has a *ledger*, whose entries (`records`) say how far
- * each property was checked, or why it was skipped (ledger.ts).
+ * Finds the false passes that are properties which a job was asked to check, but none of its configurations has checked.
  *
  * Skipping a property is fine if another configuration checks it, or if the user's own selection leaves it out.
  * Otherwise it gives a warning, or an error if no configuration of the model could check it.
@@ -101,41 +99,39 @@ function hasChecked({ records }: Ledger, wanted: LedgerEntry): boolean {
 
 /** Returns whether it is the user's own choice that leaves a property out of the job. */
 function isLeftOutByUser({ ledger: { part }, record }: Omission, ledgers: readonly Ledger[]): boolean {
-  const { hasSettings = false, job = { search: [], runs: [] } } = part ?? {};
-  const listLedgers = (name: string) => ledgers.filter((each) => each.part?.configuration === name);
-  // `job` names the configurations of a plain `synod check`, by method. Some of them may not have been checked at all.
-  const isMissing = (name: string) => listLedgers(name).length === 0;
-  const lacksConfigurations =
-    part?.configuration === undefined || job.search.some(isMissing) || job.runs.some(isMissing);
-  /** Returns whether a configuration that normally gets this method is missing, or was checked in another way. */
-  const lacksMethod = (wanted: JobPart["method"]) =>
-    job[wanted].some((name) => !listLedgers(name).some(({ method }) => method === wanted));
-  // `hasSettings` means that the user has set parameters.
-  if (record.status === "unexercised") return hasSettings || lacksConfigurations;
+  const unselected = findUnselected(part, ledgers);
+  if (record.status === "unexercised") return part?.hasSettings === true || unselected.configuration;
+  // The user has given the wrapped model the values with which it skips the property.
+  if (record.origin === "wrapped model") return true;
+  // An unselected configuration may check a property of the model's definition, but not one added to this very check.
+  const isOfDefinition = record.origin === undefined;
+  const isOutsideBounds = record.isBySet === true || (isOfDefinition && unselected.configuration);
+  const byReason: Record<SkipEntry["reason"], boolean> = {
+    "turned-off": true,
+    "not-selected": true,
+    "removed-by-set": true,
+    "needs-search": isOfDefinition && unselected.search,
+    "simulate-only": isOfDefinition && unselected.runs,
+    "does-not-apply": isOutsideBounds,
+    "no-progress": isOutsideBounds,
+    idealised: isOutsideBounds,
+    "not-drawn": false,
+  };
+  return byReason[record.reason];
+}
 
-  // `isBySet` means that the property would apply without the user's parameters. `origin` is set if the property is not
-  // from the model's definition, but from `--with`, a copy of the model, or a model that this one wraps.
-  const { reason, origin, isBySet = false } = record;
-  // A configuration that was left out may check a property of the definition. That does not excuse one that was added
-  // to this very check.
-  const mayBeElsewhere = origin === undefined;
-  if (origin === "wrapped model") return true;
-  switch (reason) {
-    case "turned-off":
-    case "not-selected":
-    case "removed-by-set":
-      return true;
-    case "needs-search":
-      return mayBeElsewhere && (part === undefined || lacksMethod("search"));
-    case "simulate-only":
-      return mayBeElsewhere && lacksMethod("runs");
-    case "does-not-apply":
-    case "no-progress":
-    case "idealised":
-      return isBySet || (mayBeElsewhere && lacksConfigurations);
-    case "not-drawn":
-      return false;
-  }
+/** Says whether a plain `synod check` has a configuration, a search, or random runs that these ledgers lack. */
+function findUnselected(part: JobPart | undefined, ledgers: readonly Ledger[]) {
+  // A model without a definition could be searched, and with other bounds, but it declares no runs.
+  if (part === undefined) return { configuration: true, search: true, runs: false };
+  const lacks = (name: string, method?: JobPart["method"]) =>
+    !ledgers.some((each) => each.part?.configuration === name && (method === undefined || each.method === method));
+  const { search, runs } = part.job;
+  return {
+    configuration: part.configuration === undefined || [...search, ...runs].some((name) => lacks(name)),
+    search: search.some((name) => lacks(name, "search")),
+    runs: runs.some((name) => lacks(name, "runs")),
+  };
 }
 
 /** Returns whether the ledgers show that no other configuration could check a property. */
