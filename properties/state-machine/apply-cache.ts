@@ -1,7 +1,6 @@
 /**
- * Caches the results of the user's state machine (the *program*) for the latest sequence of commands. Every state or
- * reply that a node records is compared with a run of the whole log, which would otherwise compute all earlier states
- * again.
+ * Caches the results of the user's program for the latest sequence of commands. Every state or reply that a node
+ * records is compared with a run of the whole log, which would otherwise compute all earlier states again.
  */
 import { sameValue } from "synod";
 import { formatValue } from "./text.ts";

@@ -1,7 +1,6 @@
 /**
  * The observer behind the option `roundTrips` (round-trips.ts), which checks that a quorum of servers took part between
- * the submission of a request and its answer. An *observer* is extra state that is updated as nodes record facts and
- * exchange messages.
+ * the submission of a request and its answer.
  *
  * A *chain* is a sequence of messages, each sent after the previous one was received, that begins at the submission of
  * a request. Like a vector clock, the observer follows this happens-before relation. For each open request, it keeps

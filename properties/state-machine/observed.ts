@@ -1,7 +1,4 @@
-/**
- * The types of the observers of `replicatedStateMachine`, and the functions with which its properties read them. An
- * *observer* is extra state, under `observed`, that is computed from the facts that the nodes record.
- */
+/** The types of the observers of `replicatedStateMachine`, and the functions with which its properties read them. */
 import { type Address, type Observer, SynodError } from "synod";
 import type { Chains } from "./chains.ts";
 import type { AnyFact } from "./facts.ts";

@@ -1,8 +1,8 @@
 /**
  * The property behind the option `roundTrips` of `replicatedStateMachine`. Without clocks, a server can know that its
  * answer is up to date only by hearing from a quorum after the request was submitted. An answer without such a round
- * trip is *hasty*. chains.ts tracks which servers are behind each answer. The property is a *lemma*: it is no guarantee
- * to users, but fails earlier than one would.
+ * trip is *hasty*. chains.ts tracks which servers are behind each answer. The property is a lemma, which fails earlier
+ * than a guarantee would.
  */
 import { type Address, always, type Property, SynodError, sameValue, sometimes, step, violation } from "synod";
 import { type ChainAnswer, createChainObserver } from "./chains.ts";

@@ -1,12 +1,12 @@
 /**
  * Executes the decided log on a single machine, without replication. The guarantees compare the states and replies of
- * the replicas with those of this reference. A *slot* is a position in the log, and holds any number of requests.
+ * the replicas with those of this reference.
  */
 
 import { SynodError, sameValue } from "synod";
 import { ApplyCache } from "./apply-cache.ts";
 
-/** A deterministic state machine. `apply` must not change the state that it is given. */
+/** A *program*: the deterministic state machine that the replicas execute. `apply` must not change its argument. */
 export interface SequentialProgram<State = unknown, Command = never> {
   readonly initial: State;
   apply(state: State, command: Command): { readonly state: State; readonly reply: unknown };

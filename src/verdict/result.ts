@@ -1,13 +1,4 @@
-/**
- * What a search and random runs both return, as plain data. The verdict and every report are derived from it. The
- * comments use these terms:
- *
- * - A *witness* is a `sometimes` property: a state that must be reachable. A check that misses one is *vacuous*.
- * - A *progress* property is a liveness or `possible` property.
- * - A *bound* is a limit that keeps the model finite. It *cuts off* the steps that would exceed it.
- * - A *staged* search runs in stages, each of which starts at a witness that the previous one has reached.
- * - A model *draws* parameters if its random runs use randomly chosen values for them.
- */
+/** What a search and random runs both return, as plain data. The verdict and every report are derived from it. */
 
 import type { LimitKind } from "../base/long-work.ts";
 import type { Site } from "../base/site.ts";

@@ -1,8 +1,7 @@
 /**
- * Finds *stale* saved failures. A saved failure is a trace that is kept as a regression test. It must either replay to
- * its end, or be *covered*: by a complete search that would have found its bug, or by the runs near it. Any other one
- * tests nothing, and gets a warning. The input is the *ledgers* of a model, which say for each
- * configuration what became of each trace (ledger.ts). The status "lost" means that a trace could not be replayed.
+ * Finds *stale* saved failures. A saved failure must either replay to its end, or be covered: by a complete search that
+ * would have found its bug, or by the runs near it. Any other one tests nothing, and gets a warning. The ledgers of a
+ * model say what became of each trace in each configuration. The status "lost" means that it could not be replayed.
  */
 
 import { groupBy } from "../base/group-by.ts";

@@ -1,15 +1,12 @@
 /**
- * Decides which *tentative warnings* stand. Such a warning says that something never happened in one configuration, for
+ * Decides which tentative warnings stand. Such a warning says that something never happened in one configuration, for
  * example "`log` is empty in every state", so that a property may hold vacuously. That is fine if another configuration
  * of the same model has exercised the property.
  *
- * Each configuration therefore reports the *facts* that it has `seen`, which are strings such as `filled log`. Each
+ * Each configuration therefore reports the facts that it has `seen`, which are strings such as `filled log`. Each
  * warning lists the facts that it `lacks`, and is cancelled once they have been seen. Only a fact cancels it: another
- * configuration may be free of the warning for unrelated reasons. A *fatal* warning that stands makes the result
+ * configuration may be free of the warning for unrelated reasons. A fatal warning that stands makes the result
  * inconclusive.
- *
- * The fields named `doubts` hold tentative warnings. A *ledger* is the record of one configuration (ledger.ts), and the
- * *job* is all the selected configurations of a model.
  */
 
 import { dedupe, exclude, listNames } from "../base/lists.ts";
