@@ -25,7 +25,7 @@ interface RecordedDisk {
   readonly unrecorded: number;
   /** The first slot after its snapshot. */
   readonly covered: number;
-  /** It has left the slots before this one to the snapshots of others. They count as kept, as gc-safety checks. */
+  /** It has left the slots before this one to the snapshots of others. They count as kept while one covers them. */
   readonly discarded: number;
   /** The disk that this one has replaced. */
   readonly former?: RecordedDisk;
@@ -102,9 +102,12 @@ function listKeepers(
   slot: number,
   certainty: Certainty = "possibly",
 ): string[] {
+  const covers = ({ covered, former }: RecordedDisk): boolean =>
+    slot < covered || (former !== undefined && covers(former));
   const keeps = ({ entries, doubted, unrecorded, covered, discarded, former }: RecordedDisk): boolean =>
     (certainty === "possibly" && (slot < unrecorded || sameValue(doubted.get(slot), decided.get(slot)))) ||
-    slot < Math.max(covered, discarded) ||
+    slot < covered ||
+    (slot < discarded && disks.values().some(covers)) ||
     sameValue(entries.get(slot), decided.get(slot)) ||
     (former !== undefined && keeps(former));
   return [...disks].flatMap(([node, disk]) => (keeps(disk) ? [node] : [])).sort();

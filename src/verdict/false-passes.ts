@@ -1,5 +1,5 @@
 /**
- * Finds the false passes that are properties which a job was asked to check, but none of its configurations has checked.
+ * Finds the properties that a job was asked to check, but that none of its configurations has checked.
  *
  * Skipping a property is fine if another configuration checks it, or if the user's own selection leaves it out.
  * Otherwise it gives a warning, or an error if no configuration of the model could check it.

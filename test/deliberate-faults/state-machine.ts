@@ -132,7 +132,8 @@ const RULES: Readonly<Record<string, readonly Rule[]>> = {
   "state-machine/storage.ts": [
     ["a truncation loses nothing", "slot < fact.from", "true"],
     ["any entry counts as a copy", "sameValue(entries.get(slot), decided.get(slot))", "entries.has(slot)"],
-    ["a snapshot does not count as a copy", "Math.max(covered, discarded)", "discarded"],
+    ["a snapshot does not count as a copy", "slot < covered ||\n", "\n"],
+    ["a discarded slot that no snapshot covers counts as a copy", " && disks.values().some(covers)", ""],
     [
       "a snapshot that a restart does not find counts as a copy",
       "covered: fact.next }",

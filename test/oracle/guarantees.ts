@@ -166,8 +166,18 @@ function hasDiscardedTooMuch(facts: readonly Recorded[], options: Options): bool
 }
 
 function copiesOf({ slot, id }: Decision, facts: readonly Recorded[], { snapshots = "own" }: Options): number {
-  const isOnDisk = (written: readonly Recorded[]) => {
+  const listDisks = (node: string) => {
+    const disks: Recorded[][] = [[]];
+    for (const fact of facts.filter((each) => each.node === node))
+      if (fact.type === "replaced") disks.push([]);
+      else disks.at(-1)?.push(fact);
+    return disks;
+  };
+  const isInSnapshot = (written: readonly Recorded[]) => {
     const snapshot = written.findLast((fact) => fact.type === "restored" || ("next" in fact && fact.next > slot));
+    return snapshot !== undefined && "next" in snapshot && snapshot.next > slot;
+  };
+  const isOnDisk = (written: readonly Recorded[]) => {
     const isDiscarded = (fact: Recorded) => fact.type === "discarded" && fact.before > slot;
     const entry = written.findLast(
       (fact) =>
@@ -176,16 +186,10 @@ function copiesOf({ slot, id }: Decision, facts: readonly Recorded[], { snapshot
         isDiscarded(fact),
     );
     return (
-      (snapshot !== undefined && "next" in snapshot && snapshot.next > slot) ||
-      (snapshots !== "own" && written.some(isDiscarded)) ||
+      isInSnapshot(written) ||
+      (snapshots !== "own" && written.some(isDiscarded) && nodesIn(facts).flatMap(listDisks).some(isInSnapshot)) ||
       (entry?.type === "stored" && same(listOf(entry.id), listOf(id)))
     );
   };
-  return nodesIn(facts).filter((node) => {
-    const disks: Recorded[][] = [[]];
-    for (const fact of facts.filter((each) => each.node === node))
-      if (fact.type === "replaced") disks.push([]);
-      else disks.at(-1)?.push(fact);
-    return disks.some(isOnDisk);
-  }).length;
+  return nodesIn(facts).filter((node) => listDisks(node).some(isOnDisk)).length;
 }

@@ -315,6 +315,11 @@ describe("a violation names its guarantee", () => {
       ],
       LATE_READS,
     ],
+    [
+      "agreement: node 0 has dropped request a",
+      [...STORED.slice(0, -1), [0, discarded(1)]],
+      { ...QUORUM, snapshots: "any", without: ["gc-safety"] },
+    ],
     ["gc-safety: node 0 has dropped request a", [...STORED, [0, stored(0, "b")]], QUORUM],
     ["agreement: node 0 has dropped request b", [...STORED, [0, truncated(1)]], { ...QUORUM, without: ["gc-safety"] }],
     [
