@@ -109,7 +109,7 @@ function complete<Call, Result>(
 }
 
 /** Returns the latest operation with this id, or without an id the only outstanding one. Throws SYN006 otherwise. */
-export function findOperation<Call, Result>(
+function findOperation<Call, Result>(
   operations: readonly Operation<Call, Result>[],
   client: Address,
   id: CallId | undefined,
