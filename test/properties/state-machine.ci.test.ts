@@ -186,6 +186,7 @@ describe("a violation names its guarantee", () => {
       ],
       { program: { initial: 0, apply: () => undefined as never } },
     ],
+    ["exactly-once: node 1 snapshotted a wrong state", [...COMPLETE, [1, decided(2, "a"), snapshotted(3, "aba")]]],
     ["gc-safety: node 1 has discarded slot 1", [...COMPLETE, [1, discarded(1), restored(1, "a")]]],
     [
       "gc-safety: node 1 has discarded slot 1, which its own snapshot does not cover (see step 6)",
@@ -314,6 +315,11 @@ describe("a violation names its guarantee", () => {
       ],
       LATE_READS,
     ],
+    [
+      "agreement: node 0 has dropped request a",
+      [...STORED.slice(0, -1), [0, discarded(1)]],
+      { ...QUORUM, snapshots: "any", without: ["gc-safety"] },
+    ],
     ["gc-safety: node 0 has dropped request a", [...STORED, [0, stored(0, "b")]], QUORUM],
     ["agreement: node 0 has dropped request b", [...STORED, [0, truncated(1)]], { ...QUORUM, without: ["gc-safety"] }],
     [
@@ -355,6 +361,11 @@ describe("the guarantees hold with", () => {
       "a read that falls back to the log",
       [...COMPLETE, [1, read("r"), decided(2, "r"), executed(2, "ab"), answered("r", "ab")]],
       READS,
+    ],
+    [
+      "entries that are left to the snapshots of others, without gc-safety",
+      [...STORED, [0, discarded(1)]],
+      { ...QUORUM, snapshots: "any", without: ["gc-safety"] },
     ],
     ["an older snapshot after a newer one", [...COMPLETE, [1, snapshotted(1, "a")]]],
     [
