@@ -185,7 +185,7 @@ export const recoveryFaults: readonly CaughtByTest[] = [
   {
     what: "a request that waits behind a long backlog counts as dropped",
     file: "src/random/recovery/loaded-attempt.ts",
-    right: "return this.workOffBacklog(run.runState, isGoal, within);",
+    right: "return this.workOffBacklog(run, isGoal, within);",
     wrong: "return run;",
     test: "test/properties/steady-load.e2e.test.ts",
     name: "a stack with a long backlog",

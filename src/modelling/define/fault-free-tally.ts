@@ -1,10 +1,9 @@
 /**
- * Collects statistics about *fault-free runs*. A `recovers` property checks a state by running the system on from it
- * without further faults, to see whether it reaches a goal (random/recovery/). Such a run costs work, and may be *cut
- * off* before it decides anything.
+ * Connects a `recovers` property (random/recovery/) with the engine that evaluates it, which needs more than a finding:
+ * the work of the fault-free runs, their warnings, and whether one was cut off.
  *
- * The run happens inside the property's check function, which can only return a finding. So the engine installs a
- * *tally* with `runWithTally`, and the run reports its work and any cut-off through this module's global state.
+ * The user's code may stand between the two, as in `always("both", (state) => recovery.check(state))`, and passes on
+ * only the state. So the engine installs a tally with `runWithTally`, and the property's `check` fetches it once.
  */
 
 import { SynodError } from "../../errors.ts";
@@ -13,7 +12,7 @@ import type { Event } from "./event.ts";
 import type { Finding } from "./evidence.ts";
 import type { System } from "./system.ts";
 
-/** What the fault-free runs of one property have done so far. */
+/** A *tally* sums up what the fault-free runs of one property have done so far. */
 export interface FaultFreeTally {
   /** The work that the runs have cost, in the units of search/engine/costs.ts. */
   work: number;
@@ -33,12 +32,12 @@ export interface FaultFreeTally {
   readonly warnings: Set<string>;
   /** Whether the caller needs the description of a violation, which takes far longer to compute than the verdict. */
   readonly needsEvidence: boolean;
-  /**
-   * Receives the steps of a run that misses its goal, if evidence is needed. The observers' values in those steps are
-   * not up to date.
-   */
-  readonly onMiss?: (system: System<unknown>, steps: readonly AttemptedStep[]) => void;
+  /** Is called only if evidence is needed. */
+  readonly onMiss?: MissListener;
 }
+
+/** Receives the steps of a run that misses its goal. The observers' values in those steps are not up to date. */
+export type MissListener = (system: System<unknown>, steps: readonly AttemptedStep[]) => void;
 
 /** An event, and the state in which it happens. */
 export interface AttemptedStep {

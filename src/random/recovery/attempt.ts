@@ -1,12 +1,11 @@
 /**
- * Decides, for the property `recovers`, whether a state recovers while some nodes are down. It makes *synchronous runs*
- * from the state: runs without faults, in which messages arrive at once and timers fire when they are due
- * (synchronous-run.ts). Deadlines are in *periods*, that is, in multiples of the longest timeout.
+ * Decides, for the property `recovers`, whether a state recovers while some nodes are down. It makes synchronous runs
+ * from the state (synchronous-run.ts).
  *
  * One run that reaches the goal proves recovery. A run that misses the goal counts only if two other causes are ruled
  * out: the optimisation that drops ignored messages (backlog.ts), and unlucky random numbers.
  */
-import { LONG_BURST_STEPS, MAX_BURST_STEPS } from "./bursts.ts";
+import { LONG_BURST_STEPS, MAX_BURST_STEPS, MAX_SETTLING_STEPS } from "./bursts.ts";
 import type { FaultFreeRunner, RecoveryOutcome } from "./fault-free-runner.ts";
 import type { RecoveryGoal } from "./goal.ts";
 import { skipThroughBurst } from "./long-bursts.ts";
@@ -21,8 +20,6 @@ import { DEFAULT_WITHIN, SynchronousRun, type SynchronousRunOptions } from "./sy
 const REPEATS = { durations: 3, choices: 10, promising: 200 };
 /** A long run is repeated less often, for about this many steps in all. */
 const REPEAT_STEP_BUDGET = 40_000;
-/** The most steps before the timers start. */
-const MAX_SETTLING_STEPS = 10 * MAX_BURST_STEPS;
 /** With capped backoff, no timeout is more than this many times as long as the longest first one. */
 const BACKOFF_CAP_FACTOR = 4;
 

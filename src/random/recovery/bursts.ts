@@ -2,9 +2,6 @@
  * Chooses the steps between two timeouts of a fault-free run (synchronous-run.ts). In that interval, the system
  * delivers its messages and takes its fair actions. Such a sequence of steps is a *burst*. It has a limited length, so
  * that time passes even if the messages never stop.
- *
- * A state is an array of *cells*, one interned value for each component. A *move* is an event that may be enabled, and
- * its *step* is the effect that it has, or null if it has none.
  */
 
 import type { InternedEvent } from "../walk/interned-event.ts";
@@ -17,6 +14,8 @@ import type { EnabledMove } from "./run-state.ts";
 export const MAX_BURST_STEPS = 200;
 /** A burst is *long* after this many steps. The rest of it is in a random order. */
 export const LONG_BURST_STEPS = MAX_BURST_STEPS / 2;
+/** The most steps before the timers start. */
+export const MAX_SETTLING_STEPS = 10 * MAX_BURST_STEPS;
 
 const isFair = (move: InternedEvent) => move.fairness !== undefined;
 

@@ -4,9 +4,6 @@
  *
  * Deadlines are measured in periods. The *period* is the longest duration that any timer has had so far in the run. A
  * timer without a duration takes half to all of a period.
- *
- * A state is an array of *cells*, one interned value for each component. A timer is identified by its *move*, which is
- * its interned timeout event.
  */
 
 import { SynodError } from "../../errors.ts";
@@ -22,7 +19,7 @@ import type { WalkCell, WalkCells, WalkStep } from "../walk/step.ts";
 import type { Cluster, LiveGroup, Survivors } from "./cluster.ts";
 import type { RunState } from "./run-state.ts";
 
-/** A fair timer that is enabled. */
+/** A fair timer that is enabled. Its timeout event, `move`, identifies it. */
 interface FairTimer {
   readonly move: InternedEvent;
   readonly name: string;
@@ -112,7 +109,8 @@ export class Clocks {
   private readonly latest = { fired: new Map<string, number>(), disabled: new Map<string, number>() };
 
   constructor(
-    { cluster, survivors }: { cluster: Cluster; survivors: Survivors },
+    cluster: Cluster,
+    survivors: Survivors,
     random: Random,
     { cells }: RunState,
     { zone, cap = Number.POSITIVE_INFINITY, hurried = [] }: TimerOptions,

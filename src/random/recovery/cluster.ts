@@ -2,9 +2,8 @@
  * Holds the actor system in which fault-free runs take place, with the memoised steps that those runs share. It also
  * works out which steps remain possible when some nodes are stopped.
  *
- * A state consists of *components*: the nodes, their inboxes, the observers and the fault budgets. Only the nodes and
- * their inboxes change with a step. Budgets are never spent, and an observer is brought up to date only when it is read
- * (run-state.ts). A *group* is a set of steps that read the same components, such as the deliveries to one node.
+ * Only the nodes and their inboxes change with a step. Budgets are never spent, and an observer is brought up to date
+ * only when it is read (run-state.ts).
  */
 
 import { SynodError } from "../../errors.ts";

@@ -3,7 +3,6 @@
  * happen. The runner copies the checked state into the system of the run (cluster.ts), applies steps, presents the
  * later states to a goal, memoises outcomes and counts the work. The caller only decides which step comes next.
  *
- * A state is an array of *cells*, one interned value for each component (a node, an inbox, an observer or a budget).
  * The cells of observers are computed only when they are read.
  */
 
@@ -12,14 +11,14 @@ import { isErrorOfKind, SynodError } from "../../errors.ts";
 import { getStateOrigin } from "../../modelling/actors/actors.ts";
 import type { Zone } from "../../modelling/define/clocks.ts";
 import type { Address } from "../../modelling/define/event.ts";
-import { getCurrentTally } from "../../modelling/define/fault-free-tally.ts";
+import type { FaultFreeTally } from "../../modelling/define/fault-free-tally.ts";
 import { takeStatesFrom } from "../../modelling/define/host.ts";
 import type { Projection, ReadComponent, System } from "../../modelling/define/system.ts";
 import { freezeView } from "../../modelling/define/views.ts";
 import type { Value } from "../../modelling/values/value.ts";
 import { ReadTree } from "../walk/read-tree.ts";
 import type { WalkCell, WalkCells } from "../walk/step.ts";
-import type { Cluster, FaultFreeStepKind, Survivors } from "./cluster.ts";
+import type { Cluster, FaultFreeStepKind, LiveGroup, Survivors } from "./cluster.ts";
 import { computeObserver, type EnabledMove, type RunState, StateMap } from "./run-state.ts";
 
 /**
@@ -38,7 +37,7 @@ export interface RunnerSetup<State> {
 export interface RecoveryOutcome {
   /** `through a down node` means that the goal was true only thanks to the initial state of a node that is down. */
   readonly result: "reached" | "through a down node" | "missed" | "undecided";
-  /** The bound or limit that has cut the run short, as a message for the user. */
+  /** A run is *cut off* if a bound or a limit ends it before it decides anything. This tells the user which. */
   readonly cutOff?: string | undefined;
   /** The number of steps in the first run. */
   readonly steps: number;
@@ -62,8 +61,7 @@ const BYTES_PER_SEGMENT = 1000;
  */
 export class FaultFreeRunner<State> {
   readonly cluster: Cluster<State>;
-  /** The nodes that are up in the current run. Runs under load replace this, to switch their clients on and off. */
-  survivors!: Survivors;
+  private currentSurvivors!: Survivors;
   /** The first state of the current run. */
   start!: RunState;
   /** The observers that the run has read since the last lookup of a memoised outcome, as component indices. */
@@ -96,12 +94,17 @@ export class FaultFreeRunner<State> {
     this.view = freezeView(cluster.system.state(this.read));
   }
 
+  /** The nodes that are not down in the current run. */
+  get survivors(): Survivors {
+    return this.currentSurvivors;
+  }
+
   /** Starts a run. The stopped nodes have their initial states, so that what they knew cannot satisfy a goal. */
   beginRun(readSource: ReadComponent, stopped: readonly Address[]): void {
     const { cluster } = this;
     const { components } = cluster.system;
     this.readSource = readSource;
-    this.survivors = cluster.getSurvivors(stopped);
+    this.currentSurvivors = cluster.getSurvivors(stopped);
     this.observers.clear();
     const cells = cluster.initial.map((initial, component) =>
       this.survivors.isUp[component] || components[component]!.internal ? this.getStartCell(component) : initial,
@@ -158,34 +161,17 @@ export class FaultFreeRunner<State> {
     return this.zone === undefined ? undefined : (this.readSource(this.zone) as unknown as Zone);
   }
 
-  /** Yields the steps of one kind in the order of their definition, whether or not they are fair. */
-  *listEnabledSteps(
-    { cells }: RunState,
-    kind: FaultFreeStepKind,
-    groups = this.survivors.groups[kind],
-  ): Generator<EnabledMove, undefined> {
-    for (const { steps } of groups) {
-      const moves = steps.listMoves(cells);
-      for (let index = 0; index < moves.length; index++) {
-        const move = moves[index]!;
-        const step = move.event.kind === kind ? steps.getStep(cells, moves, index) : null;
-        if (step !== null) yield { move, step };
-      }
-    }
-  }
-
   /** Returns the first enabled action of a node, or else its first timeout, whether or not the node is up. */
   findLocalStep(runState: RunState, node: Address): EnabledMove | undefined {
     const { cluster } = this;
     const findFirst = (kind: FaultFreeStepKind) => {
       const groups = cluster.getGroups(kind).filter(({ reads }) => cluster.nodes[reads[0]!] === node);
-      return this.listEnabledSteps(runState, kind, groups).next().value;
+      return enumerateSteps(runState, kind, groups).next().value;
     };
     return findFirst("act") ?? findFirst("timeout");
   }
 
-  applyStep(before: RunState, taken: EnabledMove): RunState {
-    const { isUp } = this.survivors;
+  applyStep(before: RunState, taken: EnabledMove, { isUp }: Survivors): RunState {
     const cells = before.cells.slice();
     for (const change of taken.step.changes)
       if (isUp[change.component]) cells[change.component] = change.applyTo(cells[change.component]!);
@@ -236,14 +222,35 @@ export class FaultFreeRunner<State> {
   }
 }
 
+/** Yields the steps of one kind in the order of their definition, whether or not they are fair. */
+export function* enumerateSteps(
+  { cells }: RunState,
+  kind: FaultFreeStepKind,
+  groups: readonly LiveGroup[],
+): Generator<EnabledMove, undefined> {
+  for (const { steps } of groups) {
+    const moves = steps.listMoves(cells);
+    for (let index = 0; index < moves.length; index++) {
+      const move = moves[index]!;
+      const step = move.event.kind === kind ? steps.getStep(cells, moves, index) : null;
+      if (step !== null) yield { move, step };
+    }
+  }
+}
+
 /**
  * Returns a function that prepares a runner to start in a checked state, and passes it to a callback. Each copy of a
  * checked system has its own runner and memoised results, so the work of a search does not depend on how far the random
- * runs beside it have come.
+ * runs beside it have come. The work is added to `tally`, even if the callback throws.
  */
 export function createRunLauncher<State>(createSetup: (source: System<unknown>) => RunnerSetup<State>) {
   const runners = new WeakMap<System<unknown>, FaultFreeRunner<State>>();
-  return <Result>(from: State, stopped: readonly Address[], run: (runner: FaultFreeRunner<State>) => Result) => {
+  return <Result>(
+    from: State,
+    stopped: readonly Address[],
+    tally: FaultFreeTally,
+    run: (runner: FaultFreeRunner<State>) => Result,
+  ) => {
     const { system, read } = getStateOrigin(from);
     if (runners.get(system)?.cluster.isFull) runners.delete(system);
     const runner = runners.getOrInsertComputed(system, () => new FaultFreeRunner<State>(createSetup(system)));
@@ -258,7 +265,7 @@ export function createRunLauncher<State>(createSetup: (source: System<unknown>) 
       if (thrown instanceof LoopAbandoned) runners.delete(system);
       throw addErrorContext(thrown);
     } finally {
-      getCurrentTally().work += runner.cluster.work - workBefore;
+      tally.work += runner.cluster.work - workBefore;
     }
   };
 }

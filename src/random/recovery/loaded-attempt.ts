@@ -14,22 +14,20 @@
  *
  * Two rules prevent false alarms:
  * - Being slow is no violation, so starvation counts only if the same work is far quicker without the load.
- * - Timeouts that would start a leader change are *held back*. But an election that began earlier may still depose the
+ * - Timeouts that would start a leader change are held back. But an election that began earlier may still depose the
  *   leader, and then nobody can take over. So a miss counts only if one last request is still answered.
  *
  * If that last request gets no answer although no timeout was held back, or although there is still a leader, the
  * system has come to a halt, which is a miss too.
- *
- * A *miss* is a violation that this check finds. A *period* is the longest timeout, and a *message delay* is the time
- * that a message takes in part 3.
  */
 
 import { SynodError } from "../../errors.ts";
 import type { Address } from "../../modelling/define/event.ts";
-import { MAX_BURST_STEPS } from "./bursts.ts";
+import { MAX_SETTLING_STEPS } from "./bursts.ts";
 import type { Survivors } from "./cluster.ts";
 import type { FaultFreeRunner } from "./fault-free-runner.ts";
 import type { ClientLoad, LoadClients } from "./load.ts";
+import type { LoadedHalt, LoadedMiss } from "./loaded-miss.ts";
 import type { EnabledMove, RunState } from "./run-state.ts";
 import { SynchronousRun } from "./synchronous-run.ts";
 
@@ -66,20 +64,14 @@ export interface LoadedTask<State> {
   describeMissing(state: State, ignored?: readonly Address[]): string | undefined;
 }
 
-export interface LoadedMiss<State> {
-  readonly run: SynchronousRun<State>;
-  /** What is left waiting: a client, a node that lags, or the goal. */
-  readonly waiting: Address | "lag" | "goal";
-  readonly reason: string;
-  /** Set if the system does not even answer a new request. */
-  readonly halt?: "before the load" | "after the load";
-  /** The deliveries that part 4 has prevented. */
-  readonly lost?: readonly EnabledMove[];
-  /**
-   * Set if only the load is to blame. The work has waited for `delays` message delays, in which `answered` later
-   * requests got through, although it takes only `delaysAlone` without the load.
-   */
-  readonly starvation?: { readonly delays: number; readonly delaysAlone: number; readonly answered: number };
+interface LoadedResult<State> {
+  readonly miss: LoadedMiss<State> | undefined;
+  /** The bound or limit that has left the attempt undecided, if any. */
+  readonly cutOff: string | undefined;
+  /** Whether requests were answered under load. */
+  readonly hasCarriedLoad: boolean;
+  /** Whether part 1 has reached the goal, but without an answer to the new request. */
+  readonly ignoresNewClient: boolean;
 }
 
 /** The watched requests that have waited throughout a run under load, and not been dropped. */
@@ -96,17 +88,19 @@ type LoadTrialResult<State> = StarvedRequests<State> | LoadedMiss<State> | undef
 const isStarved = <State>(result: LoadTrialResult<State>): result is StarvedRequests<State> =>
   result !== undefined && "unmet" in result;
 
-/**
- * The caller calls `findMiss` once, and then reads the public fields. Any run may set `cutOff`, after which no miss is
- * reported, so the methods check it after each run.
- */
-export class LoadedAttempt<State> {
-  /** The bound or limit that has left the attempt undecided, if any. */
-  cutOff: string | undefined;
-  /** Whether part 1 has reached the goal, but without an answer to the new request. */
-  ignoresNewClient = false;
-  /** Whether requests were answered under load. */
-  hasCarriedLoad = false;
+/** Runs all four parts from the `settled` state, in which the messages that were in flight have been delivered. */
+export function attemptUnderLoad<State>(
+  runner: FaultFreeRunner<State>,
+  task: LoadedTask<State>,
+  settled: RunState,
+): LoadedResult<State> {
+  return new LoadedAttempt(runner, task).runFrom(settled);
+}
+
+/** Any run may set `cutOff`, after which no miss is reported, so the methods check it after each run. */
+class LoadedAttempt<State> {
+  private cutOff: string | undefined;
+  private hasCarriedLoad = false;
   /** The index of the current attempt, which selects the random numbers of its runs. */
   private attempt = 0;
   /** The clients that have begun in the latest run under load. */
@@ -122,24 +116,26 @@ export class LoadedAttempt<State> {
     this.oldestClients = task.clients.rounds[0]!;
   }
 
-  /** Returns a miss if all attempts find one. In the `settled` state, the messages in flight have been delivered. */
-  findMiss(settled: RunState): LoadedMiss<State> | undefined {
+  runFrom(settled: RunState): LoadedResult<State> {
     const { runner, task } = this;
     const { first } = task.clients;
     const run = this.startRunUnderLeader(settled, first);
     this.submitRequest(run, first);
-    if (this.runUntilServing(run, first))
-      return this.confirmMiss(() => this.findMissOnce(run.runState)) ?? this.findHaltAfterLoss(run.runState);
-    const miss = this.findHaltUnderLeader(run, first);
-    this.ignoresNewClient =
+    const isServing = this.runUntilServing(run, first);
+    const miss = isServing
+      ? (this.confirmMiss(() => this.findMissOnce(run.runState)) ?? this.findHaltAfterLoss(run.runState))
+      : this.findHaltUnderLeader(run, first);
+    const ignoresNewClient =
+      !isServing &&
       miss === undefined &&
       run.cutOff === undefined &&
       !this.isAnswered(run.runState, first) &&
       task.describeMissing(runner.viewState(run.runState), [first]) === undefined;
-    return miss;
+    return { miss, cutOff: this.cutOff, hasCarriedLoad: this.hasCarriedLoad, ignoresNewClient };
   }
 
-  private confirmMiss(findOnce: () => LoadedMiss<State> | undefined): LoadedMiss<State> | undefined {
+  /** Returns a miss if all attempts find one. */
+  private confirmMiss<Miss>(findOnce: () => Miss | undefined): Miss | undefined {
     for (this.attempt = 0; ; this.attempt++) {
       const miss = findOnce();
       if (miss === undefined || this.cutOff !== undefined) return undefined;
@@ -149,7 +145,7 @@ export class LoadedAttempt<State> {
 
   /** Part 1: returns whether the run answers the client's request. */
   private runUntilServing(run: SynchronousRun<State>, client: Address): boolean {
-    if (run.cutOff === undefined) run.settle(10 * MAX_BURST_STEPS);
+    if (run.cutOff === undefined) run.settle(MAX_SETTLING_STEPS);
     const isServing = (at: RunState) => run.isQuiescent && this.isAnswered(at, client);
     if (run.cutOff === undefined && run.runToGoal(isServing, this.task.within)) return true;
     if (!run.isAtLimit) this.cutOff ??= run.cutOff;
@@ -160,11 +156,12 @@ export class LoadedAttempt<State> {
    * Returns a miss if a request that the `halted` run has not answered needs a leader change. If even that does not
    * help, a quorum may be down, and otherwise the report is the task of a `recovers` property without load.
    */
-  private findHaltUnderLeader(halted: SynchronousRun<State>, client: Address): LoadedMiss<State> | undefined {
+  private findHaltUnderLeader(halted: SynchronousRun<State>, client: Address) {
+    const { runState, survivors } = halted;
     if (halted.cutOff !== undefined || halted.heldTimeouts.size === 0) return undefined;
-    if (!this.runUntilServing(new SynchronousRun(this.runner, halted.runState), client)) return undefined;
+    if (!this.runUntilServing(new SynchronousRun(this.runner, runState, { survivors }), client)) return undefined;
     return this.confirmMiss(() => {
-      const run = this.startRun(halted.runState, this.runner.survivors);
+      const run = this.startRun(runState, survivors);
       this.runUntil(run, (at) => this.isAnswered(at, client), this.task.within);
       return this.describeHalt(run, client, "before the load");
     });
@@ -187,16 +184,16 @@ export class LoadedAttempt<State> {
       if (cutOff !== undefined || this.isAnswered(runState, last)) break;
       const run = this.startRunUnderLeader(runner.loseMessages(runState), last);
       const miss = this.runUntilServing(run, last) ? undefined : this.findHaltUnderLeader(run, last);
-      if (miss !== undefined) return { ...miss, lost: [...runner.listEnabledSteps(runState, "deliver")] };
+      if (miss !== undefined) return { ...miss, lost: lossless.listEnabledSteps(runState, "deliver") };
     }
     return undefined;
   }
 
   /** Returns a miss if the run leaves the client unanswered, unless it has held back a necessary leader change. */
-  private describeHalt(run: SynchronousRun<State>, client: Address, halt: NonNullable<LoadedMiss<State>["halt"]>) {
+  private describeHalt(run: SynchronousRun<State>, client: Address, when: LoadedHalt["when"]) {
     const request = this.task.load.outstandingOf(this.runner.viewState(run.runState), client);
     if (request === undefined || (run.heldTimeouts.size > 0 && !this.hasLeader(run.runState))) return undefined;
-    return { run, waiting: client, reason: `${client} has no reply to ${request}`, halt };
+    return { kind: "halted", when, run, waiting: client, reason: `${client} has no reply to ${request}` } as const;
   }
 
   /** Parts 2 and 3: reaches the goal, applies the load, and compares any starved requests with a run without load. */
@@ -208,7 +205,8 @@ export class LoadedAttempt<State> {
     if (this.cutOff !== undefined) return undefined;
     const idle = run.runState;
     const reason = describeMissing(idle);
-    if (reason !== undefined) return this.isStillServing(idle) ? { run, waiting: "goal", reason } : undefined;
+    if (reason !== undefined)
+      return this.isStillServing(idle) ? { kind: "neglected", run, waiting: "goal", reason } : undefined;
 
     const fullLoad = this.tryLoad(idle, 1);
     return isStarved(fullLoad) ? this.confirmStarvation(idle, fullLoad) : fullLoad;
@@ -237,10 +235,10 @@ export class LoadedAttempt<State> {
     { run, unmet, answered }: StarvedRequests<State>,
     doneWithoutLoad: UnmetNeeds,
     delaysAlone: number,
-  ) {
+  ): LoadedMiss<State> | undefined {
     const [waiting, reason] = [...unmet].find(([each]) => doneWithoutLoad.has(each)) ?? [];
     if (waiting === undefined || reason === undefined) return undefined;
-    return { run, waiting, reason, starvation: { delays: run.delays, delaysAlone, answered } };
+    return { kind: "starved", run, waiting, reason, delays: run.delays, delaysAlone, answered };
   }
 
   /**
@@ -261,16 +259,17 @@ export class LoadedAttempt<State> {
     // The load is over. Now the oldest requests, whose clients retry, must be answered, and no node may stay behind.
     const isDue = (waiting: Address | "lag") => waiting === "lag" || this.oldestClients.includes(waiting);
     const findDue = (at: RunState) => [...listUnmetNeeds(at)].find(([waiting]) => isDue(waiting));
-    const rest = this.workOffBacklog(run.runState, (at) => findDue(at) === undefined, within);
+    const rest = this.workOffBacklog(run, (at) => findDue(at) === undefined, within);
     if (this.cutOff !== undefined) return undefined;
     const due = findDue(rest.runState);
-    if (due && this.isStillServing(rest.runState)) return { run: rest, waiting: due[0], reason: due[1] };
+    if (due && this.isStillServing(rest.runState))
+      return { kind: "neglected", run: rest, waiting: due[0], reason: due[1] };
     if (due) return this.findHalt(rest.runState);
     // The load has ended early, because the system was overloaded.
     if (run.delays < maxDelays) return this.findHalt(rest.runState);
 
     // The other requests may have been dropped. Only those that are answered after all count as starved.
-    const grace = this.workOffBacklog(rest.runState, (at) => listUnmetNeeds(at).size === 0, DROPPED_AFTER);
+    const grace = this.workOffBacklog(rest, (at) => listUnmetNeeds(at).size === 0, DROPPED_AFTER);
     const dropped = listUnmetNeeds(grace.runState);
     const unmet = new Map([...underLoad].filter(([waiting]) => !dropped.has(waiting)));
     this.hasCarriedLoad ||= unmet.size === 0 && this.countLaterAnswers(grace.runState) > 0;
@@ -278,13 +277,17 @@ export class LoadedAttempt<State> {
     return { run, unmet, answered: this.countLaterAnswers(run.runState) };
   }
 
-  /** Runs until the goal is true, or until no further request has been answered `within` so many periods. */
-  private workOffBacklog(from: RunState, isGoal: (at: RunState) => boolean, within: number): SynchronousRun<State> {
-    const run = this.startRun(from, this.runner.survivors);
+  /** Continues a run until the goal is true, or no further request has been answered `within` so many periods. */
+  private workOffBacklog(
+    { runState: from, survivors }: SynchronousRun<State>,
+    isGoal: (at: RunState) => boolean,
+    within: number,
+  ): SynchronousRun<State> {
+    const run = this.startRun(from, survivors);
     this.runUntil(run, isGoal, within);
     const isOver = this.cutOff !== undefined || isGoal(run.runState);
     if (isOver || this.countLaterAnswers(run.runState) === this.countLaterAnswers(from)) return run;
-    return this.workOffBacklog(run.runState, isGoal, within);
+    return this.workOffBacklog(run, isGoal, within);
   }
 
   /**
@@ -299,7 +302,7 @@ export class LoadedAttempt<State> {
     this.submitRequest(start, last);
     this.cutOff = start.cutOff;
     if (this.cutOff !== undefined) return undefined;
-    const run = this.workOffBacklog(start.runState, (at) => this.isAnswered(at, last), within);
+    const run = this.workOffBacklog(start, (at) => this.isAnswered(at, last), within);
     return this.describeHalt(run, last, "after the load");
   }
 
@@ -385,16 +388,14 @@ export class LoadedAttempt<State> {
 
   /** Starts a run in which timeouts that would change the leader are held back. */
   private startRun(from: RunState, survivors: Survivors): SynchronousRun<State> {
-    this.runner.survivors = survivors;
-    return new SynchronousRun(this.runner, from, { attempt: this.attempt, isHeld: this.isLeaderChange });
+    return new SynchronousRun(this.runner, from, { survivors, attempt: this.attempt, isHeld: this.isLeaderChange });
   }
 
   /** Starts a run with one extra client, in which such timeouts are held back only while there is a leader. */
   private startRunUnderLeader(from: RunState, client: Address): SynchronousRun<State> {
-    this.runner.survivors = this.computeSurvivors([client]);
     const isHeld = (before: RunState, timeout: EnabledMove) =>
       this.isLeaderChange(before, timeout) && this.hasLeader(before);
-    return new SynchronousRun(this.runner, from, { isHeld });
+    return new SynchronousRun(this.runner, from, { survivors: this.computeSurvivors([client]), isHeld });
   }
 
   private runUntil(run: SynchronousRun<State>, isGoal: (at: RunState) => boolean, within: number): void {

@@ -24,7 +24,7 @@ export function skipThroughBurst<State>(runner: FaultFreeRunner<State>, first: R
     const start = runState;
     const segment = runner.getOrComputeSegment(start, () => computeSegment(runner, start));
     if (segment === null || start.depth + segment.steps > maxDepth) return start;
-    runState = { ...runner.applyStep(start, segment), depth: start.depth + segment.steps };
+    runState = { ...runner.applyStep(start, segment, runner.survivors), depth: start.depth + segment.steps };
   }
 }
 

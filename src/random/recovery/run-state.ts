@@ -1,6 +1,6 @@
 /**
  * Represents the states of a fault-free run (fault-free-runner.ts) as a linked list: each state points to the previous
- * one, and to the step between them. The values of a state are its *cells*, one interned value for each component.
+ * one, and to the step between them.
  */
 
 import type { InternedEvent } from "../walk/interned-event.ts";

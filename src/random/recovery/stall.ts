@@ -1,6 +1,6 @@
 /**
  * Describes what still changes in the second half of a fault-free run that has missed the deadline of `recovers`. This
- * helps the user to distinguish a stalled run from a slow one. *Facts* are the events that nodes record for observers.
+ * helps the user to distinguish a stalled run from a slow one.
  */
 
 import { isRecord } from "../../modelling/define/views.ts";

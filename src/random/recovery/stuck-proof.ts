@@ -19,7 +19,7 @@ export const isFair = ({ move }: EnabledMove) => move.fairness !== undefined;
  * that were always reset in time.
  */
 export function tryProveStuck<State>(run: SynchronousRun<State>, isGoal: (runState: RunState) => boolean): StuckProof {
-  const { runner, middle } = run;
+  const { runner, survivors, middle } = run;
   const { postponedTimers } = run.clocks!;
   // The run has shown that those timers are reset in time, but only for the states of its second half. In any other
   // state, they may fire.
@@ -38,17 +38,17 @@ export function tryProveStuck<State>(run: SynchronousRun<State>, isGoal: (runSta
     runner.checkLimits();
     if (isGoal(reached)) return "may recover";
     if (visited.size > MAX_PROOF_STATES || runner.observers.size > observerCount) return "unknown";
-    const steps = [...runner.listEnabledSteps(reached, "deliver")];
-    steps.push(...[...runner.listEnabledSteps(reached, "act")].filter(isFair));
+    const steps = run.listEnabledSteps(reached, "deliver");
+    steps.push(...run.listEnabledSteps(reached, "act").filter(isFair));
     const runState = steps.length === 0 && run.hasThinned ? thinBacklog(reached) : reached;
     // Timers fire once nothing else is enabled. But if the messages of the run never stopped, they fire among them.
     if (steps.length === 0 || !run.isQuiescent)
-      for (const timer of [...runner.listEnabledSteps(runState, "timeout")].filter(isFair))
+      for (const timer of run.listEnabledSteps(runState, "timeout").filter(isFair))
         if (!isResetInTime(timer, runState)) steps.push(timer);
     for (const { move, step } of steps)
       for (const outcome of listOutcomes(step)) {
         if (outcome.bound !== undefined) return "unknown";
-        const next = runner.applyStep(runState, { move, step: outcome });
+        const next = runner.applyStep(runState, { move, step: outcome }, survivors);
         const isNew = visited.getOrCreate(runner.computeStateKey(next), () => next) === next;
         if (isNew) runStates.push(next);
       }

@@ -13,6 +13,7 @@ import { describeEvent } from "../../modelling/trace/describe.ts";
 import { describeFinalNodes } from "../../modelling/trace/final-nodes.ts";
 import { canonicalText, type Value } from "../../modelling/values/value.ts";
 import { WalkMailbox } from "../walk/mailbox.ts";
+import type { Cluster, Survivors } from "./cluster.ts";
 import type { FaultFreeRunner } from "./fault-free-runner.ts";
 import { describePrefix } from "./prefix.ts";
 import { type EnabledMove, listStatesBetween, type RunState } from "./run-state.ts";
@@ -20,11 +21,8 @@ import { describeStall, formatNames } from "./stall.ts";
 import { isFair, tryProveStuck } from "./stuck-proof.ts";
 import { SynchronousRun } from "./synchronous-run.ts";
 
-/**
- * The report shows the steps of this many last periods (longest timeouts). Every timer that is not reset fires within
- * them.
- */
-const SHOWN_PERIODS = 3;
+/** The report shows the steps of this many last periods. Every timer that is not reset fires within them. */
+export const SHOWN_PERIODS = 3;
 
 export interface MissedRun<State> {
   readonly run: SynchronousRun<State>;
@@ -51,7 +49,7 @@ export function explainMiss<State>(miss: MissedRun<State>, reason: string | unde
   const isStuckForGood = !isUndecided && tryProveStuck(run, isGoal) === "stuck for good";
   const formatStep = ({ event }: { readonly event: Event }) =>
     describeEvent(toDisplayedEvent(event, runner.cluster.system.show));
-  const localSteps = [...runner.listEnabledSteps(runState, "act"), ...runner.listEnabledSteps(runState, "timeout")];
+  const localSteps = [...run.listEnabledSteps(runState, "act"), ...run.listEnabledSteps(runState, "timeout")];
   const notes = buildNotes(run, localSteps, formatStep);
   const isDeadlocked = isStuckForGood && run.isQuiescent && !localSteps.some(isFair);
   const loopStart = isDeadlocked ? runState : (run.periodStarts.at(-SHOWN_PERIODS) ?? run.first);
@@ -61,11 +59,12 @@ export function explainMiss<State>(miss: MissedRun<State>, reason: string | unde
   const loopTitle = isStuckForGood ? "these steps repeat forever" : "the run ends with steps like these";
   const title = isDeadlocked ? "no fair step is enabled" : `without further faults, ${loopTitle}:`;
   const loopSections = isUndecided && lines.length === 0 ? [] : [{ title, lines }];
+  const states = collectLiveStates(runner.cluster, run.survivors, runState);
   return {
     message: formatMissMessage(miss, isStuckForGood, reason),
     isStuckForGood,
     stem: describePrefix(listStatesBetween(runner.start, loopStart), loop, formatStep),
-    sections: [...loopSections, ...notes, describeFinalNodes(collectLiveStates(runner, runState), reason)],
+    sections: [...loopSections, ...notes, describeFinalNodes(states, reason)],
   };
 }
 
@@ -130,8 +129,8 @@ function findSlowTimers<State>({ run, isGoal, within }: MissedRun<State>): strin
   return helps ? hurried : [];
 }
 
-function listInFlightTypes<State>({ runState, runner }: SynchronousRun<State>): string[] {
-  const cells = runState.cells.filter((_, component) => runner.survivors.isUp[component]);
+function listInFlightTypes<State>({ runState, survivors }: SynchronousRun<State>): string[] {
+  const cells = runState.cells.filter((_, component) => survivors.isUp[component]);
   const types = cells.flatMap((cell) =>
     cell instanceof WalkMailbox ? cell.deliverable.map(({ eventType }) => eventType) : [],
   );
@@ -172,10 +171,7 @@ function joinSenders(all: readonly Event[]): Event[] {
 }
 
 /** Returns the states of the nodes that are up. */
-export function collectLiveStates<State>(
-  { cluster, survivors }: FaultFreeRunner<State>,
-  { cells }: RunState,
-): Map<string, Value> {
+export function collectLiveStates(cluster: Cluster, survivors: Survivors, { cells }: RunState): Map<string, Value> {
   const states = new Map<string, Value>();
   for (const [at, { name, definition, show }] of cluster.system.components.entries())
     if (definition !== undefined && survivors.isUp[at]) states.set(name, tryToDisplay(cells[at]!.value, show));

@@ -1,14 +1,14 @@
 /**
  * Executes one fault-free run of `recovers`. The run is *synchronous*: messages arrive at once, and timers fire when
- * they are due. It alternates between one timeout and a *burst* of deliveries and actions (bursts.ts). Its deadline is
- * in *periods*, that is, in multiples of the longest timeout (clocks.ts).
+ * they are due. It alternates between one timeout and a burst of deliveries and actions (bursts.ts). Its deadline is
+ * in periods (clocks.ts).
  *
  * Durations and choices are drawn from a seed that depends only on the first state, so the outcome is a function of
- * that state. Under load, messages take time instead (`passDelay`).
+ * that state. Under load, each message takes one *message delay* instead (`passDelay`).
  */
 
 import { formatCount } from "../../base/numbers.ts";
-import { getCurrentTally } from "../../modelling/define/fault-free-tally.ts";
+import type { MissListener } from "../../modelling/define/fault-free-tally.ts";
 import type { InternedEvent } from "../walk/interned-event.ts";
 import { WalkMailbox } from "../walk/mailbox.ts";
 import { deriveRunSeed, Random, SEED_LIMIT } from "../walk/random.ts";
@@ -16,7 +16,8 @@ import { computeFingerprint, drawStepOutcome, listOutcomes, toValues } from "../
 import { thinBacklog } from "./backlog.ts";
 import { BurstScheduler, LONG_BURST_STEPS, MAX_BURST_STEPS } from "./bursts.ts";
 import { Clocks, type DueTimer, type TimerOptions } from "./clocks.ts";
-import type { FaultFreeRunner } from "./fault-free-runner.ts";
+import type { FaultFreeStepKind, Survivors } from "./cluster.ts";
+import { enumerateSteps, type FaultFreeRunner } from "./fault-free-runner.ts";
 import { IdleCycleDetector, MIN_CYCLE_TIMEOUTS } from "./idle-cycles.ts";
 import { type EnabledMove, listStatesBetween, type RunState } from "./run-state.ts";
 
@@ -35,13 +36,13 @@ const MAX_MESSAGES = 3_000;
 const BACKOFF_STEPS_PER_PERIOD = 250;
 
 export interface SynchronousRunOptions extends TimerOptions {
+  /** The nodes that take part. By default, these are all that are not down. */
+  readonly survivors?: Survivors;
   /** Each attempt draws other random numbers. */
   readonly attempt?: number;
   /** Whether to keep all ignored messages (backlog.ts). */
   readonly keepsIgnored?: boolean;
-  /**
-   * Returns whether a timer that is due must be held back. A held timer starts again with the next step of its node.
-   */
+  /** Returns whether a timer that is due must be *held back*. It then starts again with the next step of its node. */
   readonly isHeld?: (before: RunState, timeout: EnabledMove) => boolean;
 }
 
@@ -51,6 +52,7 @@ export interface SynchronousRunOptions extends TimerOptions {
  */
 export class SynchronousRun<State> {
   readonly runner: FaultFreeRunner<State>;
+  readonly survivors: Survivors;
   readonly first: RunState;
   runState: RunState;
   /** The bound or limit that has cut the run short, if any. Missing the goal then proves nothing. */
@@ -80,14 +82,20 @@ export class SynchronousRun<State> {
   private readonly bursts: BurstScheduler;
 
   constructor(runner: FaultFreeRunner<State>, first: RunState, options: SynchronousRunOptions = {}) {
-    const { attempt } = options;
+    const { attempt, survivors = runner.survivors } = options;
     const seed = computeFingerprint(first.cells) % SEED_LIMIT;
     this.runner = runner;
+    this.survivors = survivors;
     this.first = first;
     this.runState = first;
     this.options = options;
     this.random = new Random(attempt === undefined ? seed : deriveRunSeed(seed, attempt));
-    this.bursts = new BurstScheduler(runner.survivors, this.random);
+    this.bursts = new BurstScheduler(survivors, this.random);
+  }
+
+  /** Returns the steps of one kind that the nodes of this run can take in a state, whether or not they are fair. */
+  listEnabledSteps(runState: RunState, kind: FaultFreeStepKind): EnabledMove[] {
+    return [...enumerateSteps(runState, kind, this.survivors.groups[kind])];
   }
 
   /** Takes one burst of deliveries and actions. */
@@ -118,7 +126,7 @@ export class SynchronousRun<State> {
   /** Starts the timers, and returns whether the goal is true after some burst before the deadline. */
   runToGoal(isGoal: (runState: RunState) => boolean, within: number): boolean {
     const { runner, bursts } = this;
-    const clocks = new Clocks(runner, this.random, this.runState, this.options);
+    const clocks = this.startClocks();
     const cycles = new IdleCycleDetector(clocks);
     this.clocks = clocks;
     this.settle();
@@ -138,6 +146,10 @@ export class SynchronousRun<State> {
     return true;
   }
 
+  private startClocks(): Clocks {
+    return new Clocks(this.runner.cluster, this.survivors, this.random, this.runState, this.options);
+  }
+
   /** The number of message delays that have passed. */
   get delays(): number {
     return this.delayStarts.length;
@@ -149,7 +161,7 @@ export class SynchronousRun<State> {
    */
   passDelay(arrive: () => void): void {
     const { runner, bursts } = this;
-    this.clocks ??= new Clocks(runner, this.random, this.runState, this.options);
+    this.clocks ??= this.startClocks();
     if (this.mustEnd(Number.POSITIVE_INFINITY)) return;
     runner.checkLimits();
     this.delayStarts.push(this.runState);
@@ -181,8 +193,8 @@ export class SynchronousRun<State> {
     return this.periodStarts[Math.floor(this.periodStarts.length / 2)] ?? this.first;
   }
 
-  /** Confirms a run that has missed its goal, and passes its steps to the `onMiss` of the current tally. */
-  reportMiss(): void {
+  /** Confirms a run that has missed its goal, and passes its steps to `onMiss`. */
+  reportMiss(onMiss: MissListener | undefined): void {
     const {
       cluster: { system },
       start,
@@ -194,7 +206,7 @@ export class SynchronousRun<State> {
       runStates.map(({ taken }) => (taken!.step.traced ?? taken!.move).event),
       "continuation",
     );
-    getCurrentTally().onMiss?.(
+    onMiss?.(
       system,
       runStates.map(({ before, taken }) => ({ before: toValues(before!.cells), event: taken!.move.event })),
     );
@@ -267,7 +279,7 @@ export class SynchronousRun<State> {
       this.cutOff = `a fault-free run reaches the bound ${step.bound}; give it a \`system\` in which that bound is larger`;
       return;
     }
-    this.runState = this.runner.applyStep(this.runState, { move, step });
+    this.runState = this.runner.applyStep(this.runState, { move, step }, this.survivors);
     this.clocks?.update(this.runState);
   }
 }

@@ -1,83 +1,92 @@
 /**
- * Evaluates `recovers` with the option `load` from one state, and explains a violation, which is called a *miss* here.
- * loaded-attempt.ts makes the runs, in which extra clients keep sending requests. This file memoises their outcome, and
- * builds the message and the sections of the report.
+ * Checks one state for `recovers` with the option `load`, which `steadyLoad` sets. The question is whether the system,
+ * from this state on and without further faults, keeps answering while new requests arrive and its leader stays.
+ *
+ * The runs take place in a copy of the system that has extra clients, each with one request (load.ts). This file
+ * prepares the state and memoises the outcome. loaded-attempt.ts applies the load and decides the outcome, and
+ * loaded-miss.ts explains a violation.
  */
-import { pluralise } from "../../base/numbers.ts";
 import { createWarning } from "../../base/warning.ts";
-import type { Evidence, EvidenceSection } from "../../modelling/define/evidence.ts";
-import { getCurrentTally } from "../../modelling/define/fault-free-tally.ts";
-import { describeFinalNodes, outlineFinalNodes } from "../../modelling/trace/final-nodes.ts";
-import { MAX_BURST_STEPS } from "./bursts.ts";
+import type { Evidence } from "../../modelling/define/evidence.ts";
+import { MAX_SETTLING_STEPS } from "./bursts.ts";
 import type { Cluster } from "./cluster.ts";
 import type { FaultFreeRunner, RecoveryOutcome } from "./fault-free-runner.ts";
 import { LoadClients } from "./load.ts";
-import { LoadedAttempt, type LoadedMiss, type LoadedTask } from "./loaded-attempt.ts";
-import { type EnabledMove, listStatesBetween, type RunState } from "./run-state.ts";
-import { collectLiveStates, describeSteps } from "./stuck.ts";
+import { attemptUnderLoad, type LoadedTask } from "./loaded-attempt.ts";
+import { explainLoadedMiss } from "./loaded-miss.ts";
+import type { RecoveryMiss, RecoveryResult } from "./result.ts";
+import type { RunState } from "./run-state.ts";
 import { SynchronousRun } from "./synchronous-run.ts";
 
-/**
- * The report shows the steps of this many last message delays for starvation, and otherwise of this many last periods.
- */
-const SHOWN = { delays: 4, periods: 3 };
+const UNEXPLAINED: Evidence = { message: "the fault-free run under load does not finish", details: {} };
 
 const clientsByCluster = new WeakMap<Cluster, LoadClients>();
 
-/**
- * Returns the evidence of a miss, or undefined if the system keeps up. A miss with a `cutOff` is undecided, not a
- * violation.
- */
-export function findMissUnderLoad<State>(
+/** Checks the state in which the runner starts. */
+export function checkUnderLoad<State>(
   runner: FaultFreeRunner<State>,
-  baseTask: Omit<LoadedTask<State>, "clients">,
-): { readonly evidence: Evidence; readonly cutOff: string | undefined } | undefined {
+  settings: Omit<LoadedTask<State>, "clients">,
+): RecoveryResult {
   const { cluster } = runner;
-  const task = {
-    ...baseTask,
-    clients: clientsByCluster.getOrInsertComputed(cluster, () => new LoadClients(baseTask.load, cluster)),
-  };
-  // First the messages in flight are delivered, with all extra clients stopped. Many states settle into the same one,
-  // and so share its memoised outcome.
-  runner.survivors = task.clients.computeSurvivors(cluster, task.down, []);
-  const settling = new SynchronousRun(runner, runner.start);
-  settling.settle(10 * MAX_BURST_STEPS);
-  const { runState: settled } = settling;
-  const outcome: RecoveryOutcome =
-    settling.cutOff === undefined
-      ? runner.getOrComputeOutcome(settled, () => computeLoadedOutcome(runner, task, settled))
-      : { result: "undecided", cutOff: settling.cutOff, steps: 0 };
+  const { name, load, down } = settings;
+  const clients = clientsByCluster.getOrInsertComputed(cluster, () => new LoadClients(load, cluster));
+  const task = { ...settings, clients };
 
-  const tally = getCurrentTally();
-  tally.steps += settled.depth + outcome.steps;
-  // Unless some run sets this, the property is reported as vacuous.
-  tally.hasWaited ||= outcome.hasCarriedLoad === true || outcome.result === "missed";
-  if (outcome.ignoresNewClient && task.down.length === 0) tally.warnings.add(createIgnoredClientWarning(task.name));
-  if (outcome.result === "reached") return undefined;
-  const { cutOff } = outcome;
-  // The memoised outcome does not include the run, so the attempt is repeated if the caller needs an explanation.
-  const miss = cutOff === undefined && tally.needsEvidence && new LoadedAttempt(runner, task).findMiss(settled);
-  if (!miss) return { evidence: { message: "the fault-free run under load does not finish", details: {} }, cutOff };
+  // Deliver the messages in flight, before any extra client starts.
+  const settling = new SynchronousRun(runner, runner.start, { survivors: clients.computeSurvivors(cluster, down, []) });
+  settling.settle(MAX_SETTLING_STEPS);
+  const settled = settling.runState;
+  if (settling.cutOff !== undefined)
+    return { steps: settled.depth, hasWaited: false, miss: createUndecidedMiss(settling.cutOff) };
 
-  miss.run.reportMiss();
-  const { down } = task;
-  const details = {
-    isStuckForGood: false,
-    ...(down.length > 0 && { down }),
-    continuation: buildMissSections(miss, task),
-  };
-  return { evidence: { message: describeLoadedMiss(miss, task), details }, cutOff };
+  // Apply the load. Many states settle into the same one, and so share its outcome.
+  const outcome = runner.getOrComputeOutcome(settled, () => computeOutcome(runner, task, settled));
+  const steps = settled.depth + outcome.steps;
+  // A run has tested something if it has answered requests under load, or has found a violation.
+  const hasWaited = outcome.hasCarriedLoad === true || outcome.result === "missed";
+  // With nodes down, a client may well get no reply.
+  const warning = outcome.ignoresNewClient && down.length === 0 ? createIgnoredClientWarning(name) : undefined;
+  if (outcome.result === "reached") return { steps, hasWaited, warning };
+  const miss =
+    outcome.cutOff === undefined ? createViolation(runner, task, settled) : createUndecidedMiss(outcome.cutOff);
+  return { steps, hasWaited, warning, miss };
 }
 
-function computeLoadedOutcome<State>(runner: FaultFreeRunner<State>, task: LoadedTask<State>, settled: RunState) {
-  const before = runner.cluster.steps;
-  const attempt = new LoadedAttempt(runner, task);
-  const miss = attempt.findMiss(settled);
-  const { cutOff, hasCarriedLoad, ignoresNewClient } = attempt;
-  const verdict = miss ? "missed" : "reached";
-  const result = cutOff === undefined ? verdict : "undecided";
-  return { result, cutOff, hasCarriedLoad, ignoresNewClient, steps: runner.cluster.steps - before } as const;
+/** Applies the load, and returns only what is worth memoising. A miss would keep all the states of its run alive. */
+function computeOutcome<State>(
+  runner: FaultFreeRunner<State>,
+  task: LoadedTask<State>,
+  settled: RunState,
+): RecoveryOutcome {
+  const stepsBefore = runner.cluster.steps;
+  const { miss, ...outcome } = attemptUnderLoad(runner, task, settled);
+  const steps = runner.cluster.steps - stepsBefore;
+  if (outcome.cutOff !== undefined) return { ...outcome, steps, result: "undecided" };
+  return { ...outcome, steps, result: miss === undefined ? "reached" : "missed" };
 }
+
+function createViolation<State>(
+  runner: FaultFreeRunner<State>,
+  task: LoadedTask<State>,
+  settled: RunState,
+): RecoveryMiss {
+  return {
+    cutOff: undefined,
+    summary: UNEXPLAINED,
+    explain(onMiss) {
+      const { miss } = attemptUnderLoad(runner, task, settled);
+      if (miss === undefined) return UNEXPLAINED;
+      miss.run.reportMiss(onMiss);
+      return explainLoadedMiss(miss, task);
+    },
+  };
+}
+
+const createUndecidedMiss = (cutOff: string): RecoveryMiss => ({
+  cutOff,
+  summary: UNEXPLAINED,
+  explain: () => UNEXPLAINED,
+});
 
 const createIgnoredClientWarning = (name: string) =>
   createWarning(
@@ -85,67 +94,3 @@ const createIgnoredClientWarning = (name: string) =>
     ["load", name],
     `${name} cannot apply its load, since a new client gets no reply although all other clients do`,
   );
-
-function describeLoadedMiss<State>(miss: LoadedMiss<State>, { down, load }: LoadedTask<State>): string {
-  const { run, waiting, reason, starvation, halt, lost } = miss;
-  const setting = down.length === 0 ? "" : `with ${down.join(" and ")} down, `;
-  if (halt !== undefined) {
-    const burst = halt === "after the load" ? "after a burst of requests, " : "";
-    const stop = `${setting}${burst}${lost ? "after a loss of messages, " : ""}the system stops answering`;
-    return run.heldTimeouts.size === 0
-      ? `${stop}: ${reason}, and nobody tries to take over`
-      : `${stop}, although its leader is alive: without a leader change, ${reason}. ${load.advice.halted}`;
-  }
-  if (starvation === undefined) {
-    const advice = load.advice[waiting === "lag" ? "lagging" : "unanswered"];
-    return `${setting}new requests are answered, but without a leader change, ${reason}. ${advice}`;
-  }
-  const { delays, delaysAlone, answered } = starvation;
-  return (
-    `${setting}${reason} while new requests arrive for ${delays} message delays. Meanwhile, ` +
-    `${pluralise(answered, "later request")} ${answered === 1 ? "is" : "are"} answered. Without that load, it takes ` +
-    `${delaysAlone} delays. ${load.advice.starved}`
-  );
-}
-
-function buildMissSections<State>(miss: LoadedMiss<State>, { clients, down }: LoadedTask<State>): EvidenceSection[] {
-  const { run, waiting, reason, starvation } = miss;
-  const { runner, runState, heldTimeouts } = run;
-  const steps = listLastSteps(miss, clients);
-  const loss = {
-    title: `${waiting} makes a request, and then these messages are lost:`,
-    lines: describeSteps(runner, miss.lost ?? []),
-  };
-  // With the extra clients stopped, `collectLiveStates` leaves them out.
-  runner.survivors = clients.computeSurvivors(runner.cluster, down, []);
-  const lines = describeSteps(runner, steps);
-  const leaderChanges = describeSteps(runner, [...heldTimeouts.values()]).sort();
-  const states = collectLiveStates(runner, runState);
-
-  const title = starvation ? "under load, such steps keep happening:" : "without further faults, such steps come last:";
-  const sections: EvidenceSection[] = [loss, { title, lines }];
-  if (leaderChanges.length > 0)
-    sections.push({ title: `not allowed to take over: ${leaderChanges.join(", ")}`, lines: [] });
-  sections.push(waiting === "goal" ? describeFinalNodes(states, reason) : outlineFinalNodes(states));
-  // A title that ends with a colon introduces lines, and is left out if there are none.
-  return sections.filter(({ title, lines }) => lines.length > 0 || !title.endsWith(":"));
-}
-
-/**
- * Returns one step of each kind from the end of the run. The extra clients, apart from the one that is left waiting,
- * count as a single node, and their actions and timeouts are left out.
- */
-function listLastSteps<State>({ run, waiting, starvation }: LoadedMiss<State>, clients: LoadClients): EnabledMove[] {
-  const { nodes } = run.runner.cluster;
-  const from = starvation ? run.delayStarts.at(-SHOWN.delays) : run.periodStarts.at(-SHOWN.periods);
-  const otherClients = new Set<string | undefined>(clients.all.filter((client) => client !== waiting));
-  const stepsByKind = new Map<string, EnabledMove>();
-  for (const { taken } of listStatesBetween(from ?? run.first, run.runState)) {
-    const { eventType, event, actor } = taken!.move;
-    if (otherClients.has(nodes[actor]) && event.kind !== "deliver") continue;
-    const parties = [nodes[actor], "from" in event ? event.from : ""];
-    const kind = [eventType, ...parties.map((node) => (otherClients.has(node) ? "client" : node))].join();
-    if (!stepsByKind.has(kind)) stepsByKind.set(kind, taken!);
-  }
-  return [...stepsByKind.values()];
-}
