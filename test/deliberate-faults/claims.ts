@@ -45,7 +45,7 @@ export const claimFaults: readonly CaughtByTest[] = [
   {
     what: "canonicalText cached the string of a view",
     file: "src/modelling/values/value.ts",
-    right: "changeableCount === before",
+    right: "changeable.count === before",
     wrong: "Object.isFrozen(object)",
     test: "test/modelling/define/text-of-views.test.ts",
     name: "follows its getters",

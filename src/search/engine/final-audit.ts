@@ -12,7 +12,7 @@ import type { SynodError } from "../../errors.ts";
 import { findImpureFunction, type ImpureFunction } from "../../modelling/actors/impure-function.ts";
 import { areSameEffects, toDisplayedEffects } from "../../modelling/define/same-effects.ts";
 import type { Effect, Group, System } from "../../modelling/define/system.ts";
-import { HIGHEST_RANDOM, runWithShiftedClocks, setNextRandom } from "../../modelling/values/purity/ambient.ts";
+import { HIGHEST_RANDOM, runWithShiftedClocks } from "../../modelling/values/purity/ambient.ts";
 import { diagnoseImpurity } from "../../modelling/values/purity/diagnosis.ts";
 import { type AuditSampleRate, isSampled, SkippedAudits } from "../../modelling/values/purity/sampling.ts";
 import type { Value } from "../../modelling/values/value.ts";
@@ -92,13 +92,9 @@ export class FinalAudit {
       const copy = this.system.fresh("trusting");
       // Alternate between the extremes of `Math.random`, so that a threshold test succeeds for one of them.
       const randomValue = pass % 2 === 0 ? 0 : HIGHEST_RANDOM;
-      const isSame = (result: AuditedResult) => {
-        setNextRandom(randomValue);
-        return result.isSame(copy);
-      };
       for (const result of shuffleForPass(results, pass)) {
         if (isOver()) return;
-        if (!runWithShiftedClocks(() => isSame(result))) throw result.diagnose();
+        if (!runWithShiftedClocks(() => result.isSame(copy), randomValue)) throw result.diagnose();
       }
     }
   }
