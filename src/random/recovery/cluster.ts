@@ -49,7 +49,7 @@ export class Cluster<State = unknown> {
   private readonly groupsByKind = new Map<FaultFreeStepKind, readonly LiveGroup[]>();
   private readonly survivors = new Map<string, Survivors>();
 
-  constructor(system: System<State>, maxBytes = MAX_BYTES.usual) {
+  constructor(system: System<State>, maxBytes: number) {
     this.maxBytes = maxBytes;
     this.system = system;
     this.tables = new WalkTables(system, new Set(), undefined);

@@ -102,7 +102,7 @@ export function lowerParameters<State>(
   model: Checkable<State>,
   original: InstanceRun<State>,
   getCheckTarget: CheckTargetGetter<State>,
-  isOverAfter: (work: number) => boolean = () => false,
+  isOverAfter: (work: number) => boolean,
 ): InstanceRun<State> {
   let isOver = false;
   function lowerParameter(from: InstanceRun<State>, name: string): InstanceRun<State> {

@@ -43,7 +43,7 @@ export class ModelSource {
   });
 
   /** Returns whether a missing field can never exist. `isAbsent` is set if a complete search has never seen it. */
-  isImpossible({ path, holders, siblings }: MissingField, isAbsent = false): boolean {
+  isImpossible({ path, holders, siblings }: MissingField, isAbsent: boolean): boolean {
     const field = path.at(-1) as string;
     // A Map or Set never gains a field, and an array never gains `size`.
     if (!holders.has("object") && (!holders.has("array") || field === "size")) return true;

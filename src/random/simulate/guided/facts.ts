@@ -71,7 +71,7 @@ export class FactCollector {
   }
 
   /** Records the words near the top of a value, such as its role or its phase. */
-  recordWords(interned: InternedValue, path: number, level = 0): void {
+  recordWords(interned: InternedValue, path: number, level: number): void {
     if (interned.kind === LEAF && typeof interned.value === "string" && this.isWord(interned))
       this.record(path, interned.hash);
     if (interned.kind !== RECORD || level === MAX_WORD_DEPTH) return;
