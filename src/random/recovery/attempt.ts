@@ -33,17 +33,17 @@ export interface RecoveryDeadlines {
   readonly lastingTicks: number;
 }
 
-export class RecoveryAttempt<State> {
-  private readonly runner: FaultFreeRunner<State>;
+export class RecoveryAttempt {
+  private readonly runner: FaultFreeRunner;
   private readonly goal: RecoveryGoal;
   private readonly deadlines: RecoveryDeadlines;
   /**
    * Delivers the messages in flight, before any timer starts. Many states settle into the same one, and so share its
    * memoised outcome.
    */
-  private readonly settlingRun: SynchronousRun<State>;
+  private readonly settlingRun: SynchronousRun;
 
-  constructor(runner: FaultFreeRunner<State>, goal: RecoveryGoal, deadlines: RecoveryDeadlines) {
+  constructor(runner: FaultFreeRunner, goal: RecoveryGoal, deadlines: RecoveryDeadlines) {
     this.runner = runner;
     this.goal = goal;
     this.deadlines = deadlines;
@@ -87,7 +87,7 @@ export class RecoveryAttempt<State> {
   }
 
   /** Repeats the run that has missed the goal, for the report. The memoised outcome does not include its steps. */
-  repeatMissedRun(): SynchronousRun<State> {
+  repeatMissedRun(): SynchronousRun {
     const { runner, settlingRun } = this;
     const zone = runner.readZone();
     return this.runFrom(zone === undefined ? settlingRun.runState : runner.start, { zone }).run;
@@ -135,7 +135,7 @@ export class RecoveryAttempt<State> {
    * Returns a predicate for the goal. When a timer is first about to interrupt a long burst, it also tries the memoised
    * rest of that burst.
    */
-  private createSkippingGoal(run: SynchronousRun<State>, options: SynchronousRunOptions) {
+  private createSkippingGoal(run: SynchronousRun, options: SynchronousRunOptions) {
     let hasTried = false;
     return (runState: RunState): boolean => {
       if (this.goal.isMet(runState)) return true;
@@ -149,7 +149,7 @@ export class RecoveryAttempt<State> {
    * Returns whether the goal is reached after the memoised rest of a run's burst, and if so, moves the run there. The
    * skipped steps count towards the deadline as if timers had interrupted them at the rate so far.
    */
-  private trySkippingToGoal(run: SynchronousRun<State>, options: SynchronousRunOptions): boolean {
+  private trySkippingToGoal(run: SynchronousRun, options: SynchronousRunOptions): boolean {
     const { runState, timeouts } = run;
     const { periods } = run.clocks!;
     const periodsLeft = this.deadlines.within - periods;
@@ -174,15 +174,12 @@ export class RecoveryAttempt<State> {
   }
 
   /** Returns whether any state of a run meets the goal. That never suffices if the goal must last. */
-  private meetsGoalInPassing(
-    { first, runState }: SynchronousRun<State>,
-    isGoal: (runState: RunState) => boolean,
-  ): boolean {
+  private meetsGoalInPassing({ first, runState }: SynchronousRun, isGoal: (runState: RunState) => boolean): boolean {
     return this.deadlines.lasting === 0 && (isGoal(first) || listStatesBetween(first, runState).some(isGoal));
   }
 
   /** Returns the final result for a run that has missed the goal. */
-  private classifyMiss(run: SynchronousRun<State>, options: SynchronousRunOptions): RecoveryOutcome["result"] {
+  private classifyMiss(run: SynchronousRun, options: SynchronousRunOptions): RecoveryOutcome["result"] {
     const { goal } = this;
     if (this.wasUnlucky(run, options)) return "reached";
     if (this.meetsGoalInPassing(run, goal.seemsMet)) return "through a down node";
@@ -197,7 +194,7 @@ export class RecoveryAttempt<State> {
    * Returns whether runs with other random numbers reach the goal, both from the start of the run and from its end. The
    * second test shows that the unlucky run has done no lasting harm.
    */
-  private wasUnlucky(run: SynchronousRun<State>, options: SynchronousRunOptions): boolean {
+  private wasUnlucky(run: SynchronousRun, options: SynchronousRunOptions): boolean {
     // If timeouts have grown so long that the run could not wait for them, it may only have needed more retries. It is
     // then repeated at least once, with a cap on the timeouts.
     const needsCap = run.discountsBackoff || run.clocks!.isNearOverflow;
@@ -212,7 +209,7 @@ export class RecoveryAttempt<State> {
     return recoversFrom(run.first, options) && recoversFrom(run.runState, {});
   }
 
-  private countRepeats(run: SynchronousRun<State>): number {
+  private countRepeats(run: SynchronousRun): number {
     // Luck hardly matters to a run that has not even lasted one timeout.
     if (run.isAtLimit && run.completePeriods < 1) return 0;
     if (run.choices === 0) {
@@ -226,13 +223,13 @@ export class RecoveryAttempt<State> {
 }
 
 /** Returns whether a timer has fired without sending anything, as it does in a node that counts its ticks. */
-function hasTicks<State>({ first, runState }: SynchronousRun<State>): boolean {
+function hasTicks({ first, runState }: SynchronousRun): boolean {
   const steps = listStatesBetween(first, runState).map(({ taken }) => taken);
   return steps.some((each) => each?.move.event.kind === "timeout" && each.step.sent.length === 0);
 }
 
 /** Returns a predicate that checks whether the goal has been true throughout the last `periods` of a run. */
-function createLastingGoal<State>(run: SynchronousRun<State>, { isMet }: RecoveryGoal, periods: number) {
+function createLastingGoal(run: SynchronousRun, { isMet }: RecoveryGoal, periods: number) {
   // The predicate is called with ever later states. It remembers the last one, and since when the goal has been true.
   let checked = run.first;
   let since: number | undefined;

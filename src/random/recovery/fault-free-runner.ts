@@ -41,8 +41,9 @@ export interface RecoveryOutcome {
   readonly cutOff?: string | undefined;
   /** The number of steps in the first run. */
   readonly steps: number;
-  /** Only runs under load set these two. */
+  /** Under load: whether requests were answered while it lasted. */
   readonly hasCarriedLoad?: boolean;
+  /** Under load: whether the goal was reached, but the first extra client got no reply. */
   readonly ignoresNewClient?: boolean;
 }
 
@@ -59,7 +60,7 @@ const BYTES_PER_SEGMENT = 1000;
  * One runner serves many runs, one after another, so that they share its memoised results. `beginRun` sets the fields
  * that belong to the current run: `survivors`, `start` and `readSource`.
  */
-export class FaultFreeRunner<State> {
+export class FaultFreeRunner<State = unknown> {
   readonly cluster: Cluster<State>;
   private currentSurvivors!: Survivors;
   /** The first state of the current run. */

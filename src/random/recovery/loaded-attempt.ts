@@ -25,7 +25,7 @@ import { SynodError } from "../../errors.ts";
 import type { Address } from "../../modelling/define/event.ts";
 import { MAX_SETTLING_STEPS } from "./bursts.ts";
 import type { Survivors } from "./cluster.ts";
-import type { FaultFreeRunner } from "./fault-free-runner.ts";
+import type { FaultFreeRunner, RecoveryOutcome } from "./fault-free-runner.ts";
 import type { ClientLoad, LoadClients } from "./load.ts";
 import type { LoadedHalt, LoadedMiss } from "./loaded-miss.ts";
 import type { EnabledMove, RunState } from "./run-state.ts";
@@ -64,41 +64,22 @@ export interface LoadedTask<State> {
   describeMissing(state: State, ignored?: readonly Address[]): string | undefined;
 }
 
-interface LoadedResult<State> {
-  readonly miss: LoadedMiss<State> | undefined;
-  /** The bound or limit that has left the attempt undecided, if any. */
-  readonly cutOff: string | undefined;
-  /** Whether requests were answered under load. */
-  readonly hasCarriedLoad: boolean;
-  /** Whether part 1 has reached the goal, but without an answer to the new request. */
-  readonly ignoresNewClient: boolean;
-}
-
 /** The watched requests that have waited throughout a run under load, and not been dropped. */
-interface StarvedRequests<State> {
-  readonly run: SynchronousRun<State>;
+interface StarvedRequests {
+  readonly run: SynchronousRun;
   readonly unmet: UnmetNeeds;
   /** The number of later requests that were answered meanwhile. */
   readonly answered: number;
 }
 
 /** What a run under load finds: starved requests, which may only be slow, or a definite miss, or nothing. */
-type LoadTrialResult<State> = StarvedRequests<State> | LoadedMiss<State> | undefined;
+type LoadTrialResult = StarvedRequests | LoadedMiss | undefined;
 
-const isStarved = <State>(result: LoadTrialResult<State>): result is StarvedRequests<State> =>
-  result !== undefined && "unmet" in result;
-
-/** Runs all four parts from the `settled` state, in which the messages that were in flight have been delivered. */
-export function attemptUnderLoad<State>(
-  runner: FaultFreeRunner<State>,
-  task: LoadedTask<State>,
-  settled: RunState,
-): LoadedResult<State> {
-  return new LoadedAttempt(runner, task).runFrom(settled);
-}
+const isStarved = (result: LoadTrialResult): result is StarvedRequests => result !== undefined && "unmet" in result;
 
 /** Any run may set `cutOff`, after which no miss is reported, so the methods check it after each run. */
-class LoadedAttempt<State> {
+export class LoadedAttempt<State> {
+  /** The bound or limit that has left the attempt undecided, if any. */
   private cutOff: string | undefined;
   private hasCarriedLoad = false;
   /** The index of the current attempt, which selects the random numbers of its runs. */
@@ -116,8 +97,10 @@ class LoadedAttempt<State> {
     this.oldestClients = task.clients.rounds[0]!;
   }
 
-  runFrom(settled: RunState): LoadedResult<State> {
+  /** Runs all four parts from the `settled` state, whose messages have been delivered. Call it once. */
+  runFrom(settled: RunState): { outcome: RecoveryOutcome; miss: LoadedMiss | undefined } {
     const { runner, task } = this;
+    const stepsBefore = runner.cluster.steps;
     const { first } = task.clients;
     const run = this.startRunUnderLeader(settled, first);
     this.submitRequest(run, first);
@@ -131,7 +114,11 @@ class LoadedAttempt<State> {
       run.cutOff === undefined &&
       !this.isAnswered(run.runState, first) &&
       task.describeMissing(runner.viewState(run.runState), [first]) === undefined;
-    return { miss, cutOff: this.cutOff, hasCarriedLoad: this.hasCarriedLoad, ignoresNewClient };
+    const { cutOff, hasCarriedLoad } = this;
+    const verdict = miss ? "missed" : "reached";
+    const result = cutOff === undefined ? verdict : "undecided";
+    const steps = runner.cluster.steps - stepsBefore;
+    return { outcome: { result, cutOff, steps, hasCarriedLoad, ignoresNewClient }, miss };
   }
 
   /** Returns a miss if all attempts find one. */
@@ -144,7 +131,7 @@ class LoadedAttempt<State> {
   }
 
   /** Part 1: returns whether the run answers the client's request. */
-  private runUntilServing(run: SynchronousRun<State>, client: Address): boolean {
+  private runUntilServing(run: SynchronousRun, client: Address): boolean {
     if (run.cutOff === undefined) run.settle(MAX_SETTLING_STEPS);
     const isServing = (at: RunState) => run.isQuiescent && this.isAnswered(at, client);
     if (run.cutOff === undefined && run.runToGoal(isServing, this.task.within)) return true;
@@ -156,7 +143,7 @@ class LoadedAttempt<State> {
    * Returns a miss if a request that the `halted` run has not answered needs a leader change. If even that does not
    * help, a quorum may be down, and otherwise the report is the task of a `recovers` property without load.
    */
-  private findHaltUnderLeader(halted: SynchronousRun<State>, client: Address) {
+  private findHaltUnderLeader(halted: SynchronousRun, client: Address) {
     const { runState, survivors } = halted;
     if (halted.cutOff !== undefined || halted.heldTimeouts.size === 0) return undefined;
     if (!this.runUntilServing(new SynchronousRun(this.runner, runState, { survivors }), client)) return undefined;
@@ -171,7 +158,7 @@ class LoadedAttempt<State> {
    * Part 4: follows one request, and after each message delay tries losing all that is in flight. Random runs seldom
    * stop in just such a state. Like `findHalt`, this is tried only if no node is down.
    */
-  private findHaltAfterLoss(serving: RunState): LoadedMiss<State> | undefined {
+  private findHaltAfterLoss(serving: RunState): LoadedMiss | undefined {
     const { runner, task } = this;
     const { last } = task.clients;
     if (task.down.length > 0 || !runner.losesMessages || !this.hasLeader(serving)) return undefined;
@@ -190,14 +177,14 @@ class LoadedAttempt<State> {
   }
 
   /** Returns a miss if the run leaves the client unanswered, unless it has held back a necessary leader change. */
-  private describeHalt(run: SynchronousRun<State>, client: Address, when: LoadedHalt["when"]) {
+  private describeHalt(run: SynchronousRun, client: Address, when: LoadedHalt["when"]) {
     const request = this.task.load.outstandingOf(this.runner.viewState(run.runState), client);
     if (request === undefined || (run.heldTimeouts.size > 0 && !this.hasLeader(run.runState))) return undefined;
     return { kind: "halted", when, run, waiting: client, reason: `${client} has no reply to ${request}` } as const;
   }
 
   /** Parts 2 and 3: reaches the goal, applies the load, and compares any starved requests with a run without load. */
-  private findMissOnce(serving: RunState): LoadedMiss<State> | undefined {
+  private findMissOnce(serving: RunState): LoadedMiss | undefined {
     const { runner, task } = this;
     const describeMissing = (at: RunState) => task.describeMissing(runner.viewState(at));
     const run = this.startRun(serving, this.computeSurvivors([]));
@@ -216,7 +203,7 @@ class LoadedAttempt<State> {
    * Returns a miss if the starved requests are not merely slow. It measures how long they take without the later
    * rounds. If the load has not lasted `SLOWDOWN` times as long, it is applied again with its rounds further apart.
    */
-  private confirmStarvation(idle: RunState, fullLoad: StarvedRequests<State>): LoadedMiss<State> | undefined {
+  private confirmStarvation(idle: RunState, fullLoad: StarvedRequests): LoadedMiss | undefined {
     const { load, clients } = this.task;
     const maxUnloadedDelays = Math.floor(load.rounds / SLOWDOWN);
     // This also waits for the oldest requests, since a lag shows only once they are answered.
@@ -232,10 +219,10 @@ class LoadedAttempt<State> {
 
   /** Returns the miss for the first starved need that is known to be met without the load. */
   private describeStarvation(
-    { run, unmet, answered }: StarvedRequests<State>,
+    { run, unmet, answered }: StarvedRequests,
     doneWithoutLoad: UnmetNeeds,
     delaysAlone: number,
-  ): LoadedMiss<State> | undefined {
+  ): LoadedMiss | undefined {
     const [waiting, reason] = [...unmet].find(([each]) => doneWithoutLoad.has(each)) ?? [];
     if (waiting === undefined || reason === undefined) return undefined;
     return { kind: "starved", run, waiting, reason, delays: run.delays, delaysAlone, answered };
@@ -245,7 +232,7 @@ class LoadedAttempt<State> {
    * Part 3: starts a round of clients every `spacing` message delays. Returns a miss if something stays undone even
    * after the load, or else the requests that the load has starved, if any.
    */
-  private tryLoad(idle: RunState, spacing: number): LoadTrialResult<State> {
+  private tryLoad(idle: RunState, spacing: number): LoadTrialResult {
     const { clients, within } = this.task;
     const pause = new Array<readonly Address[]>(spacing - 1).fill([]);
     const rounds = clients.rounds.flatMap((round, at) => (at < WATCHED_ROUNDS ? [round] : [round, ...pause]));
@@ -279,10 +266,10 @@ class LoadedAttempt<State> {
 
   /** Continues a run until the goal is true, or no further request has been answered `within` so many periods. */
   private workOffBacklog(
-    { runState: from, survivors }: SynchronousRun<State>,
+    { runState: from, survivors }: SynchronousRun,
     isGoal: (at: RunState) => boolean,
     within: number,
-  ): SynchronousRun<State> {
+  ): SynchronousRun {
     const run = this.startRun(from, survivors);
     this.runUntil(run, isGoal, within);
     const isOver = this.cutOff !== undefined || isGoal(run.runState);
@@ -294,7 +281,7 @@ class LoadedAttempt<State> {
    * Returns a miss if the system no longer answers a new request. This costs as much as a short load, and hardly
    * depends on which nodes are down, so it is tried only if none is.
    */
-  private findHalt(from: RunState): LoadedMiss<State> | undefined {
+  private findHalt(from: RunState): LoadedMiss | undefined {
     const { clients, down, within } = this.task;
     if (down.length > 0 || this.cutOff !== undefined) return undefined;
     const { last } = clients;
@@ -387,18 +374,18 @@ class LoadedAttempt<State> {
   }
 
   /** Starts a run in which timeouts that would change the leader are held back. */
-  private startRun(from: RunState, survivors: Survivors): SynchronousRun<State> {
+  private startRun(from: RunState, survivors: Survivors): SynchronousRun {
     return new SynchronousRun(this.runner, from, { survivors, attempt: this.attempt, isHeld: this.isLeaderChange });
   }
 
   /** Starts a run with one extra client, in which such timeouts are held back only while there is a leader. */
-  private startRunUnderLeader(from: RunState, client: Address): SynchronousRun<State> {
+  private startRunUnderLeader(from: RunState, client: Address): SynchronousRun {
     const isHeld = (before: RunState, timeout: EnabledMove) =>
       this.isLeaderChange(before, timeout) && this.hasLeader(before);
     return new SynchronousRun(this.runner, from, { survivors: this.computeSurvivors([client]), isHeld });
   }
 
-  private runUntil(run: SynchronousRun<State>, isGoal: (at: RunState) => boolean, within: number): void {
+  private runUntil(run: SynchronousRun, isGoal: (at: RunState) => boolean, within: number): void {
     if (!run.runToGoal((at) => run.isQuiescent && isGoal(at), within)) this.cutOff ??= run.cutOff;
   }
 
@@ -406,7 +393,7 @@ class LoadedAttempt<State> {
    * Makes a client submit its request by taking its action. If it has already submitted in `start`, its timer sends the
    * request again.
    */
-  private submitRequest(run: SynchronousRun<State>, client: Address): void {
+  private submitRequest(run: SynchronousRun, client: Address): void {
     const { runner } = this;
     const step = runner.findLocalStep(run.runState, client);
     if (step === undefined)

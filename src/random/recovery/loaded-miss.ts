@@ -8,11 +8,11 @@ import type { Evidence, EvidenceSection } from "../../modelling/define/evidence.
 import { describeFinalNodes, outlineFinalNodes } from "../../modelling/trace/final-nodes.ts";
 import type { ClientLoad, LoadClients } from "./load.ts";
 import { type EnabledMove, listStatesBetween } from "./run-state.ts";
-import { collectLiveStates, describeSteps, SHOWN_PERIODS } from "./stuck.ts";
+import { collectLiveStates, describeDownNodes, describeSteps, SHOWN_PERIODS } from "./stuck.ts";
 import type { SynchronousRun } from "./synchronous-run.ts";
 
-export type LoadedMiss<State> = {
-  readonly run: SynchronousRun<State>;
+export type LoadedMiss = {
+  readonly run: SynchronousRun;
   /** What is left waiting: a client, a node that lags, or the goal. */
   readonly waiting: Address | "lag" | "goal";
   /** What it waits for, such as "client 3 has no reply to …". */
@@ -45,13 +45,12 @@ interface LoadedStarvation {
 /** For starvation, the report shows the steps of this many last message delays. */
 const SHOWN_DELAYS = 4;
 
-export function explainLoadedMiss<State>(
-  miss: LoadedMiss<State>,
+export function explainLoadedMiss(
+  miss: LoadedMiss,
   { load, clients, down }: { load: ClientLoad; clients: LoadClients; down: readonly Address[] },
 ): Evidence {
   const { run, waiting, reason } = miss;
   const { cluster } = run.runner;
-  const setting = down.length === 0 ? "" : `with ${down.join(" and ")} down, `;
   const steps = buildStepSections(miss, clients);
   // The extra clients are not the user's, so their states are left out.
   const states = collectLiveStates(cluster, clients.computeSurvivors(cluster, down, []), run.runState);
@@ -59,12 +58,12 @@ export function explainLoadedMiss<State>(
   // A title that ends with a colon introduces lines, and is left out if there are none.
   const continuation = [...steps, nodes].filter(({ title, lines }) => lines.length > 0 || !title.endsWith(":"));
   return {
-    message: setting + describeFailure(miss, load),
+    message: describeDownNodes(down) + describeFailure(miss, load),
     details: { isStuckForGood: false, ...(down.length > 0 && { down }), continuation },
   };
 }
 
-function describeFailure<State>(miss: LoadedMiss<State>, { advice }: ClientLoad): string {
+function describeFailure(miss: LoadedMiss, { advice }: ClientLoad): string {
   const { run, waiting, reason } = miss;
   switch (miss.kind) {
     case "halted": {
@@ -88,7 +87,7 @@ function describeFailure<State>(miss: LoadedMiss<State>, { advice }: ClientLoad)
 }
 
 /** Returns the sections for the lost messages, the last steps, and the timeouts that were held back. */
-function buildStepSections<State>(miss: LoadedMiss<State>, clients: LoadClients): EvidenceSection[] {
+function buildStepSections(miss: LoadedMiss, clients: LoadClients): EvidenceSection[] {
   const { runner, heldTimeouts } = miss.run;
   const lost = describeSteps(runner, (miss.kind === "halted" && miss.lost) || []);
   const title =
@@ -108,7 +107,7 @@ function buildStepSections<State>(miss: LoadedMiss<State>, clients: LoadClients)
  * Returns one step of each kind from the end of the run. The extra clients, apart from the one that is left waiting,
  * count as a single node, and their actions and timeouts are left out.
  */
-function listLastSteps<State>({ kind, run, waiting }: LoadedMiss<State>, clients: LoadClients): EnabledMove[] {
+function listLastSteps({ kind, run, waiting }: LoadedMiss, clients: LoadClients): EnabledMove[] {
   const { nodes } = run.runner.cluster;
   const from = kind === "starved" ? run.delayStarts.at(-SHOWN_DELAYS) : run.periodStarts.at(-SHOWN_PERIODS);
   const otherClients = new Set<string | undefined>(clients.all.filter((client) => client !== waiting));

@@ -18,7 +18,7 @@ const SEGMENT_STEPS = 32;
  * Continues a long burst until it ends, or for as many segments as fit within a depth. Each takes one step in the
  * result, so the states inside it are not available.
  */
-export function skipThroughBurst<State>(runner: FaultFreeRunner<State>, first: RunState, maxDepth: number): RunState {
+export function skipThroughBurst(runner: FaultFreeRunner, first: RunState, maxDepth: number): RunState {
   let runState = first;
   for (;;) {
     const start = runState;
@@ -29,7 +29,7 @@ export function skipThroughBurst<State>(runner: FaultFreeRunner<State>, first: R
 }
 
 /** Returns null if the burst has ended, or if its next step exceeds a bound. */
-function computeSegment<State>(runner: FaultFreeRunner<State>, first: RunState): BurstSegment | null {
+function computeSegment(runner: FaultFreeRunner, first: RunState): BurstSegment | null {
   const run = new SynchronousRun(runner, first);
   runner.checkLimits();
   run.settleRest(MAX_BURST_STEPS, ({ cells }) => computeFingerprint(cells) % SEGMENT_STEPS === 0);

@@ -14,8 +14,9 @@ export interface RecoveryResult {
 /** A *miss* is a fault-free run that does not reach its goal. It is a violation unless the run was cut off. */
 export interface RecoveryMiss {
   readonly cutOff: string | undefined;
-  /** The evidence for a caller that needs only the verdict. */
-  readonly summary: Evidence;
-  /** Repeats the run to explain it, since a memoised outcome has no steps. Call this before the runner's next run. */
-  explain(onMiss: MissListener | undefined): Evidence;
+  /**
+   * Repeats the run to explain it, since a memoised outcome has no steps. Call this before the runner's next run. Under
+   * load, a run that was cut off has no explanation.
+   */
+  explain?(onMiss: MissListener | undefined): Evidence | undefined;
 }

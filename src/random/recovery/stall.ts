@@ -18,7 +18,7 @@ export interface StallSummary {
 }
 
 /** Returns a sentence such as "In the end, the nodes change only `term`, and no longer record `decided`". */
-export function describeStall<State>({ runner, middle, runState }: SynchronousRun<State>): StallSummary {
+export function describeStall({ runner, middle, runState }: SynchronousRun): StallSummary {
   const early = listStatesBetween(runner.start, middle);
   const late = listStatesBetween(middle, runState);
   const { components } = runner.cluster.system;

@@ -18,7 +18,7 @@ export const isFair = ({ move }: EnabledMove) => move.fairness !== undefined;
  * Tries every order of the deliveries, fair actions, choices and timers from the end of the run, except for the timers
  * that were always reset in time.
  */
-export function tryProveStuck<State>(run: SynchronousRun<State>, isGoal: (runState: RunState) => boolean): StuckProof {
+export function tryProveStuck(run: SynchronousRun, isGoal: (runState: RunState) => boolean): StuckProof {
   const { runner, survivors, middle } = run;
   const { postponedTimers } = run.clocks!;
   // The run has shown that those timers are reset in time, but only for the states of its second half. In any other

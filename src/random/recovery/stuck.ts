@@ -24,8 +24,8 @@ import { SynchronousRun } from "./synchronous-run.ts";
 /** The report shows the steps of this many last periods. Every timer that is not reset fires within them. */
 export const SHOWN_PERIODS = 3;
 
-export interface MissedRun<State> {
-  readonly run: SynchronousRun<State>;
+export interface MissedRun {
+  readonly run: SynchronousRun;
   readonly isGoal: (runState: RunState) => boolean;
   readonly within: number;
   readonly down: readonly Address[];
@@ -43,7 +43,7 @@ export interface MissExplanation {
 }
 
 /** Returns the explanation of a missed goal. `reason` is the message that the option `missing` has returned. */
-export function explainMiss<State>(miss: MissedRun<State>, reason: string | undefined): MissExplanation {
+export function explainMiss(miss: MissedRun, reason: string | undefined): MissExplanation {
   const { run, isGoal, isUndecided } = miss;
   const { runner, runState } = run;
   const isStuckForGood = !isUndecided && tryProveStuck(run, isGoal) === "stuck for good";
@@ -72,8 +72,8 @@ export function explainMiss<State>(miss: MissedRun<State>, reason: string | unde
  * Returns a one-line section for each reason why steps never happen. `localSteps` are the actions and timeouts that are
  * enabled at the end of the run.
  */
-function buildNotes<State>(
-  run: SynchronousRun<State>,
+function buildNotes(
+  run: SynchronousRun,
   localSteps: readonly EnabledMove[],
   formatStep: (step: { readonly event: Event }) => string,
 ): EvidenceSection[] {
@@ -89,15 +89,18 @@ function buildNotes<State>(
   return notes.flatMap(([note, all]) => (all.length === 0 ? [] : [{ title: `${note}: ${all.join(", ")}`, lines: [] }]));
 }
 
-function formatMissMessage<State>(miss: MissedRun<State>, isStuckForGood: boolean, reason: string | undefined): string {
+function formatMissMessage(miss: MissedRun, isStuckForGood: boolean, reason: string | undefined): string {
   const { down, isUndecided } = miss;
   const problem = isStuckForGood ? "stuck forever, although the faults are over" : describeProblem(miss);
-  const setting = down.length === 0 ? "" : `with ${down.join(" and ")} down, `;
-  const headline = `${setting}${problem}${reason === undefined ? "" : `: ${reason}`}`;
+  const headline = `${describeDownNodes(down)}${problem}${reason === undefined ? "" : `: ${reason}`}`;
   return isStuckForGood || isUndecided ? headline : `${headline}. ${describeProgress(miss)}`;
 }
 
-function describeProblem<State>({ run, within, isUndecided }: MissedRun<State>): string {
+/** Returns the words that begin the message of a miss. */
+export const describeDownNodes = (down: readonly Address[]): string =>
+  down.length === 0 ? "" : `with ${down.join(" and ")} down, `;
+
+function describeProblem({ run, within, isUndecided }: MissedRun): string {
   if (isUndecided) return "the fault-free run from here is cut off before it reaches the goal";
   const periods = run.cutOff === undefined ? within : Math.floor(run.completePeriods);
   const unit = run.discountsBackoff ? "the longest timeout before its backoff" : "the longest timeout";
@@ -106,7 +109,7 @@ function describeProblem<State>({ run, within, isUndecided }: MissedRun<State>):
 }
 
 /** Describes what still changes at the end of the run, with advice if the user may only need to allow more time. */
-function describeProgress<State>(miss: MissedRun<State>): string {
+function describeProgress(miss: MissedRun): string {
   const { run, isEditable } = miss;
   const { text, isMoving } = describeStall(run);
   if (!isEditable || run.cutOff !== undefined) return text;
@@ -123,13 +126,13 @@ function describeProgress<State>(miss: MissedRun<State>): string {
 /**
  * Returns the timers that never fire only because they lack `after`. A run in which they are short must reach the goal.
  */
-function findSlowTimers<State>({ run, isGoal, within }: MissedRun<State>): string[] {
+function findSlowTimers({ run, isGoal, within }: MissedRun): string[] {
   const hurried = run.clocks!.interruptedTimers;
   const helps = hurried.length > 0 && new SynchronousRun(run.runner, run.first, { hurried }).runToGoal(isGoal, within);
   return helps ? hurried : [];
 }
 
-function listInFlightTypes<State>({ runState, survivors }: SynchronousRun<State>): string[] {
+function listInFlightTypes({ runState, survivors }: SynchronousRun): string[] {
   const cells = runState.cells.filter((_, component) => survivors.isUp[component]);
   const types = cells.flatMap((cell) =>
     cell instanceof WalkMailbox ? cell.deliverable.map(({ eventType }) => eventType) : [],
@@ -138,7 +141,7 @@ function listInFlightTypes<State>({ runState, survivors }: SynchronousRun<State>
 }
 
 /** Returns a line for each kind of these steps. */
-export function describeSteps<State>({ cluster }: FaultFreeRunner<State>, steps: readonly EnabledMove[]): string[] {
+export function describeSteps({ cluster }: FaultFreeRunner, steps: readonly EnabledMove[]): string[] {
   const joined = joinSenders(joinReceivers(listDistinctSteps(steps)));
   return joined.map((event) => describeEvent(toDisplayedEvent(event, cluster.system.show)));
 }

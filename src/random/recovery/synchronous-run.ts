@@ -50,8 +50,8 @@ export interface SynchronousRunOptions extends TimerOptions {
  * A run is driven in one of three ways: `settle` alone takes one burst without timers, `runToGoal` runs to a goal or a
  * deadline, and `passDelay` advances by one message delay. Afterwards, the public fields tell how it went.
  */
-export class SynchronousRun<State> {
-  readonly runner: FaultFreeRunner<State>;
+export class SynchronousRun {
+  readonly runner: FaultFreeRunner;
   readonly survivors: Survivors;
   readonly first: RunState;
   runState: RunState;
@@ -81,7 +81,7 @@ export class SynchronousRun<State> {
   private readonly random: Random;
   private readonly bursts: BurstScheduler;
 
-  constructor(runner: FaultFreeRunner<State>, first: RunState, options: SynchronousRunOptions = {}) {
+  constructor(runner: FaultFreeRunner, first: RunState, options: SynchronousRunOptions = {}) {
     const { attempt, survivors = runner.survivors } = options;
     const seed = computeFingerprint(first.cells) % SEED_LIMIT;
     this.runner = runner;
