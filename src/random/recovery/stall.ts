@@ -1,6 +1,6 @@
 /**
  * Describes what still changes in the second half of a fault-free run that has missed the deadline of `recovers`. This
- * helps the user to distinguish a stalled run from a slow one. *Facts* are the events that nodes record for observers.
+ * helps the user to distinguish a stalled run from a slow one.
  */
 
 import { isRecord } from "../../modelling/define/views.ts";
@@ -18,7 +18,7 @@ export interface StallSummary {
 }
 
 /** Returns a sentence such as "In the end, the nodes change only `term`, and no longer record `decided`". */
-export function describeStall<State>({ runner, middle, runState }: SynchronousRun<State>): StallSummary {
+export function describeStall({ runner, middle, runState }: SynchronousRun): StallSummary {
   const early = listStatesBetween(runner.start, middle);
   const late = listStatesBetween(middle, runState);
   const { components } = runner.cluster.system;

@@ -13,6 +13,7 @@ import { describeEvent } from "../../modelling/trace/describe.ts";
 import { describeFinalNodes } from "../../modelling/trace/final-nodes.ts";
 import { canonicalText, type Value } from "../../modelling/values/value.ts";
 import { WalkMailbox } from "../walk/mailbox.ts";
+import type { Cluster, Survivors } from "./cluster.ts";
 import type { FaultFreeRunner } from "./fault-free-runner.ts";
 import { describePrefix } from "./prefix.ts";
 import { type EnabledMove, listStatesBetween, type RunState } from "./run-state.ts";
@@ -20,14 +21,11 @@ import { describeStall, formatNames } from "./stall.ts";
 import { isFair, tryProveStuck } from "./stuck-proof.ts";
 import { SynchronousRun } from "./synchronous-run.ts";
 
-/**
- * The report shows the steps of this many last periods (longest timeouts). Every timer that is not reset fires within
- * them.
- */
-const SHOWN_PERIODS = 3;
+/** The report shows the steps of this many last periods. Every timer that is not reset fires within them. */
+export const SHOWN_PERIODS = 3;
 
-export interface MissedRun<State> {
-  readonly run: SynchronousRun<State>;
+export interface MissedRun {
+  readonly run: SynchronousRun;
   readonly isGoal: (runState: RunState) => boolean;
   readonly within: number;
   readonly down: readonly Address[];
@@ -45,13 +43,13 @@ export interface MissExplanation {
 }
 
 /** Returns the explanation of a missed goal. `reason` is the message that the option `missing` has returned. */
-export function explainMiss<State>(miss: MissedRun<State>, reason: string | undefined): MissExplanation {
+export function explainMiss(miss: MissedRun, reason: string | undefined): MissExplanation {
   const { run, isGoal, isUndecided } = miss;
   const { runner, runState } = run;
   const isStuckForGood = !isUndecided && tryProveStuck(run, isGoal) === "stuck for good";
   const formatStep = ({ event }: { readonly event: Event }) =>
     describeEvent(toDisplayedEvent(event, runner.cluster.system.show));
-  const localSteps = [...runner.listEnabledSteps(runState, "act"), ...runner.listEnabledSteps(runState, "timeout")];
+  const localSteps = [...run.listEnabledSteps(runState, "act"), ...run.listEnabledSteps(runState, "timeout")];
   const notes = buildNotes(run, localSteps, formatStep);
   const isDeadlocked = isStuckForGood && run.isQuiescent && !localSteps.some(isFair);
   const loopStart = isDeadlocked ? runState : (run.periodStarts.at(-SHOWN_PERIODS) ?? run.first);
@@ -61,11 +59,12 @@ export function explainMiss<State>(miss: MissedRun<State>, reason: string | unde
   const loopTitle = isStuckForGood ? "these steps repeat forever" : "the run ends with steps like these";
   const title = isDeadlocked ? "no fair step is enabled" : `without further faults, ${loopTitle}:`;
   const loopSections = isUndecided && lines.length === 0 ? [] : [{ title, lines }];
+  const states = collectLiveStates(runner.cluster, run.survivors, runState);
   return {
     message: formatMissMessage(miss, isStuckForGood, reason),
     isStuckForGood,
     stem: describePrefix(listStatesBetween(runner.start, loopStart), loop, formatStep),
-    sections: [...loopSections, ...notes, describeFinalNodes(collectLiveStates(runner, runState), reason)],
+    sections: [...loopSections, ...notes, describeFinalNodes(states, reason)],
   };
 }
 
@@ -73,8 +72,8 @@ export function explainMiss<State>(miss: MissedRun<State>, reason: string | unde
  * Returns a one-line section for each reason why steps never happen. `localSteps` are the actions and timeouts that are
  * enabled at the end of the run.
  */
-function buildNotes<State>(
-  run: SynchronousRun<State>,
+function buildNotes(
+  run: SynchronousRun,
   localSteps: readonly EnabledMove[],
   formatStep: (step: { readonly event: Event }) => string,
 ): EvidenceSection[] {
@@ -90,15 +89,18 @@ function buildNotes<State>(
   return notes.flatMap(([note, all]) => (all.length === 0 ? [] : [{ title: `${note}: ${all.join(", ")}`, lines: [] }]));
 }
 
-function formatMissMessage<State>(miss: MissedRun<State>, isStuckForGood: boolean, reason: string | undefined): string {
+function formatMissMessage(miss: MissedRun, isStuckForGood: boolean, reason: string | undefined): string {
   const { down, isUndecided } = miss;
   const problem = isStuckForGood ? "stuck forever, although the faults are over" : describeProblem(miss);
-  const setting = down.length === 0 ? "" : `with ${down.join(" and ")} down, `;
-  const headline = `${setting}${problem}${reason === undefined ? "" : `: ${reason}`}`;
+  const headline = `${describeDownNodes(down)}${problem}${reason === undefined ? "" : `: ${reason}`}`;
   return isStuckForGood || isUndecided ? headline : `${headline}. ${describeProgress(miss)}`;
 }
 
-function describeProblem<State>({ run, within, isUndecided }: MissedRun<State>): string {
+/** Returns the words that begin the message of a miss. */
+export const describeDownNodes = (down: readonly Address[]): string =>
+  down.length === 0 ? "" : `with ${down.join(" and ")} down, `;
+
+function describeProblem({ run, within, isUndecided }: MissedRun): string {
   if (isUndecided) return "the fault-free run from here is cut off before it reaches the goal";
   const periods = run.cutOff === undefined ? within : Math.floor(run.completePeriods);
   const unit = run.discountsBackoff ? "the longest timeout before its backoff" : "the longest timeout";
@@ -107,7 +109,7 @@ function describeProblem<State>({ run, within, isUndecided }: MissedRun<State>):
 }
 
 /** Describes what still changes at the end of the run, with advice if the user may only need to allow more time. */
-function describeProgress<State>(miss: MissedRun<State>): string {
+function describeProgress(miss: MissedRun): string {
   const { run, isEditable } = miss;
   const { text, isMoving } = describeStall(run);
   if (!isEditable || run.cutOff !== undefined) return text;
@@ -124,14 +126,14 @@ function describeProgress<State>(miss: MissedRun<State>): string {
 /**
  * Returns the timers that never fire only because they lack `after`. A run in which they are short must reach the goal.
  */
-function findSlowTimers<State>({ run, isGoal, within }: MissedRun<State>): string[] {
+function findSlowTimers({ run, isGoal, within }: MissedRun): string[] {
   const hurried = run.clocks!.interruptedTimers;
   const helps = hurried.length > 0 && new SynchronousRun(run.runner, run.first, { hurried }).runToGoal(isGoal, within);
   return helps ? hurried : [];
 }
 
-function listInFlightTypes<State>({ runState, runner }: SynchronousRun<State>): string[] {
-  const cells = runState.cells.filter((_, component) => runner.survivors.isUp[component]);
+function listInFlightTypes({ runState, survivors }: SynchronousRun): string[] {
+  const cells = runState.cells.filter((_, component) => survivors.isUp[component]);
   const types = cells.flatMap((cell) =>
     cell instanceof WalkMailbox ? cell.deliverable.map(({ eventType }) => eventType) : [],
   );
@@ -139,7 +141,7 @@ function listInFlightTypes<State>({ runState, runner }: SynchronousRun<State>): 
 }
 
 /** Returns a line for each kind of these steps. */
-export function describeSteps<State>({ cluster }: FaultFreeRunner<State>, steps: readonly EnabledMove[]): string[] {
+export function describeSteps({ cluster }: FaultFreeRunner, steps: readonly EnabledMove[]): string[] {
   const joined = joinSenders(joinReceivers(listDistinctSteps(steps)));
   return joined.map((event) => describeEvent(toDisplayedEvent(event, cluster.system.show)));
 }
@@ -172,10 +174,7 @@ function joinSenders(all: readonly Event[]): Event[] {
 }
 
 /** Returns the states of the nodes that are up. */
-export function collectLiveStates<State>(
-  { cluster, survivors }: FaultFreeRunner<State>,
-  { cells }: RunState,
-): Map<string, Value> {
+export function collectLiveStates(cluster: Cluster, survivors: Survivors, { cells }: RunState): Map<string, Value> {
   const states = new Map<string, Value>();
   for (const [at, { name, definition, show }] of cluster.system.components.entries())
     if (definition !== undefined && survivors.isUp[at]) states.set(name, tryToDisplay(cells[at]!.value, show));
