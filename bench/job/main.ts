@@ -9,7 +9,7 @@ import { aimedWithinLimits, lectureBugs } from "../../test/edits/paxos-gap-bugs.
 import { type Mistake, paxosMistakes, raftMistakes } from "../../test/edits/public-mistakes.ts";
 import { raftBugs } from "../../test/edits/raft-bugs.ts";
 import { paxosStalls, raftStalls } from "../../test/edits/stalls.ts";
-import { matching } from "../lib/arguments.ts";
+import { matching, type Option } from "../lib/arguments.ts";
 import { main, type Settings } from "../lib/main.ts";
 import { table } from "../lib/markdown.ts";
 import { runIn } from "../lib/project.ts";
@@ -86,19 +86,19 @@ const ported = (jobIn: Row["jobIn"], bugs: readonly Mistake[]): Row[] =>
 
 const measuring =
   (bugs: readonly Row[]) =>
-  async ({ row, runs = 3, folder }: Settings) => {
+  async ({ row, runs = 3, seed = 1, folder }: Settings) => {
     const rows: string[][] = [];
     for (const { name, origin, changes, jobIn } of matching(row, bugs, (each) => each.name)) {
       const job = await jobIn(folder);
       applyEdits(job.project, changes, job.protocol);
       const outcomes = [];
-      for (let seed = 1; seed <= runs; seed++) outcomes.push(await outcomeOf(job, seed));
+      for (let run = 0; run < runs; run++) outcomes.push(await outcomeOf(job, seed + run));
       const catches = outcomes.filter(({ isCaught }) => isCaught).length;
       const time = `${digits(median(outcomes.map(({ seconds }) => seconds)))} s`;
       rows.push([`\`${name}\``, `${catches} of ${runs}`, outcomes[0]?.text ?? "", time, origin]);
       console.error(rows.at(-1)?.join("  "));
     }
-    console.log(table(["bug", "seeds", "with seed 1", "time", "origin"], rows));
+    console.log(table(["bug", "seeds", `with seed ${seed}`, "time", "origin"], rows));
   };
 
 /** Measures `npm run quick` on the correct starters, and the share of the bugs that it catches with the users' seed. */
@@ -145,7 +145,7 @@ const OF_PAXOS = [
 const BLIND = [...ported(raftJob, blindRaftMistakes), ...ported(paxosJob, blindPaxosMistakes)];
 const OF_RAFT = [...ported(raftJob, raftMistakes), ...from("planted", raftJob, [...raftBugs, ...raftStalls])];
 
-const OF_BUGS: ("row" | "runs")[] = ["row", "runs"];
+const OF_BUGS: Option[] = ["row", "runs", "seed"];
 
 await main(
   {

@@ -6,6 +6,7 @@ import { BenchFailure } from "./failure.ts";
 const OPTIONS = {
   row: { type: "string" },
   runs: { type: "string" },
+  seed: { type: "string" },
   seconds: { type: "string" },
   against: { type: "string" },
   quick: { type: "boolean" },
@@ -27,6 +28,7 @@ export function readArguments(args: readonly string[], accepted: readonly Option
       names: positionals,
       row: new RegExp(values.row ?? ""),
       runs: positive("runs", values.runs) ?? (values.quick ? 1 : undefined),
+      seed: positive("seed", values.seed),
       seconds: positive("seconds", values.seconds),
       against: values.against === undefined ? undefined : resolve(values.against),
     };
