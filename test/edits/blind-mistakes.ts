@@ -1,232 +1,427 @@
-/** Mistakes from public code that were ported without seeing or running the checks. They are model-labelled. */
+/**
+ * Mistakes that public sources describe, made in the Raft example and the Paxos project for a blind test of the
+ * checker. They are model-labelled: a model ported them and traced each scenario without running the checker.
+ * Edits apply in order. Where there are several, the last is the mistake and the others are sound without it.
+ */
 import type { Mistake } from "./public-mistakes.ts";
 
-export const blindRaftMistakes: readonly Mistake[] = [
-  {
-    name: "heartbeat-commits-unchecked-entry",
-    about: "A follower caps the leader's commit index at the end of its own log, so a heartbeat commits a stale entry.",
-    source: "https://github.com/atomix/copycat/issues/265",
-    // The source sends appends without entries. The first three changes add those as heartbeats, which is sound, and
-    // the last one is the mistake.
-    // 1. A leads term 1. All three servers commit and compact entries 1 and 2. A appends x at 3, and sends it in vain.
-    // 2. B wins term 2 with C's vote, and commits its no-op at 3 with C. The append to A is lost.
-    // 3. B's heartbeat has prevLogIndex 2, no entries and leaderCommit 3. A executes x at 3, where B has the no-op.
-    changes: [
-      {
-        file: "server.ts",
-        right: "enabled: isLeader, run: replicateToAll },",
-        wrong: "enabled: isLeader, run: sendHeartbeats },",
-      },
-      {
-        file: "server.ts",
-        right: "function replicateToAll(self: Server, context: Effects) {",
-        wrong: `function sendHeartbeats(self: Server, context: Effects) {
-  const { term, leadership, commitIndex: leaderCommit } = self;
-  if (leadership === null) return;
-  for (const follower of leadership.followers) {
-    const prevLogIndex = follower.nextIndex - 1;
-    if (prevLogIndex < self.snapshot.index) {
-      replicateTo(self, leadership, follower, context);
-      continue;
-    }
-    context.send(follower.address, {
-      type: "appendEntries",
-      term,
-      round: leadership.round,
-      prevLogIndex,
-      prevLogTerm: termAt(self, prevLogIndex),
-      entries: [],
-      leaderCommit,
-    });
-  }
-}
+const lines = (...each: readonly string[]): string => each.join("\n");
 
-function replicateToAll(self: Server, context: Effects) {`,
+export const blindRaftMistakes: readonly Mistake[] = [
+  // The supporting edits tag each heartbeat with the newest pending read. An acknowledgement confirms the pending read
+  // with that tag and all earlier ones. The last edit is the mistake: the tag is the client's id for the read.
+  // 1. A leads term 1 and receives the read r1. B's acknowledgement confirms it, and C's is delayed.
+  // 2. B wins term 2 with C's vote, commits the write w and answers it. A does not learn of this.
+  // 3. A queues a new read r2, and then a duplicate of r1.
+  // 4. C's old acknowledgement matches the duplicate, so it also confirms r2. A answers r2 with a state that lacks w.
+  {
+    name: "retried-read-reuses-tag",
+    about: "Heartbeats carry the client's id for a read, so an old acknowledgement confirms a retry and earlier reads.",
+    source: "https://github.com/antflydb/antfly/pull/599",
+    changes: [
+      {
+        file: "messages.ts",
+        right: 'readonly type: "appendEntries";',
+        wrong: lines('readonly type: "appendEntries";', "  readonly tag: string | null;"),
+      },
+      {
+        file: "messages.ts",
+        right: 'readonly type: "installSnapshot";',
+        wrong: lines('readonly type: "installSnapshot";', "  readonly tag: string | null;"),
+      },
+      {
+        file: "messages.ts",
+        right: 'readonly type: "accepted";',
+        wrong: lines('readonly type: "accepted";', "  readonly tag: string | null;"),
+      },
+      {
+        file: "state.ts",
+        right: "export interface PendingRead {",
+        wrong: lines("export interface PendingRead {", "  readonly tag: string;"),
+      },
+      { file: "server.ts", right: "{ round }: Leadership", wrong: "{ round, reads }: Leadership" },
+      {
+        file: "server.ts",
+        right: "const { term, snapshot } = self;",
+        wrong: lines("const { term, snapshot } = self;", "  const tag = reads.at(-1)?.tag ?? null;"),
+      },
+      { file: "server.ts", right: 'type: "installSnapshot", term,', wrong: 'type: "installSnapshot", tag, term,' },
+      { file: "server.ts", right: 'type: "appendEntries",', wrong: lines('type: "appendEntries",', "    tag,") },
+      {
+        file: "server.ts",
+        right: '{ type: "accepted", term, round, matchIndex }',
+        wrong: '{ type: "accepted", tag: message.tag, term, round, matchIndex }',
       },
       {
         file: "server.ts",
-        right: "  answerReads(self, self.leadership, context);",
-        wrong: `  answerReads(self, self.leadership, context);
-  if (follower.matchIndex < lastIndex(self)) replicateTo(self, self.leadership, follower, context);`,
+        right: "{ term, round, snapshot }: InstallSnapshot",
+        wrong: "{ tag, term, round, snapshot }: InstallSnapshot",
       },
       {
         file: "server.ts",
-        right: "Math.min(leaderCommit, matchIndex)",
-        wrong: "Math.min(leaderCommit, lastIndex(self))",
+        right: "round, matchIndex: snapshot.index",
+        wrong: "round, tag, matchIndex: snapshot.index",
+      },
+      {
+        file: "server.ts",
+        right: "{ term, round, matchIndex }: Accepted",
+        wrong: "{ term, tag, matchIndex }: Accepted",
+      },
+      {
+        file: "server.ts",
+        right: "follower.round = Math.max(follower.round, round);",
+        wrong: lines(
+          "const confirmed = self.leadership.reads.find((read) => read.tag === tag);",
+          "  follower.round = Math.max(follower.round, confirmed?.round ?? 0);",
+        ),
+      },
+      {
+        file: "server.ts",
+        right: "round: leadership.round });",
+        wrong: "round: leadership.round, tag: String(leadership.round) });",
+      },
+      { file: "server.ts", right: "tag: String(leadership.round)", wrong: "tag: id" },
+    ],
+  },
+  // The supporting edits store the term of the latest known leader. The last edit is the mistake: an append is checked
+  // against that term, and then overwrites the term in which the server votes.
+  // 1. C leads term 1, and everyone has its no-op. One heartbeat to A is delayed. C crashes and restarts.
+  // 2. B and C both become candidates in term 2. A votes for B, which wins.
+  // 3. The heartbeat arrives before B's first append, and returns A to term 1.
+  // 4. C's request raises A to term 2 again, which clears the vote. A votes for C, which also wins.
+  // 5. B and C put different requests at index 3. The terms are equal, so A acknowledges both, and both are committed.
+  {
+    name: "late-append-lowers-term",
+    about: "A delayed append from the last known leader lowers a voter's term, so it votes twice in a later term.",
+    source: "https://github.com/vesoft-inc/nebula/issues/2405",
+    changes: [
+      {
+        file: "state.ts",
+        right: "votedFor: Address | null;",
+        wrong: lines("votedFor: Address | null;", "  leaderTerm: number;"),
+      },
+      { file: "state.ts", right: "votedFor: null,", wrong: lines("votedFor: null,", "  leaderTerm: 0,") },
+      { file: "server.ts", right: 'durable: ["term",', wrong: 'durable: ["term", "leaderTerm",' },
+      {
+        file: "server.ts",
+        right: "const nextIndex = lastIndex(self) + 1;",
+        wrong: lines("self.leaderTerm = self.term;", "  const nextIndex = lastIndex(self) + 1;"),
+      },
+      {
+        file: "server.ts",
+        right: "// A candidate in the same term has lost the election.",
+        wrong: lines("self.leaderTerm = term;", "  // A candidate in the same term has lost the election."),
+      },
+      {
+        file: "server.ts",
+        right: lines(
+          "if (term < self.term) {",
+          '    send(from, { type: "deposed", term: self.term });',
+          "    return false;",
+          "  }",
+          "  observeTerm(self, term);",
+        ),
+        wrong: lines(
+          "if (term < self.leaderTerm) {",
+          '    send(from, { type: "deposed", term: self.term });',
+          "    return false;",
+          "  }",
+          "  observeTerm(self, term);",
+          "  self.term = term;",
+        ),
       },
     ],
   },
+  // The supporting edits send only empty heartbeats to a follower while its snapshot is in flight, until it reports
+  // progress or a failure. The last edit is the mistake: a failure does not end the pause.
+  // 1. A commits indexes 1 and 2 with B, and compacts them. C has received neither.
+  // 2. A sends C the snapshot and pauses. C crashes, so the snapshot is lost, and then restarts.
+  // 3. C rejects every heartbeat, but each one resets its election timer. A never sends the snapshot again.
+  // 4. B stops permanently. A and C are a connected majority, but the next request is never committed or answered.
   {
-    name: "first-append-lands-after-snapshot",
-    about: "A follower puts an append from index 0 at the start of its compacted log, so old entries appear again.",
-    source: "https://github.com/willemt/raft/pull/118",
-    // 1. A leads term 1, and sends B the no-op and a, with prevLogIndex 0. The network duplicates that message.
-    // 2. B takes the first copy, learns that both entries are committed, and compacts them.
-    // 3. The second copy arrives, and B stores the no-op at 3 and a at 4, both with term 1.
-    // 4. A sends b at 3. The terms match, so B keeps its no-op and acknowledges 3. A commits b and answers the client.
-    // 5. B learns the commit index and executes the no-op at 3, so its state lacks b.
+    name: "failed-snapshot-pauses-forever",
+    about: "A leader pauses replication while a snapshot is in flight, and does not resume if the transfer fails.",
+    source: "https://github.com/dgraph-io/dgraph/pull/2707",
     changes: [
+      { file: "state.ts", right: "nextIndex: number;", wrong: lines("nextIndex: number;", "  paused: boolean;") },
+      { file: "server.ts", right: "matchIndex: 0, round: 0 }", wrong: "matchIndex: 0, round: 0, paused: false }" },
       {
         file: "server.ts",
-        right: "const index = prevLogIndex + 1 + offset;",
-        wrong: "const index = (prevLogIndex === 0 ? self.snapshot.index : prevLogIndex) + 1 + offset;",
+        right: "{ address, nextIndex }: Progress, { send }: Effects) {",
+        wrong: lines("follower: Progress, { send }: Effects) {", "  const { address, nextIndex } = follower;"),
+      },
+      {
+        file: "server.ts",
+        right: "if (nextIndex <= snapshot.index) {",
+        wrong: lines(
+          "if (follower.paused) {",
+          "    const previous = { prevLogIndex: snapshot.index, prevLogTerm: snapshot.term };",
+          '    send(address, { type: "appendEntries", term, round, ...previous, entries: [], leaderCommit: 0 });',
+          "    return;",
+          "  }",
+          "  if (nextIndex <= snapshot.index) {",
+          "    follower.paused = true;",
+        ),
+      },
+      {
+        file: "server.ts",
+        right: "// A delayed reply must not undo a later one.",
+        wrong: lines(
+          "if (matchIndex >= follower.nextIndex) follower.paused = false;",
+          "  // A delayed reply must not undo a later one.",
+        ),
+      },
+      {
+        file: "server.ts",
+        right: "const isOutdated =",
+        wrong: lines("follower.paused = false;", "  const isOutdated ="),
+      },
+      {
+        file: "server.ts",
+        right: lines("follower.paused = false;", "  const isOutdated ="),
+        wrong: "if (follower.paused) return;\n  const isOutdated =",
       },
     ],
   },
+  // The supporting edits limit the size of a leader's uncommitted commands. Like the snapshot interval, the limit is
+  // far smaller than in production. The last edit is the mistake: the leader adds the size of the incoming message,
+  // but a commit subtracts the size of the appended command.
+  // 1. A leads, and commits one request after another. Each leaves at least the 17 bytes of its `type` in the counter.
+  // 2. After about a dozen proposals, the counter leaves no room for a request, although the whole log is committed.
+  // 3. A drops the next request and all its retries. Its heartbeats prevent an election, so there is never a reply.
   {
-    name: "longer-log-refuses-snapshot",
-    about: "A follower refuses a snapshot that is shorter than its log, even if that log conflicts with it.",
-    source: "https://github.com/RedisLabs/raft/issues/49",
-    // 1. A leads term 1 and replicates its no-op. It then appends x at 2 and y at 3, which reach nobody.
-    // 2. B wins term 2 with C's vote, commits its no-op at 2 with C, and compacts. Its appends to A are lost.
-    // 3. C stops for good. B's next index for A is 2, so it can send A only the snapshot, which A refuses.
-    // 4. Without A, B commits nothing and so takes no longer snapshot. Each refused one resets A's election timer.
-    //    No request is ever answered again, although a majority is up and connected.
+    name: "uncommitted-size-leaks",
+    about: "A leader counts more bytes for a proposal than its commit releases, so it eventually drops every request.",
+    source: "https://github.com/etcd-io/etcd/pull/10199",
     changes: [
       {
+        file: "state.ts",
+        right: "reads: PendingRead[];",
+        wrong: lines("reads: PendingRead[];", "  uncommittedSize: number;"),
+      },
+      { file: "server.ts", right: "reads: [] };", wrong: "reads: [], uncommittedSize: 0 };" },
+      {
         file: "server.ts",
-        right: "  if (snapshot.index > self.commitIndex) {",
-        wrong: `  if (snapshot.index > self.commitIndex) {
-    if (snapshot.index < lastIndex(self)) return;`,
+        right: "const ENTRIES_PER_SNAPSHOT = 2;",
+        wrong: lines(
+          "const ENTRIES_PER_SNAPSHOT = 2;",
+          "const MAX_UNCOMMITTED_SIZE = 256;",
+          "",
+          "const sizeOf = (value: object): number => JSON.stringify(value).length;",
+          "",
+          "function reserve(leadership: Leadership, size: number): boolean {",
+          "  const { uncommittedSize } = leadership;",
+          "  if (uncommittedSize > 0 && uncommittedSize + size > MAX_UNCOMMITTED_SIZE) return false;",
+          "  leadership.uncommittedSize += size;",
+          "  return true;",
+          "}",
+        ),
+      },
+      {
+        file: "server.ts",
+        right: "function onRequest(self: Server, { id, client, number }: Command, context: Effects) {",
+        wrong: lines(
+          "function onRequest(self: Server, message: Command, context: Effects) {",
+          "  const { id, client, number } = message;",
+        ),
+      },
+      {
+        file: "server.ts",
+        right: "else propose(",
+        wrong: "else if (reserve(self.leadership, sizeOf(command))) propose(",
+      },
+      {
+        file: "server.ts",
+        right: "const { command } = entryAt(self, self.commitIndex);",
+        wrong: lines(
+          "const { term, command } = entryAt(self, self.commitIndex);",
+          "    if (self.leadership !== null && term === self.term && command !== null)",
+          "      self.leadership.uncommittedSize -= sizeOf(command);",
+        ),
+      },
+      {
+        file: "server.ts",
+        right: "reserve(self.leadership, sizeOf(command))",
+        wrong: "reserve(self.leadership, sizeOf(message))",
       },
     ],
   },
+  // The source breaks ties arbitrarily, and this port prefers the lower index. Losing data takes five servers.
+  // 1. A leads, and has its no-op, x and y at indexes 1 to 3.
+  // 2. D acknowledges index 1, then C index 2, then B index 3. E has received nothing.
+  // 3. The most common index is 3, so A commits y and answers it, although only A and B have it.
+  // 4. C wins the next term with the votes of D and E, and commits its no-op at index 3. The write y is lost.
   {
-    name: "snapshot-sent-in-its-own-term",
-    about: "A leader sends a snapshot under the term of its last entry, so followers take the sender to be deposed.",
-    source: "https://github.com/deventlab/d-engine/pull/442",
-    // 1. A leads term 1. A and B commit and compact entries 1 and 2, while C receives nothing. A stops for good.
-    // 2. B wins term 2 with C's vote. C rejects the no-op at 3, so B sends its snapshot, under term 1.
-    // 3. C is in term 2 and refuses it. B cannot commit without C, so it never has a snapshot of a later term.
-    // 4. C cannot win an election, and each one that B wins ends the same way. No request is ever answered again.
+    name: "commits-most-common-index",
+    about: "A leader commits the most common match index instead of the highest one that a majority has reached.",
+    source: "https://github.com/ktoso/akka-raft/issues/42",
     changes: [
       {
         file: "server.ts",
-        right: '{ type: "installSnapshot", term, round, snapshot }',
-        wrong: '{ type: "installSnapshot", term: snapshot.term, round, snapshot }',
-      },
-    ],
-  },
-  {
-    name: "earlier-term-committed-by-count",
-    about: "A leader commits an entry of an earlier term as soon as a majority has it.",
-    source: "https://github.com/logcabin/logcabin/issues/44",
-    // The first change limits an append to one entry, which is sound. Without a limit, every append would carry the
-    // leader's no-op, which hides the mistake. The second change is the mistake.
-    // 1. A leads term 1, and has its no-op at 1 and x at 2. Neither reaches another server.
-    // 2. C wins term 2 with B's vote. Its no-op at 1 reaches nobody.
-    // 3. A wins term 3 with B's vote, and copies entries 1 and 2 to B. It commits x and answers the client.
-    // 4. Before B hears of that, C wins term 4 with B's vote, since its last term is 2 and B's is 1.
-    // 5. C overwrites B's log and commits its no-op at 2, where A has executed x. A read at C does not show x.
-    changes: [
-      {
-        file: "server.ts",
-        right: "entries: entriesAfter(self, prevLogIndex),",
-        wrong: "entries: entriesAfter(self, prevLogIndex).slice(0, 1),",
-      },
-      {
-        file: "server.ts",
-        right: "if (termAt(self, index) === self.term && isMajority(copies, context)) {",
-        wrong: "if (isMajority(copies, context)) {",
+        right: lines(
+          "for (let index = lastIndex(self); index > self.commitIndex; index--) {",
+          "    const copies = 1 + followers.filter(({ matchIndex }) => matchIndex >= index).length;",
+          "    // An entry of an earlier term can still be overwritten, even if a majority has it (§3.6.2).",
+          "    if (termAt(self, index) === self.term && isMajority(copies, context)) {",
+          "      commitUpTo(self, index, context);",
+          "      return;",
+          "    }",
+          "  }",
+        ),
+        wrong: lines(
+          "const indexes = [lastIndex(self), ...followers.map(({ matchIndex }) => matchIndex)].sort((a, b) => a - b);",
+          "  const copies = (index: number) => indexes.filter((each) => each === index).length;",
+          "  const index = indexes.reduce((best, each) => (copies(each) > copies(best) ? each : best));",
+          "  if (index > self.commitIndex && termAt(self, index) === self.term) commitUpTo(self, index, context);",
+        ),
       },
     ],
   },
 ];
 
 export const blindPaxosMistakes: readonly Mistake[] = [
+  // The supporting edits give a leader an epoch of its own, so that it can go on proposing after it has promised a
+  // later one. Its own acceptor then refuses to vote. The last edit is the mistake: that check is skipped.
+  // 1. Server 0 leads epoch 0. Server 1 wins epoch 1 with server 0's promise, and server 2 misses the prepare.
+  // 2. Server 0 proposes a1 in slot 0 and epoch 0, and votes for it despite its promise.
+  // 3. Server 2 votes too, so server 0 decides a1.
+  // 4. Server 1 proposes b1 in slot 0 and epoch 1. Server 2 votes again, so server 1 decides b1.
   {
-    name: "vote-does-not-raise-promise",
-    about: "An acceptor that missed the prepare votes without raising its promise, so it can vote in an earlier epoch.",
-    source: "https://github.com/scylladb/scylladb/issues/6139",
-    // 1. Of five servers, S0 leads epoch 0 and proposes a in slot 0. Its accept to S4 is delayed, the others are lost.
-    // 2. S1 leads epoch 1 with promises from S2 and S3. It gets b chosen in slot 0 by S1, S2 and S4, and executes it.
-    //    The other messages of this epoch are lost.
-    // 3. S0's accept reaches S4, which has not promised epoch 1 and so replaces its vote for b by one for a.
-    // 4. S3 takes over with promises from S0 and S4, which both report a. It gets a chosen in slot 0 and executes it.
+    name: "own-vote-ignores-promise",
+    about: "A leader votes for its own proposal without checking whether it has promised a later epoch.",
+    source: "https://github.com/trex-paxos/trex/issues/20",
     changes: [
+      { file: "state.ts", right: 'phase: "leading";', wrong: lines('phase: "leading";', "  epoch: Epoch;") },
+      { file: "leader.ts", right: '{ phase: "leading", next:', wrong: '{ phase: "leading", epoch, next:' },
+      {
+        file: "leader.ts",
+        right: '!== "leading" || epoch !== self.promised',
+        wrong: '!== "leading" || epoch !== self.leadership.epoch',
+      },
+      { file: "leader.ts", right: "self.promised, request,", wrong: "self.leadership.epoch, request," },
+      { file: "catching-up.ts", right: "epoch: self.promised,", wrong: "epoch: leadership.epoch," },
       {
         file: "replica.ts",
-        right: "  if (!rules.mayVote(self, epoch, slot)) return;\n  self.promised = epoch;\n",
-        wrong: "  if (!rules.mayVote(self, epoch, slot)) return;\n",
+        right: "if (context.from !== context.self) self.leadership = null; // steps down",
+        wrong: 'if (context.from !== context.self && self.leadership?.phase === "preparing") self.leadership = null;',
+      },
+      {
+        file: "replica.ts",
+        right: lines("self.promised = epoch;", "  // Stop leading"),
+        wrong: lines("if (epoch > self.promised) self.promised = epoch;", "  // Stop leading"),
+      },
+      {
+        file: "replica.ts",
+        right: "if (!rules.mayVote(self, epoch, slot)) return;",
+        wrong: "if (context.from !== context.self && !rules.mayVote(self, epoch, slot)) return;",
       },
     ],
   },
+  // 1. Server 0 leads epoch 0, decides a1 in slot 0 with server 2's vote, and answers it. Server 1 receives nothing.
+  // 2. Server 2 loses its disk and is replaced.
+  // 3. Server 1 prepares epoch 1. The replacement promises at once, and reports no vote.
+  // 4. Server 1 decides b1 in slot 0 with the replacement's vote.
   {
-    name: "leader-promises-without-abdicating",
-    about: "A leader answers a later prepare but goes on leading, so two servers propose in one epoch.",
-    source: "https://github.com/go-distributed/epaxos/issues/117",
-    // 1. S0 leads epoch 0. S1 prepares epoch 1, and leads once S0 has promised. S0 still leads too.
-    // 2. S0 proposes a in slot 0 under its promised epoch, which is 1. S1 proposes b there, also in epoch 1.
-    // 3. The accepts between S0 and S1 are lost. S2 votes for a and then for b.
-    // 4. Each leader has two votes, so S0 executes a in slot 0 and S1 executes b.
+    name: "wiped-server-rejoins-at-once",
+    about: "A server that has lost its disk promises and votes again without recovering anything from the others.",
+    source: "https://github.com/palantir/atlasdb/issues/1508",
     changes: [
       {
-        file: "replica.ts",
-        right: "  if (context.from !== context.self) self.leadership = null; // steps down\n",
-        wrong: "",
+        file: "recovery.ts",
+        right: lines(
+          "      self.unheard = new Set(all.filter((each) => each !== context.self));",
+          "      ask(self, context);",
+        ),
+        wrong: "      self.unheard = new Set();",
       },
     ],
   },
+  // The source is a Raft system, in which a restarted shard takes the retry state from before its creation instead of
+  // the one that it has persisted. Here, that earlier state is the empty reply cache.
+  // 1. Server 0 executes a1, but the reply is lost. It takes a snapshot that covers the slot.
+  // 2. It crashes and restarts. Its application state contains a1, but it has no session for the client.
+  // 3. It takes over, and proposes the client's retry of a1 in a new slot.
+  // 4. It executes a1 again and replies with a list that contains a1 twice. The other servers skip the duplicate.
   {
-    name: "promises-merged-from-the-end",
-    about: "A candidate lines up the reported logs at their newest ends, so a shorter log's votes move to later slots.",
-    source: "https://github.com/Cjen1/OCons/pull/21",
-    // The source describes the mistake only briefly: logs of unequal length were compared at an offset, and the fix
-    // compares them from the oldest entry on.
-    // 1. S0 leads epoch 0, and votes for a in slot 0 and b in slot 1. Its accepts are lost.
-    // 2. S1 leads epoch 1 with S2, gets c chosen in slot 0, and executes it. S0 hears nothing of this.
-    // 3. S0 prepares epoch 3. Its own promise ends at slot 1 and S2's at slot 0, so it files the vote for c under 1.
-    // 4. S0 gets a chosen in slot 0 and executes it, where S1 has executed c.
+    name: "restart-forgets-reply-cache",
+    about: "A restart restores the application state but not the saved reply cache, so a retry is executed again.",
+    source: "https://github.com/yugabyte/yugabyte-db/issues/32697",
+    changes: [
+      {
+        file: "snapshots.ts",
+        right: "install(self, self.snapshot, context);",
+        wrong: lines("install(self, self.snapshot, context);", "      self.sessions = new Map();"),
+      },
+    ],
+  },
+  // The source is a Raft system, in which a new leader rolls its log back to its commit index. The votes in slots that
+  // a server does not know to be chosen correspond to that uncommitted suffix.
+  // 1. Server 0 decides a1 in slot 0 with server 1's vote, answers it and crashes. Its `learn` messages are lost.
+  // 2. Server 1 takes over, and drops its vote because it does not know that the slot is chosen.
+  // 3. Server 2 has not voted, so neither promise reports a1.
+  // 4. Server 1 decides b1 in slot 0, and the answered request a1 is lost.
+  {
+    name: "takeover-rolls-back-own-votes",
+    about: "A server that takes over discards its votes in the slots that it does not know to be chosen.",
+    source: "https://github.com/microsoft/CCF/issues/589",
     changes: [
       {
         file: "leader.ts",
-        right:
-          "  for (const [slot, vote] of votes) if (rules.isLater(vote, reported.get(slot))) reported.set(slot, vote);",
-        wrong: `  const end = votes.at(-1)?.[0] ?? -1;
-  const offset = Math.max(end, ...reported.keys()) - end;
-  for (const [slot, vote] of votes)
-    if (rules.isLater(vote, reported.get(slot + offset))) reported.set(slot + offset, vote);`,
+        right: "const epoch = rules.nextEpoch(context.index, servers, self.promised);",
+        wrong: lines(
+          "const epoch = rules.nextEpoch(context.index, servers, self.promised);",
+          "  for (const slot of [...self.votes.keys()])",
+          "    if (slot >= self.executed && !self.chosen.has(slot)) self.votes.delete(slot);",
+        ),
       },
     ],
   },
+  // The source is a Raft client, whose next keep-alive ends the stall. This client has no keep-alives. The supporting
+  // edits send a new request only to the server that replied last, and a retry to all servers. The last edit is the
+  // mistake: a retry also goes only to that server.
+  // 1. Server 0 leads and answers a1, so the client remembers it as the leader.
+  // 2. Server 0 stops permanently, before it has proposed a3.
+  // 3. Server 1 takes over with server 2's promise.
+  // 4. The client resends a3 to server 0 forever. No running server receives it, so it is never answered.
   {
-    name: "votes-accumulate-across-slots",
-    about: "A leader keeps one tally of votes for all its slots, so after the first decision it always has a quorum.",
-    source: "https://github.com/jjzhang/booth/pull/47",
-    // 1. S0 leads epoch 0, and gets a chosen in slot 0 by itself and S1. All three servers execute it.
-    // 2. S0 is cut off, and proposes b in slot 1. S1 is still in its tally, so it executes b and answers the client.
-    // 3. S1 takes over with S2, and neither has a vote in slot 1. They choose c there, and their state lacks b.
+    name: "client-keeps-dead-leader",
+    about: "A client does not forget the leader when a request fails, so it keeps resending to a crashed server.",
+    source: "https://github.com/atomix/atomix/pull/292",
     changes: [
+      { file: "client.ts", right: "import { defineNode,", wrong: "import { type Address, defineNode," },
       {
-        file: "state.ts",
-        right: "  next: Slot; // the first slot without a proposal",
-        wrong: "  next: Slot; // the first slot without a proposal\n  tally?: Set<Address>;",
+        file: "client.ts",
+        right: "export interface Client {",
+        wrong: lines("export interface Client {", "  leader?: Address; // the server that replied last"),
       },
       {
-        file: "leader.ts",
-        right: '  if (rules.isQuorum(proposal.voters, "votes", servers))',
-        wrong: `  const tally = new Set([...(self.leadership.tally ?? []), ...proposal.voters]);
-  self.leadership.tally = tally;
-  if (rules.isQuorum(tally, "votes", servers))`,
+        file: "client.ts",
+        right: "self.waiting.delete(number);",
+        wrong: lines("self.waiting.delete(number);", "        self.leader = context.from;"),
       },
-    ],
-  },
-  {
-    name: "restart-replays-unchosen-votes",
-    about: "A restarted server rebuilds its state from its whole stored log, including values that were never chosen.",
-    source: "https://github.com/memgraph/memgraph/pull/2241",
-    // From Raft code, which replayed its log store beyond the commit index. Here the stored log is the votes.
-    // 1. S0 leads epoch 0, votes for a in slot 0, and crashes. Its accepts are lost.
-    // 2. S1 takes over with S2, gets b chosen in slot 0, and executes it.
-    // 3. S0 restarts, and executes a in slot 0.
-    changes: [
+      { file: "client.ts", right: "{ index, broadcast, record }", wrong: "{ index, send, broadcast, record }" },
       {
-        file: "server.ts",
-        right: '    toSelf: "at once",',
-        wrong: `    toSelf: "at once",
-    restart(self, context) {
-      for (const [slot, { value }] of [...self.votes]) context.send(context.self, { type: "learn", slot, value });
-    },`,
+        file: "client.ts",
+        right: 'record({ type: "submitted", id: command });\n      broadcast(',
+        wrong: lines(
+          'record({ type: "submitted", id: command });',
+          '      if (self.leader !== undefined) send(self.leader, { type: "request", number, command });',
+          "      else broadcast(",
+        ),
+      },
+      {
+        file: "client.ts",
+        right: lines(
+          "run({ waiting }, { broadcast }) {",
+          "          for (const [number, command] of [...waiting].sort(([a], [b]) => a - b))",
+          "            broadcast(",
+        ),
+        wrong: lines(
+          "run({ leader, waiting }, { send, broadcast }) {",
+          "          for (const [number, command] of [...waiting].sort(([a], [b]) => a - b))",
+          '            if (leader !== undefined) send(leader, { type: "request", number, command });',
+          "            else broadcast(",
+        ),
       },
     ],
   },

@@ -36,8 +36,11 @@ const CAUGHT_BY: Readonly<Record<string, string>> = {
 
 const VIOLATED = { status: 1, stdout: expect.stringMatching(/✗ .* violated/) };
 
-/** This bug also makes a handler depend on the order of a Map, which the audit may notice first. */
-const ORDER_DEPENDENT = "reply-cache-evicts-by-size";
+/** These bugs also make a handler depend on the order of a Map, which the audit may notice first. */
+const ORDER_DEPENDENT: Readonly<Record<string, RegExp>> = {
+  "reply-cache-evicts-by-size": /SYN013.*sessions/,
+  "restart-replays-unchosen-votes": /SYN013.*votes/,
+};
 
 async function projectWith(bug: string) {
   const project = await paxosProject();
@@ -48,7 +51,8 @@ async function projectWith(bug: string) {
 test.each(ofCheck)("synod check fails on %s", async (bug) => {
   const { synod } = await projectWith(bug);
   const ran = synod("check", CAUGHT_BY[bug] ?? "paxos", "--bail", "--shrink-time", "0");
-  if (bug === ORDER_DEPENDENT && ran.status === 2) expect(ran.stdout + ran.stderr).toMatch(/SYN013.*sessions/);
+  const error = ORDER_DEPENDENT[bug];
+  if (error !== undefined && ran.status === 2) expect(ran.stdout + ran.stderr).toMatch(error);
   else expect(ran).toMatchObject(VIOLATED);
 });
 
