@@ -39,7 +39,7 @@ export function createHtmlReport(run: CommandRun): Report {
     date: Date.now(),
     error: error ? `${error.code}: ${error.message}` : listRunProblems(run)[0]?.messages[0],
     configurations: outcomes.map(toCheckPageConfiguration),
-    models: dedupe(outcomes.map(({ name }) => getModelName(name))).map((model) => toCheckPageModel(model, outcomes)),
+    models: [...Map.groupBy(outcomes, ({ name }) => getModelName(name))].map(toCheckPageModel),
     left,
     simulateOnly,
   };
@@ -56,26 +56,35 @@ function toCheckPageConfiguration(outcome: AnyOutcome): CheckPageConfiguration {
     const { code, message, property = "exception", steps = 0 } = error;
     const violations =
       exception === undefined ? [] : [{ property, message, steps, page: toPageUrl(exception.picture) }];
-    const emptyLists = { changed: [], warnings: [], accepted: [], omissions: [], points: [] };
-    return { ...subject, status: "failed", words: `error ${code}`, hasThrown: true, violations, ...emptyLists };
+    return {
+      ...subject,
+      status: "failed",
+      words: `error ${code}`,
+      hasThrown: true,
+      violations,
+      warnings: [],
+      remarks: [],
+      points: [],
+    };
   }
   const { result } = outcome;
   // `points` has the verdict of each property and witness. Below, a `picture` is the path of a trace's page.
-  const { words, failures, points } = summariseResult(result);
+  const { status, words, failures, points } = summariseResult(result);
+  const warnings = listLabelledWarnings(result);
   return {
     ...subject,
-    // A saved failure that cannot be replayed does not fail the check, but has not held either.
-    status: result.verdict === "inconclusive" ? "open" : getResultStatus(result),
+    status,
     words,
     extent: formatScopeSuffix(result),
     ...(result.method === "search" && getSearchFigures(result)),
     seconds: result.seconds,
-    changed: Object.entries(selectEffectiveParameters(result).changed ?? {}).map(
-      ([parameter, value]) => `${parameter}=${value}`,
-    ),
-    warnings: listLabelledWarnings(result),
-    accepted: formatAcceptedWarnings(result),
-    omissions: describeAllOmissions(result),
+    changed: formatSettings(selectEffectiveParameters(result).changed ?? {}),
+    warnings,
+    remarks: [
+      ...warnings.map((warning) => `warning: ${warning}`),
+      ...formatAcceptedWarnings(result).map((line) => `accepted warning: ${line}`),
+      ...describeAllOmissions(result),
+    ],
     violations: failures.map((failure) => {
       const { counterexample, picture } = getShownFailure(outcome, failure);
       const { property, evidence, steps } = counterexample;
@@ -93,8 +102,7 @@ function getSearchFigures({ distinct, zones, depth, reduction }: CheckResult) {
 const toPageUrl = (path: string | undefined): string | undefined =>
   path?.split(/[\\/]/).slice(-2).map(encodeURIComponent).join("/");
 
-function toCheckPageModel(name: string, all: readonly AnyOutcome[]): CheckPageModel {
-  const outcomes = all.filter((outcome) => getModelName(outcome.name) === name);
+function toCheckPageModel([name, outcomes]: [string, AnyOutcome[]]): CheckPageModel {
   const results = listResults(outcomes);
   const checked = results.flatMap(({ properties, witnesses }) => [...properties, ...witnesses]);
   const about = outcomes[0]?.about?.[0] ?? "";

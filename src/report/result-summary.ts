@@ -21,7 +21,7 @@ import type { Counterexample, PropertyResult, WitnessResult } from "../verdict/r
 import { describeCutOff } from "./inconclusive.ts";
 import { formatTraceName } from "./near.ts";
 import { compact, toPrintable } from "./parts/layout.ts";
-import { formatRunLength, type VerdictMark } from "./parts/trace-text.ts";
+import { formatRunLength } from "./parts/trace-text.ts";
 import { findSearchOrigin, getResultStatus } from "./run.ts";
 import { formatSampledRemark } from "./sampled.ts";
 import { listUnexercised } from "./unchecked.ts";
@@ -44,10 +44,8 @@ export const PROPERTY_MARKS = {
   unreached: "◇",
 } as const;
 
-const RESULT_MARKS = { held: "✓", partial: "✓", sampled: "✓", caught: "✓", failed: "✗", open: "?" } as const;
-
 /**
- * Returns a result's mark, its verdict in `words`, the verdict of each property and witness in `points`, and its
+ * Returns a result's status and mark, its verdict in `words`, the verdict of each property and witness in `points`, and its
  * failures. `missing` is a message that is set if an expected violation was not found.
  */
 export function summariseResult(result: ConfigurationResult) {
@@ -58,8 +56,9 @@ export function summariseResult(result: ConfigurationResult) {
     ...result.properties.map((each) => createPropertyVerdict(each, result)),
     ...result.witnesses.map((each) => createWitnessVerdict(each, result)),
   ].map((verdict) => (unexercised.includes(verdict.name) ? createUnexercisedVerdict(verdict) : verdict));
-  const mark: VerdictMark = RESULT_MARKS[result.verdict === "inconclusive" ? "open" : getResultStatus(result)];
-  return { mark, words: formatVerdict(result, missing), points, failures, missing };
+  // A saved failure that cannot be replayed does not fail the check, but has not held either.
+  const status = result.verdict === "inconclusive" ? "open" : getResultStatus(result);
+  return { status, mark: RESULT_MARKS[status], words: formatVerdict(result, missing), points, failures, missing };
 }
 
 export const listUndecidedRuns = ({ properties }: ConfigurationResult): Counterexample[] =>

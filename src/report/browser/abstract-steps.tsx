@@ -2,8 +2,9 @@
  * The panel of the trace viewer for a violated refinement, which requires each step of the model to match an abstract
  * step of a specification. It lists the abstract steps that were allowed in place of the violating step.
  */
+
 import type { PossibleAbstractSteps } from "../page/run-page-data.ts";
-import { Text } from "./value.tsx";
+import { Paragraph } from "./value.tsx";
 
 /** The number of steps that are visible at first. */
 const INITIALLY_VISIBLE = 5;
@@ -32,9 +33,7 @@ export function AbstractSteps({ listed, count }: PossibleAbstractSteps) {
     return (
       <ul>
         {listed.slice(start, end).map((step, at) => (
-          <li key={at}>
-            <Text text={step} limit={300} />
-          </li>
+          <Paragraph key={at} tag="li" text={step} limit={300} />
         ))}
       </ul>
     );

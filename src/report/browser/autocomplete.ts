@@ -2,10 +2,11 @@
  * Autocompletes a condition such as `any server.role = leader` in the trace viewer: first the state fields, then the
  * values that they take in the run. page/condition.ts defines the syntax.
  */
-import { roleOf } from "../../modelling/define/event.ts";
+
+import { dedupe } from "../../base/lists.ts";
 import { isLane, type RunPageData, type StatePart } from "../page/run-page-data.ts";
 import type { PageValuePool } from "../page/value-pool.ts";
-import { listTableFields } from "./fields.ts";
+import { groupPartsByRole, listTableFields } from "./fields.ts";
 
 /** Returns the completions of the input. Each one includes the input itself. */
 export type Completer = (text: string) => readonly string[];
@@ -15,10 +16,7 @@ const MAX_COMPLETIONS = 80;
 const MAX_VALUE_LENGTH = 40;
 
 export function createCompleter({ parts, states }: RunPageData, values: PageValuePool): Completer {
-  // For each role, such as `server`, the indices of its nodes in `parts`.
-  const byRole = new Map<string, number[]>();
-  for (const [place, { name, kind }] of parts.entries())
-    if (kind !== "budget") byRole.set(roleOf(name), [...(byRole.get(roleOf(name)) ?? []), place]);
+  const byRole = groupPartsByRole(parts, ({ kind }) => kind !== "budget");
   // Every field that a condition can name, such as `any server.role`, with the nodes that it refers to.
   const knownFields = [...byRole].flatMap(([role, places]) => {
     const fields = listTableFields(values, states, places).toSorted((a, b) => Number(b.changes) - Number(a.changes));
@@ -34,7 +32,7 @@ export function createCompleter({ parts, states }: RunPageData, values: PageValu
     const texts = places.flatMap((place) =>
       states.map((state) => values.formatAtPath(values.getAtPath(state[place], path), []) ?? "–"),
     );
-    return [...new Set(texts)].filter((text) => text.length <= MAX_VALUE_LENGTH);
+    return dedupe(texts).filter((text) => text.length <= MAX_VALUE_LENGTH);
   };
   return (text) => {
     // `before` is the text up to the last `and`, `or` or opening bracket, and `last` is the comparison being typed.

@@ -3,11 +3,13 @@
  * field of its state. A band is a range of rows in which that field keeps its value. All nodes of a role, such as
  * `server`, show the same field.
  */
+import { countOccurrences } from "../../base/counts.ts";
+import { dedupe } from "../../base/lists.ts";
 import { roleOf } from "../../modelling/define/event.ts";
 import { isLane, type RunPageData } from "../page/run-page-data.ts";
 import type { PageValuePool } from "../page/value-pool.ts";
 import { getRoleColour, type RoleColour } from "./colours.ts";
-import { listTableFields } from "./fields.ts";
+import { groupPartsByRole, listTableFields } from "./fields.ts";
 import { MAX_SHORT_RUN_STATES } from "./layout.ts";
 
 /** A range of consecutive states in which the field has the same value. */
@@ -32,11 +34,8 @@ export function chooseDefaultFields({ parts, states, explanation }: RunPageData,
   const { happened = [] } = explanation?.cause ?? {};
   // `happened` has the effects of the faulty step. A change of state begins with the field's name and a colon.
   const wrongFields = states.length > MAX_SHORT_RUN_STATES ? [] : happened.map((change) => change.split(":")[0]);
-  const roles = [...new Set(parts.filter(isLane).map(({ name }) => roleOf(name)))];
   return Object.fromEntries(
-    roles.flatMap((role) => {
-      // The indices of this role's nodes within a state.
-      const places = [...parts.keys()].filter((place) => roleOf(parts[place]?.name ?? "") === role);
+    [...groupPartsByRole(parts, isLane)].flatMap(([role, places]) => {
       const fields = listTableFields(values, states, places);
       const changingFields = fields.filter(({ changes }) => changes);
       /** Returns whether the initial value of a field begins with two letters in every node, and is not a boolean. */
@@ -65,12 +64,12 @@ export function computeBands(
     cache.set(value, text);
     return text;
   };
-  return [...new Set(lanes.map(roleOf))].flatMap((role) => {
+  return [...Map.groupBy(lanes.keys(), (lane) => roleOf(lanes[lane] ?? ""))].flatMap(([role, members]) => {
     const path = bandFields[role];
-    const members = [...lanes.keys()].filter((lane) => path !== undefined && roleOf(lanes[lane] ?? "") === role);
+    if (path === undefined) return [];
     const bands = members.flatMap((lane) => {
       const place = parts.findIndex(({ name }) => name === lanes[lane]);
-      const texts = states.map((state) => formatValue(values.getAtPath(state[place], path ?? [])));
+      const texts = states.map((state) => formatValue(values.getAtPath(state[place], path)));
       const starts = [...texts.keys()].filter((at) => at === 0 || texts[at] !== texts[at - 1]);
       return starts.map((first, at) => {
         return { lane, first, last: (starts[at + 1] ?? states.length) - 1, text: texts[first] as string };
@@ -90,16 +89,12 @@ export function computeBands(
 function assignTints(bands: readonly Omit<ValueBand, "tint" | "colour">[]): (text: string) => number {
   const areNumbers = bands.every(({ text }) => !Number.isNaN(Number(text)));
   const getKind = (text: string) => (areNumbers ? text : (text.split(" ")[0] ?? ""));
-  const initialCounts = new Map<string, number>();
-  for (const { text, first } of bands)
-    if (first === 0) initialCounts.set(getKind(text), (initialCounts.get(getKind(text)) ?? 0) + 1);
-  const [commonest, ...otherInitial] = [...initialCounts.keys()].sort(
-    (a, b) => (initialCounts.get(b) ?? 0) - (initialCounts.get(a) ?? 0),
-  );
+  const initialCounts = countOccurrences(bands.filter(({ first }) => first === 0).map(({ text }) => getKind(text)));
+  const [commonest, ...otherInitial] = [...initialCounts].sort(([, a], [, b]) => b - a).map(([kind]) => kind);
   const byAppearance = bands.toSorted((a, b) => a.first - b.first).map(({ text }) => getKind(text));
   const ranked = areNumbers
     ? byAppearance.toSorted((a, b) => Number(a) - Number(b))
     : [commonest, ...byAppearance.filter((kind) => !initialCounts.has(kind)), ...otherInitial];
-  const kinds = [...new Set(ranked)];
+  const kinds = dedupe(ranked);
   return (text) => kinds.indexOf(getKind(text)) / Math.max(1, kinds.length - 1);
 }

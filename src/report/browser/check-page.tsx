@@ -2,8 +2,9 @@
  * The HTML overview page of a check. It lists problems first, then every model with its configurations. ../html.ts
  * builds its data.
  */
-import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { formatSeconds } from "../../base/numbers.ts";
+
+import { useRef, useState } from "preact/hooks";
+import { formatCount, formatSeconds, pluralise, sum } from "../../base/numbers.ts";
 import { toPrintable } from "../../base/printable.ts";
 import {
   type CheckPageConfiguration,
@@ -12,22 +13,16 @@ import {
   type CheckPageViolation,
   getModelName,
   RESTRICTED,
+  RESULT_MARKS,
   type ResultStatus,
   SIMULATE_ONLY,
 } from "../page/check-page-data.ts";
 import { CoverageTable } from "./coverage-table.tsx";
 import { CopyButton } from "./head.tsx";
 import { readFromUrl, writeToUrl } from "./url-fragment.ts";
-import { ShortText, Text } from "./value.tsx";
+import { BoldText, Paragraph, ShortText, Text } from "./value.tsx";
+import { useWindowEvent } from "./window-event.ts";
 
-const MARKS: Readonly<Record<ResultStatus, string>> = {
-  held: "✓",
-  partial: "✓",
-  sampled: "✓",
-  caught: "✓",
-  failed: "✗",
-  open: "?",
-};
 /**
  * The statuses in the order of the filter buttons, each with its label in the singular and, if different, the plural.
  */
@@ -47,28 +42,29 @@ export function CheckPage({ check }: { readonly check: CheckPageData }) {
   const { configurations, models, left: unchecked, simulateOnly, error, seconds, tool, date } = check;
   const [query, setQuery] = useUrlState("find");
   const [statusFilter, setStatusFilter] = useUrlState("show");
-  const input = useSearchShortcut();
-  const shown = useMemo(() => {
-    const words = query.toLowerCase().split(/\s+/);
-    return configurations.filter(
-      (each) =>
-        (statusFilter === "" || each.status === statusFilter) &&
-        words.every((word) => getSearchableText(each).includes(word)),
-    );
-  }, [configurations, query, statusFilter]);
+  const input = useRef<HTMLInputElement>(null);
+  useWindowEvent("keydown", (event) => {
+    if (event.key !== "/" || event.target === input.current) return;
+    input.current?.focus();
+    event.preventDefault();
+  });
+  const words = query.toLowerCase().split(/\s+/);
+  const shown = configurations.filter(
+    (each) =>
+      (statusFilter === "" || each.status === statusFilter) &&
+      words.every((word) => getSearchableText(each).includes(word)),
+  );
   const urgent = (["failed", "open"] as const).flatMap((kind) => shown.filter(({ status }) => status === kind));
   const isFiltered = shown.length < configurations.length;
   const isOpen = shown.length <= MAX_EXPANDED || isFiltered;
-  const states = configurations.reduce((sum, each) => sum + (each.states ?? 0), 0);
+  const states = sum(configurations.map(({ states = 0 }) => states));
   return (
     <div class="survey">
       <header>
         <div class="what">
-          <h1>
-            {configurations.length} {configurations.length === 1 ? "configuration" : "configurations"} checked
-          </h1>
+          <h1>{pluralise(configurations.length, "configuration")} checked</h1>
           <p class="about">
-            {states > 0 && `${formatNumber(states)} states in `}
+            {states > 0 && `${formatCount(states)} states in `}
             {formatSeconds(seconds)} · {new Date(date).toLocaleString()} · {tool}
             {unchecked.length > 0 && ` · interrupted: ${unchecked.length} not checked`}
           </p>
@@ -77,11 +73,7 @@ export function CheckPage({ check }: { readonly check: CheckPageData }) {
               {simulateOnly.length} skipped ({SIMULATE_ONLY}): <Text text={simulateOnly.join(", ")} limit={400} />
             </p>
           )}
-          {error !== undefined && (
-            <p class="throws">
-              <Text text={error} limit={400} />
-            </p>
-          )}
+          <Paragraph class="throws" text={error} />
         </div>
         <fieldset class="kinds">
           <legend>Show</legend>
@@ -97,7 +89,7 @@ export function CheckPage({ check }: { readonly check: CheckPageData }) {
                 onClick={() => setStatusFilter(statusFilter === status ? "" : status)}
               >
                 <b>
-                  {MARKS[status]} {count}
+                  {RESULT_MARKS[status]} {count}
                 </b>{" "}
                 {count === 1 ? one : more}
               </button>
@@ -119,7 +111,7 @@ export function CheckPage({ check }: { readonly check: CheckPageData }) {
           <section aria-labelledby="urgent">
             <h2 id="urgent">Failures</h2>
             {urgent.map((each) => (
-              <FailureCard key={each.name} configuration={each} />
+              <FailureCard key={each.name} {...each} />
             ))}
           </section>
         )}
@@ -135,30 +127,19 @@ export function CheckPage({ check }: { readonly check: CheckPageData }) {
 }
 
 /** Shows a failed or inconclusive configuration: its verdict (`words`), and its first violation or other problems. */
-function FailureCard({
-  configuration: { name, status, words, troubles, violations, warnings },
-}: {
-  readonly configuration: CheckPageConfiguration;
-}) {
+function FailureCard({ name, status, words, troubles, violations, warnings }: CheckPageConfiguration) {
   const [first] = violations;
   return (
     <article class={status}>
       <h3>
-        <span class="mark">{MARKS[status]}</span> <ShortText text={name} limit={120} /> <small>{words}</small>
+        <span class="mark">{RESULT_MARKS[status]}</span> <ShortText text={name} /> <small>{words}</small>
       </h3>
       {first !== undefined ? (
         <p>
-          <b>
-            <ShortText text={first.property} limit={120} />
-          </b>
-          : <Text text={first.message} limit={400} /> <RunLink violation={first} />
+          <BoldText text={first.property} />: <Text text={first.message} limit={400} /> <RunLink {...first} />
         </p>
       ) : (
-        troubles.map((trouble) => (
-          <p key={trouble}>
-            <Text text={trouble} limit={400} />
-          </p>
-        ))
+        troubles.map((trouble) => <Paragraph key={trouble} text={trouble} />)
       )}
       {violations.length > 1 && (
         <p class="also">
@@ -166,9 +147,7 @@ function FailureCard({
         </p>
       )}
       {warnings.map((warning) => (
-        <p key={warning}>
-          <Text text={warning} limit={400} />
-        </p>
+        <Paragraph key={warning} text={warning} />
       ))}
     </article>
   );
@@ -181,7 +160,8 @@ interface ModelSectionProps {
   readonly isOpen: boolean;
 }
 
-function ModelSection({ model: { name, about, meanings, covered }, members, isOpen }: ModelSectionProps) {
+function ModelSection({ model, members, isOpen }: ModelSectionProps) {
+  const { name, about, covered } = model;
   const counts = STATUS_LABELS.map(([status, one, more = one]) => {
     const { length } = members.filter((each) => each.status === status);
     return length === 0 ? "" : `${length} ${length === 1 ? one : more}`;
@@ -190,7 +170,7 @@ function ModelSection({ model: { name, about, meanings, covered }, members, isOp
     <details class="model" open={isOpen}>
       <summary>
         <strong>
-          <ShortText text={name} limit={120} />
+          <ShortText text={name} />
         </strong>{" "}
         {counts.filter((count) => count !== "").join(", ")}
         {about !== "" && (
@@ -201,7 +181,7 @@ function ModelSection({ model: { name, about, meanings, covered }, members, isOp
       </summary>
       <ul>
         {members.map((each) => (
-          <ConfigurationItem key={each.name} configuration={each} model={name} meanings={meanings} />
+          <ConfigurationItem key={each.name} configuration={each} model={model} />
         ))}
       </ul>
       {covered && <CoverageTable model={name} covered={covered} />}
@@ -211,45 +191,35 @@ function ModelSection({ model: { name, about, meanings, covered }, members, isOp
 
 interface ConfigurationItemProps {
   readonly configuration: CheckPageConfiguration;
-  readonly model: string;
-  readonly meanings: CheckPageModel["meanings"];
+  readonly model: CheckPageModel;
 }
 
 /**
  * Shows one configuration. Expanded, it also lists the verdict of each property (`points`) with its description
  * (`meanings`), and the parameters that differ from their defaults (`changed`).
  */
-function ConfigurationItem({ configuration, model, meanings }: ConfigurationItemProps) {
+function ConfigurationItem({ configuration, model }: ConfigurationItemProps) {
   const { name, status, words, about, changed, command, states, zones, depth, seconds, isReduced, violations } =
     configuration;
   const [isOpen, setIsOpen] = useState(false);
   const holds = `holds${configuration.extent ?? ""}`;
   const verb = status === "caught" ? "caught by " : "violates ";
-  const remarks = [
-    ...configuration.warnings.map((warning) => `warning: ${warning}`),
-    ...configuration.accepted.map((line) => `accepted warning: ${line}`),
-    ...configuration.omissions,
-  ];
   const figures = [
-    ...(states === undefined ? [] : [`${formatNumber(states)} ${isReduced ? "states (reduced)" : "states"}`]),
-    ...(zones === undefined ? [] : [`${formatNumber(zones)} ${zones === 1 ? "zone" : "zones"}`]),
-    ...(depth === undefined ? [] : [`depth ${formatNumber(depth)}`]),
-    ...(seconds === undefined ? [] : [formatSeconds(seconds)]),
+    states !== undefined && `${formatCount(states)} ${isReduced ? "states (reduced)" : "states"}`,
+    zones !== undefined && pluralise(zones, "zone"),
+    depth !== undefined && `depth ${formatCount(depth)}`,
+    seconds !== undefined && formatSeconds(seconds),
   ];
   return (
     <li class={status}>
       <p class="configuration">
         <button type="button" aria-expanded={isOpen} onClick={() => setIsOpen(!isOpen)}>
-          <span class="mark">{MARKS[status]}</span>{" "}
-          <ShortText text={name.slice(model.length + 1) || "default parameters"} limit={80} />
+          <span class="mark">{RESULT_MARKS[status]}</span>{" "}
+          <ShortText text={name.slice(model.name.length + 1) || "default parameters"} limit={80} />
         </button>
-        <small>{figures.join(" · ")}</small>
+        <small>{figures.filter(Boolean).join(" · ")}</small>
       </p>
-      {about !== "" && (
-        <p class="about">
-          <Text text={about} limit={300} />
-        </p>
-      )}
+      <Paragraph class="about" text={about} limit={300} />
       {violations.length > 0 && (
         <p>
           {configuration.hasThrown ? `${words}: ` : verb}
@@ -257,10 +227,8 @@ function ConfigurationItem({ configuration, model, meanings }: ConfigurationItem
         </p>
       )}
       {violations.length === 0 && status !== "held" && <p>{words}</p>}
-      {remarks.map((remark) => (
-        <p key={remark} class="about">
-          <Text text={remark} limit={400} />
-        </p>
+      {configuration.remarks.map((remark) => (
+        <Paragraph key={remark} class="about" text={remark} />
       ))}
       {isOpen && (
         <>
@@ -269,19 +237,11 @@ function ConfigurationItem({ configuration, model, meanings }: ConfigurationItem
               <li key={point.name}>
                 <span class="mark">{point.mark}</span> <ShortText text={point.name} limit={80} />{" "}
                 <small>{point.remark || holds}</small>
-                {meanings[point.name] && (
-                  <span class="about">
-                    <Text text={meanings[point.name] ?? ""} limit={300} />
-                  </span>
-                )}
+                <Paragraph tag="span" class="about" text={model.meanings[point.name]} limit={300} />
               </li>
             ))}
           </ul>
-          {changed.length > 0 && (
-            <p class="about">
-              <Text text={changed.join(" ")} limit={600} />
-            </p>
-          )}
+          <Paragraph class="about" text={changed} limit={600} />
           <p class="replay">
             <code>{toPrintable(command, 400)}</code>
             <CopyButton text={command} />
@@ -293,20 +253,16 @@ function ConfigurationItem({ configuration, model, meanings }: ConfigurationItem
 }
 
 function ViolationChips({ violations }: { readonly violations: readonly CheckPageViolation[] }) {
-  return (
-    <>
-      {violations.map((each) => (
-        <span key={each.property} class="chip" title={toPrintable(each.message, 2000)}>
-          <ShortText text={each.property} limit={60} /> <RunLink violation={each} />
-        </span>
-      ))}
-    </>
-  );
+  return violations.map((each) => (
+    <span key={each.property} class="chip" title={toPrintable(each.message, 2000)}>
+      <ShortText text={each.property} limit={60} /> <RunLink {...each} />
+    </span>
+  ));
 }
 
 /** Links to the trace viewer for a violation, if a page was written for it. */
-function RunLink({ violation: { steps, page, property } }: { readonly violation: CheckPageViolation }) {
-  const length = formatSteps(steps);
+function RunLink({ steps, page, property }: CheckPageViolation) {
+  const length = pluralise(steps, "step");
   if (page === undefined) return <small>{length}</small>;
   return (
     <a href={page} aria-label={toPrintable(`the run of ${length} for ${property}`)}>
@@ -320,14 +276,6 @@ function getSearchableText({ name, words, about, violations, points }: CheckPage
   return [name, words, about, ...names].join(" ").toLowerCase();
 }
 
-function formatSteps(steps: number): string {
-  return `${steps} ${steps === 1 ? "step" : "steps"}`;
-}
-
-function formatNumber(value: number): string {
-  return value.toLocaleString("en-US");
-}
-
 /** Keeps a filter in the URL, so that it is still there when the user comes back from a run. */
 function useUrlState(name: string) {
   const [value, setValue] = useState(() => readFromUrl(name));
@@ -336,19 +284,4 @@ function useUrlState(name: string) {
     setValue(next);
   };
   return [value, update] as const;
-}
-
-/** Returns a ref for the search box, which the / key focuses. */
-function useSearchShortcut() {
-  const input = useRef<HTMLInputElement>(null);
-  useEffect(() => {
-    const handleKey = (event: KeyboardEvent) => {
-      if (event.key !== "/" || event.target === input.current) return;
-      input.current?.focus();
-      event.preventDefault();
-    };
-    addEventListener("keydown", handleKey);
-    return () => removeEventListener("keydown", handleKey);
-  }, []);
-  return input;
 }

@@ -2,7 +2,9 @@
  * The panel of the trace viewer that shows the source of the functions that the selected step ran. It marks the lines
  * that ran, and the changed lines that the text report marks.
  */
+
 import type { ComponentChildren } from "preact";
+import { dedupe } from "../../base/lists.ts";
 import { toPrintable } from "../../base/printable.ts";
 import {
   type ChangedLine,
@@ -13,10 +15,10 @@ import {
   type PageSource,
   type SourcePlace,
 } from "../../job/result/code.ts";
-import type { RunPageData } from "../page/run-page-data.ts";
+import { type SelectedStepProps, useRunView } from "./run-view.tsx";
 
-export function CodePanel({ run, at }: { readonly run: RunPageData; readonly at: number }) {
-  const { source, steps, explanation } = run;
+export function CodePanel({ at }: SelectedStepProps) {
+  const { source, steps, explanation } = useRunView().run;
   if (source === undefined) return null;
   const { changes = [], cause } = explanation ?? {};
   // `when` is a step number, or a word for code that ran outside the steps, which is shown at the last step.
@@ -57,19 +59,19 @@ interface ExecutedCodeProps extends Pick<PageSource, "files"> {
 const contains = (outer: FunctionPlace, { file, line }: SourcePlace) =>
   outer.file === file && outer.line <= line && line <= outer.lastLine;
 
-function ExecutedCodePane({ ran, files, changes }: ExecutedCodeProps) {
-  const { when, functions } = ran;
+function ExecutedCodePane(props: ExecutedCodeProps) {
+  const { when, functions } = props.ran;
   const moment = when === "next" ? "the differing step after the run" : formatMoment(when);
   if (functions.length === 0) return <p class="nothing">None of your code ran in {moment}.</p>;
   const outermost = functions.filter(
     (one) => !functions.some((other) => other.line < one.line && contains(other, one)),
   );
   // The functions with marked lines are listed first.
-  const changed = changes.flatMap((change) => outermost.filter((each) => contains(each, change)));
+  const changed = props.changes.flatMap((change) => outermost.filter((each) => contains(each, change)));
   return (
     <CodeListing title={`The lines that ${moment} ran`}>
-      {[...new Set([...changed, ...outermost])].map((place, at) => (
-        <FunctionBody key={at} place={place} ran={ran} files={files} changes={changes} />
+      {dedupe([...changed, ...outermost]).map((place, at) => (
+        <FunctionBody key={at} place={place} {...props} />
       ))}
     </CodeListing>
   );

@@ -2,7 +2,10 @@
  * Divides the width of the trace viewer's sequence diagram among the lanes (one column per node), the timers beside
  * them, and the bars of violated properties. All widths are in pixels.
  */
+
+import { sum } from "../../base/numbers.ts";
 import type { RunPageData } from "../page/run-page-data.ts";
+import { isStillInFlight } from "../page/run-page-data.ts";
 import { listViolatedProperties } from "./landmarks.ts";
 import type { TimerTracks } from "./tracks.ts";
 
@@ -48,7 +51,7 @@ interface AvailableWidth {
 export function computeWidths(run: RunPageData, tracks: TimerTracks, { most, spare }: AvailableWidth): DiagramWidths {
   const violatedCount = listViolatedProperties(run).length;
   const bars = violatedCount === 0 ? 0 : (violatedCount + 1) * BAR_SPACING;
-  const timersAndBars = tracks.widths.reduce((sum, each) => sum + each, bars);
+  const timersAndBars = sum(tracks.widths) + bars;
   const widest = run.timers.length > 0 ? MAX_SHARED_LANE_WIDTH : MAX_LANE_WIDTH;
   const laneCount = run.lanes.length;
   const active = collectActiveLanes(run);
@@ -59,18 +62,17 @@ export function computeWidths(run: RunPageData, tracks: TimerTracks, { most, spa
     (most - timersAndBars - collapsedCount * COLLAPSED_WIDTH) / Math.max(1, laneCount - collapsedCount),
   );
   const laneWidth = Math.max(MIN_LANE_WIDTH, Math.min(isTight ? MAX_SHARED_LANE_WIDTH : widest, availablePerLane));
-  const columns: LaneColumn[] = [];
   let left = 0;
-  for (const [at, isCollapsed] of collapsed.entries()) {
+  const columns = collapsed.map((isCollapsed, at) => {
     const column = {
       left,
       width: isCollapsed ? COLLAPSED_WIDTH : laneWidth,
       timers: tracks.widths[at] ?? 0,
       isCollapsed,
     };
-    columns.push(column);
     left += column.width + column.timers;
-  }
+    return column;
+  });
   return { lane: laneWidth, columns, lanes: left, all: left + bars };
 }
 
@@ -78,7 +80,7 @@ export function computeWidths(run: RunPageData, tracks: TimerTracks, { most, spa
 function collectActiveLanes({ steps, flights, timers }: RunPageData): ReadonlySet<number> {
   return new Set([
     ...steps.flatMap(({ lane, touches }) => (lane === undefined ? touches : [lane, ...touches])),
-    ...flights.filter(({ isReceived, goneIn }) => isReceived || goneIn !== undefined).map(({ from }) => from),
+    ...flights.filter((flight) => !isStillInFlight(flight)).map(({ from }) => from),
     ...timers.map(({ lane }) => lane),
   ]);
 }

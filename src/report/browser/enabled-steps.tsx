@@ -2,7 +2,7 @@
  * The lists from which the user of `synod explore` picks an initial state or the next step. Each enabled step is
  * labelled with the worst outcome that the server's lookahead (a search from that state) has found behind it.
  */
-import { useEffect } from "preact/hooks";
+
 import {
   type ChoiceLabel,
   describeLookahead,
@@ -10,7 +10,8 @@ import {
   type ExploredState,
   labelChoice,
 } from "../page/exploring.ts";
-import { ShortText, Text } from "./value.tsx";
+import { BoldText, Paragraph, ShortText } from "./value.tsx";
+import { useWindowEvent } from "./window-event.ts";
 
 interface EnabledStepsProps {
   readonly state: ExploredState;
@@ -20,13 +21,9 @@ interface EnabledStepsProps {
 }
 
 export function EnabledSteps({ state: { choices, outlook }, taken, choose }: EnabledStepsProps) {
-  useEffect(() => {
-    const handleKey = ({ key, target, ctrlKey, metaKey, altKey }: KeyboardEvent) => {
-      if (ctrlKey || metaKey || altKey || target instanceof HTMLInputElement || !/^[1-9]$/.test(key)) return;
-      if (Number(key) <= choices.length) choose(Number(key) - 1);
-    };
-    addEventListener("keydown", handleKey);
-    return () => removeEventListener("keydown", handleKey);
+  useWindowEvent("keydown", ({ key, target, ctrlKey, metaKey, altKey }) => {
+    if (ctrlKey || metaKey || altKey || target instanceof HTMLInputElement || !/^[1-9]$/.test(key)) return;
+    if (Number(key) <= choices.length) choose(Number(key) - 1);
   });
   if (outlook === undefined) return <p class="nothing">The exception has ended this run.</p>;
   return (
@@ -40,9 +37,7 @@ export function EnabledSteps({ state: { choices, outlook }, taken, choose }: Ena
               <span class="number">{at < 9 ? at + 1 : ""}</span>
               <span class="words">
                 {choice.who !== "" && <ShortText text={choice.who} limit={80} />}{" "}
-                <b>
-                  <ShortText text={choice.what} limit={60} />
-                </b>{" "}
+                <BoldText text={choice.what} limit={60} />{" "}
                 <small>
                   <ShortText text={formatDetails(choice)} limit={choice.kind === "restart" ? 300 : 120} />
                 </small>
@@ -58,9 +53,7 @@ export function EnabledSteps({ state: { choices, outlook }, taken, choose }: Ena
           </li>
         ))}
       </ol>
-      <p class="extent">
-        <Text text={describeLookahead(outlook)} limit={600} />
-      </p>
+      <Paragraph class="extent" text={describeLookahead(outlook)} limit={600} />
     </>
   );
 }

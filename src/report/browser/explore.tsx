@@ -2,7 +2,8 @@
  * The `synod explore` page. It shows the run so far, the enabled steps, and what is reachable through each of them. The
  * page gets its data from the `synod explore` server.
  */
-import { useCallback, useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { describeLostSteps, type ExploredState, type ExplorePageData } from "../page/exploring.ts";
 import type { RunPageData } from "../page/run-page-data.ts";
 import type { BandFields } from "./bands.ts";
@@ -11,7 +12,8 @@ import { PathForm, type PathFormProps } from "./path-form.tsx";
 import { RunPage } from "./run.tsx";
 import { SavePanel } from "./save-panel.tsx";
 import { pushPathToUrl, readPathFromUrl } from "./url-fragment.ts";
-import { Text } from "./value.tsx";
+import { Paragraph, Text } from "./value.tsx";
+import { useWindowEvent } from "./window-event.ts";
 
 /** A run as a list of choices: the index of its initial state, and then the index of each step among those enabled. */
 type ExploredPath = readonly number[];
@@ -43,10 +45,10 @@ export function ExplorePage({ exploration: { start, replay } }: { readonly explo
   // here, so that they survive a step.
   const [wanted, setWanted] = useState("");
   const [shown, setShown] = useState<BandFields>({});
-  const go = useCallback((next: ExploredPath) => {
+  const go = (next: ExploredPath) => {
     pushPathToUrl(next);
     setPath(next);
-  }, []);
+  };
   // `useEffect` would delay the request until after the first paint.
   useLayoutEffect(() => {
     let isCurrent = true;
@@ -61,11 +63,7 @@ export function ExplorePage({ exploration: { start, replay } }: { readonly explo
       isCurrent = false;
     };
   }, [path]);
-  useEffect(() => {
-    const followUrl = () => setPath(readPathFromUrl() ?? start);
-    addEventListener("popstate", followUrl);
-    return () => removeEventListener("popstate", followUrl);
-  }, []);
+  useWindowEvent("popstate", () => setPath(readPathFromUrl() ?? start));
   return (
     <>
       {problem !== "" && (
@@ -163,11 +161,7 @@ function ExplorePanel({ path, fullPath, replay, go, ...formProps }: ExplorePanel
           undo step {path.length - 1}
         </button>
       )}
-      {problem !== "" && (
-        <p class="throws">
-          <Text text={problem} limit={400} />
-        </p>
-      )}
+      <Paragraph class="throws" text={problem} />
       {found?.key === key ? (
         <>
           {found.state.starts && (
@@ -198,23 +192,15 @@ function ExplorePanel({ path, fullPath, replay, go, ...formProps }: ExplorePanel
   );
 }
 
-async function queryServer<T>(
-  endpoint: string,
-  path: ExploredPath,
-  parameters: Readonly<Record<string, string>> = {},
-): Promise<T> {
-  return await fetchJson<T>(`${endpoint}?${new URLSearchParams({ path: path.join("."), ...parameters })}`);
-}
-
-/** The response body of a failed request. */
-interface ErrorResponse {
-  readonly problem: string;
+function queryServer<T>(endpoint: string, path: ExploredPath, parameters: Record<string, string> = {}): Promise<T> {
+  return fetchJson(`${endpoint}?${new URLSearchParams({ path: path.join("."), ...parameters })}`);
 }
 
 async function fetchJson<T>(endpoint: string, init: RequestInit = {}): Promise<T> {
-  const body: T | ErrorResponse = await fetch(endpoint, init)
+  const body = await fetch(endpoint, init)
     .then((response) => response.json())
     .catch(() => ({ problem: "synod explore has stopped; restart it and reload this page" }));
-  if (typeof body === "object" && body !== null && "problem" in body) throw new Error(body.problem);
-  return body as T;
+  // Only the response to a failed request has this field.
+  if (body?.problem !== undefined) throw new Error(body.problem);
+  return body;
 }

@@ -42,6 +42,6 @@ function findStepsByText({ steps }: RunPageData, query: string): number[] {
 function findStatesByCondition({ states }: RunPageData, reader: ConditionReader): number[] {
   for (const state of states) for (const [part, id] of state.entries()) reader.observe(part, id);
   reader.requireKnown(`the ${pluralise(states.length, "state")} of this run`);
-  const readRow = (row: number) => (row < 0 ? undefined : (part: number) => states[row]?.[part]);
-  return [...states.keys()].filter((row) => reader.isMet((part) => states[row]?.[part], readRow(row - 1)));
+  const readRow = (row: number) => (part: number) => states[row]?.[part];
+  return [...states.keys()].filter((row) => reader.isMet(readRow(row), row > 0 ? readRow(row - 1) : undefined));
 }

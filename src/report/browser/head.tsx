@@ -2,13 +2,16 @@
 
 import { useState } from "preact/hooks";
 import { listNames } from "../../base/lists.ts";
+import { pluralise } from "../../base/numbers.ts";
 import { formatPropertyPlace } from "../../job/result/code.ts";
-import { isUnchecked, type RunPageData } from "../page/run-page-data.ts";
-import { ShortText, Text } from "./value.tsx";
+import { formatSettings, isUnchecked, type RunPageData } from "../page/run-page-data.ts";
+import { StepLink, useRunView } from "./run-view.tsx";
+import { BoldText, Paragraph, ShortText, Text } from "./value.tsx";
 
 const SIGNS = { holds: "✓", unknown: "?", violated: "✗", threw: "✗" };
 
-export function RunHeader({ run, select }: { readonly run: RunPageData; readonly select: (row: number) => void }) {
+export function RunHeader() {
+  const { run, select } = useRunView();
   const { verdict, property, model, evidence, about, steps, loop, notes, parameters, replay, judgements } = run;
   // `breaks` lists the run's main violations, in order. The last is the one that the page is about, and `evidence` is
   // its message, in phrases that may link to a step. `place` is where that property is defined, and `member` is the
@@ -16,9 +19,11 @@ export function RunHeader({ run, select }: { readonly run: RunPageData; readonly
   const { breaks = [], place, member } = run.explanation ?? {};
   const propertyDescription = judgements.find(({ name }) => name === breaks[0]?.property)?.about ?? about;
   const origin = formatPropertyPlace(place, member);
-  const count = `${steps.length} ${steps.length === 1 ? "step" : "steps"}`;
-  const facts = [count, ...(steps.length === 0 || loop !== undefined ? [] : notes)];
-  const settings = Object.entries(parameters).map(([name, value]) => `${name}=${value}`);
+  const facts = [
+    `${steps.length} ${steps.length === 1 ? "step" : "steps"}`,
+    ...(steps.length === 0 || loop !== undefined ? [] : notes),
+  ];
+  const parameterCount = Object.keys(parameters).length;
   // A run of `synod explore` without a violation gets no ✓, because it says nothing about the other runs of the model.
   const hasNoVerdict = property === "" && verdict === "holds";
   const violatedIn = breaks.at(-1)?.step;
@@ -27,10 +32,10 @@ export function RunHeader({ run, select }: { readonly run: RunPageData; readonly
     <header>
       <h1>
         {!hasNoVerdict && <span class={`verdict ${verdict}`}>{SIGNS[verdict]} </span>}
-        <ShortText text={property === "" ? model : property} limit={120} />{" "}
+        <ShortText text={property === "" ? model : property} />{" "}
         {property !== "" && (
           <small>
-            <ShortText text={model} limit={120} />
+            <ShortText text={model} />
           </small>
         )}
       </h1>
@@ -50,33 +55,29 @@ export function RunHeader({ run, select }: { readonly run: RunPageData; readonly
             <CopyButton text={replay} />
           </p>
         )}
-        {settings.length > 0 && (
+        {parameterCount > 0 && (
           <details>
-            <summary>{settings.length === 1 ? "1 parameter" : `${settings.length} parameters`}</summary>
-            <p>
-              <Text text={settings.join(" ")} limit={2000} />
-            </p>
+            <summary>{pluralise(parameterCount, "parameter")}</summary>
+            <Paragraph text={formatSettings(parameters)} limit={2000} />
           </details>
         )}
       </div>
       <ol class="breaks">
         {breaks.slice(0, -1).map((each) => (
           <li key={each.property}>
-            <ViolationLabel {...each} select={select} />
+            <ViolationLabel {...each} />
             <Text text={each.message} limit={600} />
           </li>
         ))}
         <li>
-          {(breaks.length > 1 || hasContinued) && (
-            <ViolationLabel step={violatedIn} property={property} select={select} />
-          )}
+          {(breaks.length > 1 || hasContinued) && <ViolationLabel step={violatedIn} property={property} />}
           {evidence.map(({ text, step }, at) =>
             step === undefined ? (
               <Text key={at} text={text} limit={600} />
             ) : (
               <button key={at} type="button" class="made" onClick={() => select(step)}>
                 <span>
-                  <ShortText text={text} limit={120} />
+                  <ShortText text={text} />
                 </span>
                 {text !== `step ${step}` && <small> (step {step})</small>}
               </button>
@@ -112,41 +113,22 @@ function describeRunLength(steps: number): string {
   return steps === 1 ? "this step" : `these ${steps} steps`;
 }
 
-interface ViolationLabelProps {
-  readonly step?: number | undefined;
-  readonly property: string;
-  readonly select: (row: number) => void;
-}
-
-function ViolationLabel({ step, property, select }: ViolationLabelProps) {
-  const where = step === 0 ? "the initial state" : `step ${step}`;
+function ViolationLabel({ step, property }: { readonly step?: number | undefined; readonly property: string }) {
   return (
     <>
-      {step === undefined ? (
-        "the whole run"
-      ) : (
-        <button type="button" class="to-step" onClick={() => select(step)}>
-          {where}
-        </button>
-      )}{" "}
-      violates{" "}
-      <b>
-        <ShortText text={property} limit={120} />
-      </b>
-      :{" "}
+      {step === undefined ? "the whole run" : <StepLink step={step} />} violates <BoldText text={property} />:{" "}
     </>
   );
 }
 
 export function CopyButton({ text }: { readonly text: string }) {
   const [last, setLast] = useState({ text, label: "copy" });
-  const setLabel = (label: string) => setLast({ text, label });
   const copy = async () => {
     try {
       await navigator.clipboard.writeText(text);
-      setLabel("copied");
+      setLast({ text, label: "copied" });
     } catch {
-      setLabel("select the text to copy it");
+      setLast({ text, label: "select the text to copy it" });
     }
   };
   return (

@@ -2,13 +2,12 @@
  * The rows of the trace viewer's state table that show what a node has besides its fields: its running timers, and its
  * writes that are not yet synced to disk. A node is identified by its lane, which is its column in the diagram.
  */
-import { lastsAfter, type RunPageData } from "../page/run-page-data.ts";
-import { ShortText } from "./value.tsx";
 
-interface InternalRowsProps {
-  readonly run: RunPageData;
-  /** The selected step. */
-  readonly at: number;
+import { lastsAfter, type RunPageData } from "../page/run-page-data.ts";
+import { type SelectedStepProps, useRunView } from "./run-view.tsx";
+import { BoldText, ShortText } from "./value.tsx";
+
+export interface InternalRowsProps extends SelectedStepProps {
   /** The lane of the node in each column. */
   readonly lanes: readonly number[];
 }
@@ -21,7 +20,8 @@ export function hasInternals({ timers, unsynced }: RunPageData, lanes: readonly 
 }
 
 /** Renders both rows. A row is present either at every step of a run or at none, so that the layout does not shift. */
-export function InternalRows({ run: { timers, unsynced }, at, lanes }: InternalRowsProps) {
+export function InternalRows({ at, lanes }: InternalRowsProps) {
+  const { timers, unsynced } = useRunView().run;
   const running = timers.filter((timer) => lastsAfter(timer, at));
   const pending = unsynced.filter((writes) => lastsAfter(writes, at));
   return (
@@ -35,10 +35,7 @@ export function InternalRows({ run: { timers, unsynced }, at, lanes }: InternalR
                 .filter((timer) => timer.lane === lane)
                 .map(({ name, due, since }) => (
                   <div key={name}>
-                    <b>
-                      <ShortText text={name} limit={40} />
-                    </b>{" "}
-                    {since > 0 && <small>(step&nbsp;{since})</small>}
+                    <BoldText text={name} limit={40} /> {since > 0 && <small>(step&nbsp;{since})</small>}
                     <small class="due">{due}</small>
                   </div>
                 ))}

@@ -1,29 +1,14 @@
-/**
- * Finds the notable steps of a run, which the trace viewer tags: the first violation of each property, and the end of
- * each stage. A staged search first looks for a state that satisfies a given condition, and continues from there.
- */
+/** Finds the steps of a run in which properties are violated, which the trace viewer tags and marks with bars. */
 
 import { findFirstViolation, type PageEvaluation, type RunPageData } from "../page/run-page-data.ts";
 
-export interface StepLandmarks {
-  /** The properties that are first violated in this step. */
-  readonly broken: readonly string[];
-  /** The conditions of the stages that end in this step. */
-  readonly reached: readonly string[];
-}
-
-/** Returns the landmarks, keyed by step number. The property that the counterexample is for comes first. */
-export function collectLandmarks({ judgements, stages, property }: RunPageData): ReadonlyMap<number, StepLandmarks> {
-  const marks = new Map<number, StepLandmarks>();
-  const getLandmarks = (row: number) => marks.get(row) ?? { broken: [], reached: [] };
-  for (const { name, marks: letters } of judgements) {
-    const row = findFirstViolation(letters);
-    const { broken, reached } = getLandmarks(row);
-    if (row >= 0) marks.set(row, { reached, broken: name === property ? [name, ...broken] : [...broken, name] });
-  }
-  for (const { reach, steps } of stages)
-    marks.set(steps, { ...getLandmarks(steps), reached: [...getLandmarks(steps).reached, reach] });
-  return marks;
+/** Groups the properties by the step that first violates them. The one that the counterexample is for comes first. */
+export function groupByFirstViolation({
+  judgements,
+  property,
+}: RunPageData): ReadonlyMap<number, readonly PageEvaluation[]> {
+  const ordered = judgements.toSorted((a, b) => Number(b.name === property) - Number(a.name === property));
+  return Map.groupBy(ordered, ({ marks }) => findFirstViolation(marks));
 }
 
 /** Returns the violated properties in order of their first violation. */
@@ -32,8 +17,14 @@ export function listViolatedProperties({ judgements }: RunPageData): readonly Pa
   return violated.sort((a, b) => findFirstViolation(a.marks) - findFirstViolation(b.marks));
 }
 
-/** Returns the inclusive ranges of states in which a property is violated. */
-export function listViolatedSpans({ marks }: PageEvaluation): readonly (readonly [first: number, last: number])[] {
+/** Returns the inclusive ranges of states in which a property is violated. Each property has a column of its own. */
+export function listViolatedSpans(run: RunPageData) {
   // `marks` has a letter per state, which is `v` for violated or `t` for threw.
-  return [...marks.matchAll(/[vt]+/g)].map(({ 0: { length }, index }) => [index, index + length - 1]);
+  return listViolatedProperties(run).flatMap(({ marks }, column) =>
+    Array.from(marks.matchAll(/[vt]+/g), ({ 0: { length }, index }) => ({
+      column,
+      first: index,
+      last: index + length - 1,
+    })),
+  );
 }

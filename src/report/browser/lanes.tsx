@@ -3,40 +3,27 @@
  * concurrent request, a symbol per step, an arrow per message, and a bar per timer and per violated property. Coloured
  * bands in a node's lane show the values of one field. layout.ts computes the coordinates.
  */
+
 import { useMemo } from "preact/hooks";
 import { toPrintable } from "../../base/printable.ts";
 import { actsOn } from "../../modelling/define/event-kinds.ts";
-import type { RunPageData } from "../page/run-page-data.ts";
-import type { ValueBand } from "./bands.ts";
+import type { RunPageData, RunPageStep } from "../page/run-page-data.ts";
 import { BAR_SPACING } from "./columns.ts";
-import { listViolatedProperties, listViolatedSpans } from "./landmarks.ts";
-import type { LaneArrow, LaneGeometry } from "./layout.ts";
+import { listViolatedSpans } from "./landmarks.ts";
+import type { LayerProps } from "./layer.ts";
+import type { LaneArrow, LaneGeometry, LanePoint } from "./layout.ts";
 import { Outages } from "./outages.tsx";
+import type { SelectedStepProps } from "./run-view.tsx";
 import { EventMark, type EventSymbol } from "./symbols.tsx";
 import { Timers } from "./timers.tsx";
-import type { TimerTracks } from "./tracks.ts";
-
-export interface VisibleRows {
-  readonly first: number;
-  readonly last: number;
-}
-
-interface LanesProps {
-  readonly run: RunPageData;
-  readonly geometry: LaneGeometry;
-  readonly width: number;
-  readonly bands: readonly ValueBand[];
-  readonly tracks: TimerTracks;
-  readonly arrows: readonly LaneArrow[];
-  readonly window: VisibleRows;
-  readonly selected: number;
-}
 
 /** Renders only the visible part of the diagram, because a long run would overwhelm the browser. */
-export function Lanes(props: LanesProps) {
-  const { run, geometry, width, bands, arrows, window, selected } = props;
-  const top = geometry.getRowTop(window.first);
-  const height = geometry.getRowTop(window.last + 1) - top;
+export function Lanes({ at: selected, ...props }: LayerProps & SelectedStepProps) {
+  const { run, geometry, bands, first, last } = props;
+  const arrows = useMemo(() => geometry.computeArrows(), [geometry]);
+  const width = geometry.widths.all;
+  const top = geometry.getRowTop(first);
+  const height = geometry.getRowTop(last + 1) - top;
   // A flight is one copy of a message. The arrow that ends in the selected step is highlighted.
   const flight = run.steps[selected - 1]?.flight;
   const current = arrows.find((arrow) => arrow.flight === flight && arrow.last === selected);
@@ -50,76 +37,58 @@ export function Lanes(props: LanesProps) {
       aria-hidden="true"
     >
       {/* Preact skips a memoised element, so selecting another step redraws only the highlighted arrow. */}
-      {useMemo(() => renderStaticLayer(props), [run, geometry, bands, window.first, window.last])}
+      {useMemo(() => renderStaticLayer(props, arrows), [geometry, bands, first, last])}
       {current && <MessageArrow arrow={current} geometry={geometry} isCurrent />}
     </svg>
   );
 }
 
 /** Renders the part of the diagram that does not depend on the selected step. */
-function renderStaticLayer({ run, geometry, bands, tracks, arrows, window }: LanesProps) {
-  const { first, last } = window;
-  const { lanes, requestLanes, steps } = run;
+function renderStaticLayer(props: LayerProps, arrows: readonly LaneArrow[]) {
+  const { run, geometry, bands, first, last } = props;
+  const { lanes, requestLanes, steps, flights } = run;
   // Row 0 is the initial state, so row N has the step at index N - 1.
   const rows = steps.slice(Math.max(0, first - 1), last).map((step, at) => ({ step, row: Math.max(1, first) + at }));
   const visibleArrows = arrows.filter((arrow) => arrow.last >= first && arrow.first <= last);
   // A lane gets a plain vertical line unless a band or a request is drawn in it.
   const withoutLine = new Set([...bands, ...requestLanes].map(({ lane }) => lane));
+  const [left, right] = [geometry.getLaneX(0), geometry.getLaneX(lanes.length - 1)];
   return (
     <>
-      {lanes.map((name, lane) =>
-        withoutLine.has(lane) ? null : (
-          <line
-            key={name}
-            class="lane"
-            x1={geometry.getLaneX(lane)}
-            x2={geometry.getLaneX(lane)}
-            y1={geometry.getRowY(Math.max(0, first))}
-            y2={geometry.getRowY(last)}
-          />
-        ),
+      {lanes.map(
+        (name, lane) =>
+          !withoutLine.has(lane) && <line key={name} class="lane" {...geometry.getLaneLine(lane, first, last)} />,
       )}
-      <RequestLanes run={run} geometry={geometry} window={window} />
-      <Bands bands={bands} geometry={geometry} window={window} />
-      <Outages run={run} geometry={geometry} first={first} last={last} />
-      <ViolationBars run={run} geometry={geometry} window={window} />
+      <RequestLanes {...props} />
+      <Bands {...props} />
+      <Outages {...props} />
+      <ViolationBars {...props} />
       {/* A step that belongs to no single lane gets a horizontal line across all of them. */}
-      {rows.flatMap(({ step, row }) =>
-        step.lane === undefined && lanes.length > 0 && step.touches.length !== 1
-          ? [
-              <line
-                key={row}
-                class="all"
-                x1={geometry.getLaneX(0)}
-                x2={geometry.getLaneX(lanes.length - 1)}
-                y1={geometry.getRowY(row)}
-                y2={geometry.getRowY(row)}
-              />,
-            ]
-          : [],
-      )}
+      {rows
+        .filter(({ step }) => step.lane === undefined && lanes.length > 0 && step.touches.length !== 1)
+        .map(({ row }) => (
+          <line key={row} class="all" x1={left} x2={right} y1={geometry.getRowY(row)} y2={geometry.getRowY(row)} />
+        ))}
       {visibleArrows.map((arrow) => (
         <MessageArrow key={`${arrow.flight} ${arrow.last}`} arrow={arrow} geometry={geometry} />
       ))}
       {/* The labels of timers cover the arrows that cross them. */}
-      <Timers tracks={tracks} geometry={geometry} first={first} last={last} />
+      <Timers {...props} />
       {rows.flatMap(({ step, row }) => {
         const sign: EventSymbol = isViolatingStep(run, row) ? "violation" : step.kind;
-        return listMarkPoints(run, row).map((at) => <EventMark key={`${row} ${at.x}`} sign={sign} at={at} />);
+        return listMarkPoints(step, row).map((at) => <EventMark key={`${row} ${at.x}`} sign={sign} at={at} />);
       })}
     </>
   );
 
   /** Returns where to draw the symbol of a step: on its message, in the middle of the diagram, or in its lanes. */
-  function listMarkPoints({ flights }: RunPageData, row: number) {
-    const step = steps[row - 1];
-    if (step === undefined) return [];
-    const flight = step.flight === undefined ? undefined : flights[step.flight];
+  function listMarkPoints(step: RunPageStep, row: number) {
+    const flight = flights[step.flight ?? -1];
+    const y = geometry.getRowY(row);
     if (flight !== undefined && actsOn(step, "message")) return [geometry.getMidpoint(flight, row)];
-    if (actsOn(step, "network"))
-      return [{ x: (geometry.getLaneX(0) + geometry.getLaneX(lanes.length - 1)) / 2, y: geometry.getRowY(row) }];
+    if (actsOn(step, "network")) return [{ x: (left + right) / 2, y }];
     const affectedLanes = step.lane === undefined ? step.touches : [step.lane];
-    return affectedLanes.map((lane) => ({ x: geometry.getLaneX(lane), y: geometry.getRowY(row) }));
+    return affectedLanes.map((lane) => ({ x: geometry.getLaneX(lane), y }));
   }
 }
 
@@ -134,72 +103,61 @@ const CHARACTER_WIDTH = 5.6;
 const MAX_ARROW_ROWS = 12;
 const ARROW_END_LENGTH = 34;
 
-interface VisibleLayerProps extends Pick<LanesProps, "geometry" | "window"> {}
-
 /** Renders the lanes of requests, each with a bar from its first step to its last. */
-function RequestLanes({ run, geometry, window }: VisibleLayerProps & Pick<LanesProps, "run">) {
-  return (
-    <>
-      {run.requestLanes.map(({ lane, first, last }) => {
-        const x = geometry.getLaneX(lane);
-        const top = Math.max(first, window.first);
-        const end = Math.min(last, window.last);
-        return (
-          <g key={lane} class="request">
-            <line x1={x} x2={x} y1={geometry.getRowY(window.first)} y2={geometry.getRowY(window.last)} />
-            {top < end && <line class="running" x1={x} x2={x} y1={geometry.getRowY(top)} y2={geometry.getRowY(end)} />}
-          </g>
-        );
-      })}
-    </>
-  );
+function RequestLanes({ run, geometry, first, last }: LayerProps) {
+  return run.requestLanes.map((request) => {
+    const top = Math.max(request.first, first);
+    const end = Math.min(request.last, last);
+    return (
+      <g key={request.lane} class="request">
+        <line {...geometry.getLaneLine(request.lane, first, last)} />
+        {top < end && <line class="running" {...geometry.getLaneLine(request.lane, top, end)} />}
+      </g>
+    );
+  });
 }
 
 /** Renders the value bands. A new value starts at the symbol of the step that set it. */
-function Bands({ bands, geometry, window: { first, last } }: VisibleLayerProps & Pick<LanesProps, "bands">) {
+function Bands({ bands, geometry, first, last }: LayerProps) {
   const getBandTop = (row: number) => (row === 0 ? geometry.getRowTop(0) + 4 : geometry.getRowY(row));
-  return (
-    <>
-      {bands
-        .filter((band) => band.last + 1 >= first && band.first <= last)
-        .map(({ lane, first: from, last: to, text, tint, colour }) => {
-          const bandWidth = geometry.getLaneWidth(lane) - 8;
-          const top = getBandTop(Math.max(from, first - 1));
-          const end = geometry.isLast(to) ? geometry.getRowTop(to + 1) - 4 : getBandTop(Math.min(to, last) + 1);
-          const repeatRows = Array.from(
-            { length: Math.ceil((to - from + 1) / LABEL_REPEAT_ROWS) },
-            (_, at) => from + at * LABEL_REPEAT_ROWS,
-          );
-          // The initial value of a counter gets no label. Across the lanes, it would only be a row of zeros.
-          const isInitialCount = from === 0 && tint === 0 && !Number.isNaN(Number(text));
-          const hasLabel = !geometry.isCollapsed(lane) && !isInitialCount;
-          const hasRoom = (row: number) => end - getBandTop(row) > MIN_LABEL_HEIGHT || row === 0;
-          const labelRows = hasLabel ? repeatRows.filter((row) => row >= first && row <= last && hasRoom(row)) : [];
-          return (
-            <g key={`${lane} ${from}`} class="band" style={colour}>
-              <rect
-                x={geometry.getLaneX(lane) - bandWidth / 2}
-                y={top}
-                width={bandWidth}
-                height={end - top}
-                fill-opacity={tint * 0.6}
-              />
-              {labelRows.map((row) =>
-                wrapLabel(text, Math.floor(geometry.width / CHARACTER_WIDTH)).map((line, at) => (
-                  <text
-                    key={`${row} ${at}`}
-                    x={geometry.getLaneX(lane)}
-                    y={getBandTop(row) + (row === 0 ? 12 : 18) + at * 11}
-                  >
-                    {line}
-                  </text>
-                )),
-              )}
-            </g>
-          );
-        })}
-    </>
-  );
+  return bands
+    .filter((band) => band.last + 1 >= first && band.first <= last)
+    .map(({ lane, first: from, last: to, text, tint, colour }) => {
+      const bandWidth = geometry.getLaneWidth(lane) - 8;
+      const top = getBandTop(Math.max(from, first - 1));
+      const end = geometry.isLast(to) ? geometry.getRowTop(to + 1) - 4 : getBandTop(Math.min(to, last) + 1);
+      const repeatRows = Array.from(
+        { length: Math.ceil((to - from + 1) / LABEL_REPEAT_ROWS) },
+        (_, at) => from + at * LABEL_REPEAT_ROWS,
+      );
+      // The initial value of a counter gets no label. Across the lanes, it would only be a row of zeros.
+      const isInitialCount = from === 0 && tint === 0 && !Number.isNaN(Number(text));
+      const hasLabel = !geometry.isCollapsed(lane) && !isInitialCount;
+      const hasRoom = (row: number) => end - getBandTop(row) > MIN_LABEL_HEIGHT || row === 0;
+      const labelRows = hasLabel ? repeatRows.filter((row) => row >= first && row <= last && hasRoom(row)) : [];
+      return (
+        <g key={`${lane} ${from}`} class="band" style={colour}>
+          <rect
+            x={geometry.getLaneX(lane) - bandWidth / 2}
+            y={top}
+            width={bandWidth}
+            height={end - top}
+            fill-opacity={tint * 0.6}
+          />
+          {labelRows.map((row) =>
+            wrapLabel(text, Math.floor(geometry.widths.lane / CHARACTER_WIDTH)).map((line, at) => (
+              <text
+                key={`${row} ${at}`}
+                x={geometry.getLaneX(lane)}
+                y={getBandTop(row) + (row === 0 ? 12 : 18) + at * 11}
+              >
+                {line}
+              </text>
+            )),
+          )}
+        </g>
+      );
+    });
 }
 
 /** Wraps a label to at most two lines, which is all that fits in a row. */
@@ -212,30 +170,15 @@ function wrapLabel(value: string, letters: number): string[] {
   return lines.map((line) => toPrintable(line, letters));
 }
 
-function ViolationBars({ run, geometry, window: { first, last } }: VisibleLayerProps & Pick<LanesProps, "run">) {
-  const left = geometry.end + BAR_SPACING;
-  return (
-    <>
-      {listViolatedProperties(run).map((evaluation, at) =>
-        listViolatedSpans(evaluation)
-          .filter(([from, to]) => to >= first && from <= last)
-          .map(([from, to]) => {
-            const top = geometry.getRowY(Math.max(from, first));
-            const end = geometry.getRowTop(Math.min(to, last) + 1);
-            return (
-              <rect
-                key={`${at} ${from}`}
-                class="bar"
-                x={left + at * BAR_SPACING}
-                y={top}
-                width="4"
-                height={end - top}
-              />
-            );
-          }),
-      )}
-    </>
-  );
+function ViolationBars({ run, geometry, first, last }: LayerProps) {
+  return listViolatedSpans(run)
+    .filter((span) => span.last >= first && span.first <= last)
+    .map((span) => {
+      const x = geometry.widths.lanes + (span.column + 1) * BAR_SPACING;
+      const top = geometry.getRowY(Math.max(span.first, first));
+      const end = geometry.getRowTop(Math.min(span.last, last) + 1);
+      return <rect key={`${x} ${span.first}`} class="bar" x={x} y={top} width="4" height={end - top} />;
+    });
 }
 
 /**
@@ -255,16 +198,15 @@ interface MessageArrowProps {
 }
 
 function MessageArrow({ arrow: { from, to, kind, first, last }, geometry, isCurrent = false }: MessageArrowProps) {
-  // The CSS classes are `way` and the last word of the kind, such as `lost`.
-  const classes = `way ${kind.replace("is ", "")}${isCurrent ? " current" : ""}`;
+  const classes = `way ${kind}${isCurrent ? " current" : ""}`;
   // A message from a node to itself is a curve that bulges to the right.
   if (from.x === to.x) {
-    const bulgeX = from.x + geometry.width / 2.4;
+    const bulgeX = from.x + geometry.widths.lane / 2.4;
     return (
       <g class={classes}>
         <path d={`M${from.x} ${from.y}C${bulgeX} ${from.y} ${bulgeX} ${to.y} ${to.x + 8} ${to.y}`} />
         {kind === "arrives" && <ArrowHead x={to.x + 6} y={to.y} angle={Math.PI} />}
-        {kind === "is dropped" && <EventMark sign="lose" at={to} />}
+        {kind === "dropped" && <EventMark sign="lose" at={to} />}
       </g>
     );
   }
@@ -280,12 +222,12 @@ function MessageArrow({ arrow: { from, to, kind, first, last }, geometry, isCurr
     <g class={classes}>
       <line x1={start.x} y1={start.y} x2={end.x} y2={end.y} />
       {kind === "arrives" && <ArrowHead {...end} angle={angle} />}
-      {kind === "is dropped" && <EventMark sign="lose" at={to} />}
+      {kind === "dropped" && <EventMark sign="lose" at={to} />}
       {kind === "travels" && <circle cx={end.x} cy={end.y} r="2" />}
     </g>
   );
 }
 
-function ArrowHead({ x, y, angle }: { readonly x: number; readonly y: number; readonly angle: number }) {
+function ArrowHead({ x, y, angle }: LanePoint & { readonly angle: number }) {
   return <path class="head" transform={`translate(${x} ${y}) rotate(${(angle * 180) / Math.PI})`} d="M0 0 -9 -4V4Z" />;
 }

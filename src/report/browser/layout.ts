@@ -4,17 +4,15 @@
  * run are never rendered.
  */
 
-import { actsOn, type MessageFault } from "../../modelling/define/event-kinds.ts";
+import { actsOn } from "../../modelling/define/event-kinds.ts";
 import type { MessageFlight, RunPageData, RunPageStep } from "../page/run-page-data.ts";
-import type { DiagramWidths, LaneColumn } from "./columns.ts";
+import { isStillInFlight } from "../page/run-page-data.ts";
+import type { DiagramWidths } from "./columns.ts";
 
 /** Runs with at most this many states have no minimap. */
 export const MAX_SHORT_RUN_STATES = 30;
 
-const FAULT_ARROW_KINDS: Readonly<Record<MessageFault, LaneArrow["kind"]>> = {
-  lose: "is lost",
-  duplicate: "is duplicated",
-};
+const FAULT_ARROW_KINDS = { lose: "lost", duplicate: "duplicated" } as const;
 
 /** The padding and line height of a row. */
 const PADDING = 12.5;
@@ -44,7 +42,7 @@ export interface LaneArrow {
   /**
    * A `lose` step loses a message, whereas a cut link or a closed connection drops it. It `travels` if still in flight.
    */
-  readonly kind: "arrives" | "is lost" | "is dropped" | "is duplicated" | "travels";
+  readonly kind: "arrives" | "lost" | "dropped" | "duplicated" | "travels";
   /** The range of rows that the arrow spans. */
   readonly first: number;
   readonly last: number;
@@ -85,23 +83,15 @@ export const computeRowHeight = (lines: number): number => PADDING + LINE_HEIGHT
 
 /** Maps rows and lanes to coordinates in the diagram. */
 export class LaneGeometry {
-  /** The width of a lane that is not collapsed. */
-  readonly width: number;
-  /** The right edge of the last column. */
-  readonly end: number;
+  readonly widths: DiagramWidths;
   private readonly run: RunPageData;
-  private readonly columns: readonly LaneColumn[];
   /** The top offset of each row, followed by the bottom of the last row. */
-  private readonly tops: readonly number[];
+  private readonly tops = [0];
 
   constructor(run: RunPageData, widths: DiagramWidths, heights: readonly number[]) {
     this.run = run;
-    this.width = widths.lane;
-    this.end = widths.lanes;
-    this.columns = widths.columns;
-    const tops = [0];
-    for (const height of heights) tops.push((tops.at(-1) ?? 0) + height);
-    this.tops = tops;
+    this.widths = widths;
+    for (const height of heights) this.tops.push((this.tops.at(-1) ?? 0) + height);
   }
 
   getRowTop(row: number): number {
@@ -109,8 +99,7 @@ export class LaneGeometry {
   }
 
   isLast(row: number): boolean {
-    const rowCount = this.tops.length - 1;
-    return row === rowCount - 1;
+    return row === this.tops.length - 2;
   }
 
   /** Returns the row at a vertical offset. */
@@ -132,15 +121,15 @@ export class LaneGeometry {
 
   /** Returns the right edge of a lane, where its timers begin. */
   getLaneRight(lane: number): number {
-    return (this.columns[lane]?.left ?? 0) + this.getLaneWidth(lane);
+    return (this.widths.columns[lane]?.left ?? 0) + this.getLaneWidth(lane);
   }
 
   getLaneWidth(lane: number): number {
-    return this.columns[lane]?.width ?? this.width;
+    return this.widths.columns[lane]?.width ?? this.widths.lane;
   }
 
   isCollapsed(lane: number): boolean {
-    return this.columns[lane]?.isCollapsed ?? false;
+    return this.widths.columns[lane]?.isCollapsed ?? false;
   }
 
   /** Returns the vertical centre of a row. */
@@ -148,11 +137,17 @@ export class LaneGeometry {
     return (this.getRowTop(row) + this.getRowTop(row + 1)) / 2;
   }
 
+  /** Returns the ends of a vertical line in a lane, from one row to another. */
+  getLaneLine(lane: number, first: number, last: number) {
+    const x = this.getLaneX(lane);
+    return { x1: x, x2: x, y1: this.getRowY(first), y2: this.getRowY(last) };
+  }
+
   /** Returns the point at which an in-flight message is lost or duplicated. */
   getMidpoint({ from, to }: MessageFlight, row: number): LanePoint {
     const a = this.getLaneX(from);
     const b = this.getLaneX(to);
-    return { x: a === b ? a + this.width / 3 : (a + b) / 2, y: this.getRowY(row) };
+    return { x: a === b ? a + this.widths.lane / 3 : (a + b) / 2, y: this.getRowY(row) };
   }
 
   /** Returns the arrows of all messages. */
@@ -160,7 +155,7 @@ export class LaneGeometry {
     const { steps, flights } = this.run;
     // A flight is one copy of a message. These are the arrows that end in a step, which delivers, loses or copies it.
     const ended = steps.flatMap((step, at): LaneArrow[] => {
-      const flight = step.flight === undefined ? undefined : flights[step.flight];
+      const flight = flights[step.flight ?? -1];
       if (flight === undefined || step.flight === undefined) return [];
       const row = at + 1;
       const kind = actsOn(step, "message") ? FAULT_ARROW_KINDS[step.kind] : "arrives";
@@ -189,16 +184,16 @@ export class LaneGeometry {
       const towardsSender = flight.from < flight.to ? -1 : 1;
       const x = this.getLaneX(flight.to) + (towardsSender * this.getLaneWidth(flight.to)) / 2;
       const to = { x, y: this.getRowY(last) + (first === last ? UNDELIVERED_HEIGHT : -UNDELIVERED_HEIGHT) };
-      return [{ from: this.getArrowStart(flight), to, kind: "is dropped", first, last, flight: number }];
+      return [{ from: this.getArrowStart(flight), to, kind: "dropped", first, last, flight: number }];
     });
   }
 
   /** Returns short arrows for the messages that are still in flight when the run ends. */
   private computeInFlightArrows(): LaneArrow[] {
     return this.run.flights.flatMap((flight, number): LaneArrow[] => {
-      if (flight.isReceived || flight.goneIn !== undefined) return [];
+      if (!isStillInFlight(flight)) return [];
       const from = this.getArrowStart(flight);
-      const distance = flight.to === flight.from ? this.width : this.getLaneX(flight.to) - from.x;
+      const distance = flight.to === flight.from ? this.widths.lane : this.getLaneX(flight.to) - from.x;
       const to = {
         x: from.x + Math.sign(distance) * Math.min(Math.abs(distance) / 3, 30),
         y: from.y + UNDELIVERED_HEIGHT,

@@ -2,17 +2,15 @@
  * The trace viewer's minimap of a long run. It scales the diagram's coloured bands (the values of one field of each
  * node) and violation bars to fit one column. Clicking or dragging selects a step.
  */
+
 import { useMemo } from "preact/hooks";
-import type { RunPageData } from "../page/run-page-data.ts";
 import type { ValueBand } from "./bands.ts";
 import { listViolatedProperties, listViolatedSpans } from "./landmarks.ts";
 import { MAX_SHORT_RUN_STATES } from "./layout.ts";
+import { type SelectedStepProps, useRunView } from "./run-view.tsx";
 
-interface MinimapProps {
-  readonly run: RunPageData;
+interface MinimapProps extends SelectedStepProps {
   readonly bands: readonly ValueBand[];
-  readonly selected: number;
-  readonly select: (row: number) => void;
 }
 
 /** The widths of a lane and of a violation bar. */
@@ -21,11 +19,12 @@ const BAR_WIDTH = 5;
 /** The minimum height of a mark, as a fraction of the total height. */
 const MIN_HEIGHT_SHARE = 1 / 250;
 
-export function Minimap({ run, bands, selected, select }: MinimapProps) {
+export function Minimap({ bands, at: selected }: MinimapProps) {
+  const { run, select } = useRunView();
   // The SVG is one unit high per state, and is stretched to fit.
   const stateCount = run.states.length;
   const barsLeft = run.lanes.length * LANE_WIDTH;
-  const width = run.lanes.length * LANE_WIDTH + listViolatedProperties(run).length * BAR_WIDTH;
+  const width = barsLeft + listViolatedProperties(run).length * BAR_WIDTH;
   const minHeight = stateCount * MIN_HEIGHT_SHARE;
   const staticLayer = useMemo(
     () => (
@@ -48,18 +47,16 @@ export function Minimap({ run, bands, selected, select }: MinimapProps) {
             />
           );
         })}
-        {listViolatedProperties(run).flatMap((evaluation, at) =>
-          listViolatedSpans(evaluation).map(([from, to]) => (
-            <rect
-              key={`${at} ${from}`}
-              class="bar"
-              x={barsLeft + at * BAR_WIDTH + 1}
-              y={from}
-              width="3"
-              height={Math.max(minHeight, to - from + 1)}
-            />
-          )),
-        )}
+        {listViolatedSpans(run).map(({ column, first, last }) => (
+          <rect
+            key={`${column} ${first}`}
+            class="bar"
+            x={barsLeft + column * BAR_WIDTH + 1}
+            y={first}
+            width="3"
+            height={Math.max(minHeight, last - first + 1)}
+          />
+        ))}
       </>
     ),
     [run, bands],

@@ -2,18 +2,11 @@
  * Draws how long faults last in the trace viewer's sequence diagram: a hatched lane (column) for a paused node, and a
  * shaded strip between the ends of a cut link.
  */
-import type { RunPageData, StepPeriod } from "../page/run-page-data.ts";
-import type { LaneGeometry } from "./layout.ts";
 
-interface OutagesProps {
-  readonly run: RunPageData;
-  readonly geometry: LaneGeometry;
-  /** The visible rows. */
-  readonly first: number;
-  readonly last: number;
-}
+import type { StepPeriod } from "../page/run-page-data.ts";
+import type { LayerProps } from "./layer.ts";
 
-export function Outages({ run: { pauses, cuts, steps }, geometry, first, last }: OutagesProps) {
+export function Outages({ run: { pauses, cuts, steps }, geometry, first, last }: LayerProps) {
   if (pauses.length + cuts.length === 0) return null;
   const isVisible = ({ since, until = steps.length }: StepPeriod) => since <= last && until >= first;
   const getVerticalExtent = ({ since, until }: StepPeriod) => {
@@ -40,8 +33,8 @@ export function Outages({ run: { pauses, cuts, steps }, geometry, first, last }:
         <rect
           key={pause.since}
           class="paused"
-          x={geometry.getLaneX(pause.lane) - geometry.width / 2 + 4}
-          width={geometry.width - 8}
+          x={geometry.getLaneX(pause.lane) - geometry.widths.lane / 2 + 4}
+          width={geometry.widths.lane - 8}
           {...getVerticalExtent(pause)}
         />
       ))}

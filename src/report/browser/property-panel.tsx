@@ -6,18 +6,14 @@
  * not ev(a)luated.
  */
 
-import { findFirstViolation, isUnchecked, type PageEvaluation, type RunPageData } from "../page/run-page-data.ts";
+import { findFirstViolation, isUnchecked, type PageEvaluation } from "../page/run-page-data.ts";
 import { listViolatedProperties } from "./landmarks.ts";
-import { ShortText, Text } from "./value.tsx";
+import { type SelectedStepProps, StepLink, useRunView } from "./run-view.tsx";
+import { BoldText, ShortText, Text } from "./value.tsx";
 
-export interface PropertyPanelProps {
-  readonly run: RunPageData;
-  readonly at: number;
-  readonly select: (row: number) => void;
-}
-
-export function PropertyPanel({ run, at, select }: PropertyPanelProps) {
-  const { judgements, property } = run;
+export function PropertyPanel({ at }: SelectedStepProps) {
+  const { run } = useRunView();
+  const { judgements } = run;
   if (judgements.length === 0) return null;
   const checked = judgements.filter(({ kind }) => kind !== "sometimes");
   const violated = listViolatedProperties(run);
@@ -39,13 +35,7 @@ export function PropertyPanel({ run, at, select }: PropertyPanelProps) {
       <h2 id="rules">Properties in this run</h2>
       <ol class="rules">
         {violated.map((each) => (
-          <ViolatedProperty
-            key={each.name}
-            evaluation={each}
-            isSubject={each.name === property}
-            at={at}
-            select={select}
-          />
+          <ViolatedProperty key={each.name} {...each} at={at} />
         ))}
       </ol>
       {unviolated.length + witnesses.length > 0 && (
@@ -54,10 +44,7 @@ export function PropertyPanel({ run, at, select }: PropertyPanelProps) {
           <ul class="others">
             {unviolated.map(({ name, kind, about, marks }) => (
               <li key={name}>
-                {marks.includes("a") ? "?" : "✓"}{" "}
-                <b>
-                  <ShortText text={name} limit={120} />
-                </b>{" "}
+                {marks.includes("a") ? "?" : "✓"} <BoldText text={name} />{" "}
                 {marks.includes("a") ? describeUnchecked(kind, marks) : <Text text={about} />}
               </li>
             ))}
@@ -65,17 +52,8 @@ export function PropertyPanel({ run, at, select }: PropertyPanelProps) {
               const step = marks.indexOf("r");
               return (
                 <li key={name}>
-                  {step < 0 ? "◇" : "◆"}{" "}
-                  <b>
-                    <ShortText text={name} limit={120} />
-                  </b>{" "}
-                  {step < 0 ? (
-                    "did not happen"
-                  ) : (
-                    <StepLink step={step} select={select}>
-                      happened in step {step}
-                    </StepLink>
-                  )}
+                  {step < 0 ? "◇" : "◆"} <BoldText text={name} />{" "}
+                  {step < 0 ? "did not happen" : <StepLink step={step}>happened in step {step}</StepLink>}
                 </li>
               );
             })}
@@ -92,20 +70,10 @@ function describeUnchecked(kind: PageEvaluation["kind"], marks: string): string 
   return `was checked in ${checked} of ${marks.length} states`;
 }
 
-interface ViolatedPropertyProps extends Pick<PropertyPanelProps, "at" | "select"> {
-  readonly evaluation: PageEvaluation;
-  /** Whether this is the property that the counterexample is for. */
-  readonly isSubject: boolean;
-}
-
-function ViolatedProperty({
-  evaluation: { name, about, marks, findings },
-  isSubject,
-  at,
-  select,
-}: ViolatedPropertyProps) {
+function ViolatedProperty({ name, about, marks, findings, at }: PageEvaluation & SelectedStepProps) {
+  const isSubject = name === useRunView().run.property;
   const first = findFirstViolation(marks);
-  const mark = marks[at] ?? "h";
+  const mark = marks[at];
   const isViolated = mark === "v" || mark === "t";
   const finding = findings.findLast(({ step }) => step <= at);
   // Before its first violation, a property is shown as "will be violated", and never as passing.
@@ -120,11 +88,9 @@ function ViolatedProperty({
         {isAhead ? "○" : "✗"}
       </span>
       <span class={isSubject ? "subject" : ""}>
-        <ShortText text={name} limit={120} />
+        <ShortText text={name} />
       </span>
-      <StepLink step={first} select={select}>
-        {`${verb} ${since}${holdsAgain ? ", holds again" : ""}`}
-      </StepLink>
+      <StepLink step={first}>{`${verb} ${since}${holdsAgain ? ", holds again" : ""}`}</StepLink>
       <p>
         {isViolated && finding !== undefined ? (
           <Text text={finding.message} limit={400} />
@@ -135,18 +101,5 @@ function ViolatedProperty({
         )}
       </p>
     </li>
-  );
-}
-
-interface StepLinkProps extends Pick<PropertyPanelProps, "select"> {
-  readonly step: number;
-  readonly children: preact.ComponentChildren;
-}
-
-export function StepLink({ step, select, children }: StepLinkProps) {
-  return (
-    <button type="button" class="to-step" onClick={() => select(step)}>
-      {children}
-    </button>
   );
 }

@@ -6,28 +6,27 @@
  */
 
 import type { ComponentChildren } from "preact";
-import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { roleOf } from "../../modelling/define/event.ts";
-import { describeOutages, type MessageFlight, type RunPageData } from "../page/run-page-data.ts";
+import { useMemo, useRef, useState } from "preact/hooks";
+import { describeOutages, type RunPageData } from "../page/run-page-data.ts";
 import { PageValuePool } from "../page/value-pool.ts";
 import { AbstractSteps } from "./abstract-steps.tsx";
 import { type Completer, createCompleter } from "./autocomplete.ts";
 import { type BandFields, chooseDefaultFields, computeBands } from "./bands.ts";
 import { CausePanel } from "./cause.tsx";
 import { CodePanel } from "./code.tsx";
-import { getRoleColour } from "./colours.ts";
 import { searchRun } from "./find.ts";
 import { RunHeader } from "./head.tsx";
-import { listViolatedProperties } from "./landmarks.ts";
 import { Minimap } from "./minimap.tsx";
-import { PropertyPanel, type PropertyPanelProps, StepLink } from "./property-panel.tsx";
+import { PropertyPanel } from "./property-panel.tsx";
+import { RunViewContext, type SelectedStepProps, StepLink, useRunView } from "./run-view.tsx";
 import { SearchBox } from "./search-box.tsx";
 import { StatePanel } from "./state.tsx";
 import { StepList } from "./steps.tsx";
-import { type EventSymbol, Legend } from "./symbols.tsx";
+import { Legend } from "./symbols.tsx";
 import { ObserverTable } from "./tables.tsx";
 import { readStepFromUrl, writeToUrl } from "./url-fragment.ts";
-import { Text } from "./value.tsx";
+import { Paragraph, Text } from "./value.tsx";
+import { useWindowEvent } from "./window-event.ts";
 
 interface RunPageProps {
   readonly run: RunPageData;
@@ -60,26 +59,33 @@ export function RunPage({ run, beside, shown, onShow }: RunPageProps) {
   const foundRows = useMemo(() => new Set(found.rows), [found]);
   // Key presses can arrive faster than the page renders, so they read the selection from here, not from `selected`.
   const latest = useRef(selected);
-  const select = (row: number) => {
-    const next = Math.max(0, Math.min(last, row));
-    latest.current = next;
-    setSelected(next);
-    writeToUrl("step", String(next));
-  };
-  useKeys({ latest, select, last, loop: run.loop, search });
-  useEffect(() => {
-    const followUrl = () => {
-      latest.current = readStepFromUrl(last) ?? latest.current;
+  const view = useMemo(() => {
+    const select = (row: number) => {
+      latest.current = Math.max(0, Math.min(last, row));
       setSelected(latest.current);
+      writeToUrl("step", String(latest.current));
     };
-    addEventListener("hashchange", followUrl);
-    return () => removeEventListener("hashchange", followUrl);
-  }, [last]);
+    return { run, values, select };
+  }, [run]);
+  useWindowEvent("keydown", (event) => {
+    const { key, target } = event;
+    if (event.ctrlKey || event.metaKey || event.altKey || target instanceof HTMLInputElement) return;
+    if (key.length > 1 && isScrollable(target)) return;
+    const row = findRowForKey(key, latest.current, run);
+    if (key === "/") search.current?.focus();
+    else if (row !== undefined) view.select(row);
+    else return;
+    event.preventDefault();
+  });
+  useWindowEvent("hashchange", () => {
+    latest.current = readStepFromUrl(last) ?? latest.current;
+    setSelected(latest.current);
+  });
   // Preact skips unchanged elements, so memoise the ones that are constant for the whole run.
-  const head = useMemo(() => <RunHeader run={run} select={select} />, [run]);
-  const legend = useMemo(() => renderLegend(run, chosen), [run, chosen]);
+  const head = useMemo(() => <RunHeader />, []);
+  const legend = useMemo(() => <Legend chosen={chosen} />, [chosen]);
   return (
-    <>
+    <RunViewContext value={view}>
       {head}
       <main class={run.timers.length > 0 ? "with-timers" : undefined}>
         <section class="left" aria-label="The run">
@@ -90,79 +96,43 @@ export function RunPage({ run, beside, shown, onShow }: RunPageProps) {
             setQuery={setQuery}
             found={found}
             selected={selected}
-            select={select}
           />
-          <Minimap run={run} bands={bands} selected={selected} select={select} />
-          <StepList run={run} selected={selected} select={select} found={foundRows} bands={bands} />
+          <Minimap bands={bands} at={selected} />
+          <StepList at={selected} found={foundRows} bands={bands} />
           {legend}
         </section>
         {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it has to be scrolled, also with keys */}
         <section class="right" aria-label="The state" tabIndex={0}>
-          <SelectedStep run={run} at={selected} select={select} />
+          <SelectedStep at={selected} />
           {cause?.step === selected && <CausePanel {...cause} />}
-          <CodePanel run={run} at={selected} />
-          {selected === last && <Afterwards sections={run.afterwards} />}
+          <CodePanel at={selected} />
+          {selected === last && run.afterwards.length > 0 && <Afterwards />}
           {selected === last && run.abstractSteps && <AbstractSteps {...run.abstractSteps} />}
           {beside?.(selected, complete)}
           {run.tables.map((tables) => (
-            <ObserverTable key={tables.name} tables={tables} at={selected} select={select} />
+            <ObserverTable key={tables.name} tables={tables} at={selected} />
           ))}
-          <StatePanel run={run} values={values} at={selected} chosen={chosen} choose={choose} />
-          <PropertyPanel run={run} at={selected} select={select} />
+          <StatePanel at={selected} chosen={chosen} choose={choose} />
+          <PropertyPanel at={selected} />
         </section>
       </main>
-    </>
+    </RunViewContext>
   );
-}
-
-function renderLegend(run: RunPageData, chosen: BandFields) {
-  const { steps, flights, verdict, loop, lanes, requestLanes } = run;
-  const signs = new Set<EventSymbol>(steps.map(({ kind }) => kind));
-  if (["violated", "threw"].includes(verdict) && loop === undefined) signs.add("violation");
-  if (flights.some(({ isDropped }) => isDropped)) signs.add("lose");
-  // The number of the first step that the failure message refers to, or 0 if there is none.
-  const cause = steps.findIndex(({ isCause }) => isCause) + 1;
-  const hasViolations = listViolatedProperties(run).length > 0;
-  const roles = [...new Set(lanes.map(roleOf))].filter((role) => chosen[role] !== undefined);
-  const fields = roles.map((role) => ({
-    name: `shaded by ${[role, ...(chosen[role] ?? [])].join(".")}`,
-    colour: getRoleColour(run, role),
-  }));
-  const requests = requestLanes.map(({ lane, about }) => `${lanes[lane]} = ${about}`);
-  return (
-    <Legend
-      fields={fields}
-      requests={requests}
-      signs={signs}
-      timers={run.timers}
-      hasInFlight={flights.some(isStillInFlight)}
-      hasViolations={hasViolations}
-      cause={cause}
-    />
-  );
-}
-
-function isStillInFlight({ isReceived, goneIn }: MessageFlight): boolean {
-  return !isReceived && goneIn === undefined;
 }
 
 /** Shows what happens after the last step, such as a fault-free run that misses its goal. */
-function Afterwards({ sections }: { readonly sections: RunPageData["afterwards"] }) {
-  if (sections.length === 0) return null;
+function Afterwards() {
+  const { afterwards } = useRunView().run;
   return (
     <section class="afterwards" aria-labelledby="afterwards">
       <h2 id="afterwards">Afterwards</h2>
-      {sections.map(({ title, lines }) => (
+      {afterwards.map(({ title, lines }) => (
         <div key={title}>
-          <p>
-            <Text text={title} limit={400} />
-          </p>
+          <Paragraph text={title} />
           {lines.length > 0 && (
             <ul>
               {lines.map((line, at) => (
-                <li key={at}>
-                  <Text text={line} limit={1000} />
-                </li>
+                <Paragraph key={at} tag="li" text={line} limit={1000} />
               ))}
             </ul>
           )}
@@ -173,7 +143,8 @@ function Afterwards({ sections }: { readonly sections: RunPageData["afterwards"]
 }
 
 /** Describes the selected step. */
-function SelectedStep({ run, at, select }: PropertyPanelProps) {
+function SelectedStep({ at }: SelectedStepProps) {
+  const { run } = useRunView();
   const { steps, start } = run;
   const step = steps[at - 1];
   const { sentIn = 0 } = run.flights[step?.flight ?? -1] ?? {};
@@ -193,26 +164,12 @@ function SelectedStep({ run, at, select }: PropertyPanelProps) {
           <Text text={step.details} limit={400} />{" "}
           {sentIn > 0 && sentIn < at && (
             <small>
-              <StepLink step={sentIn} select={select}>
-                sent in step {sentIn}
-              </StepLink>
+              <StepLink step={sentIn}>sent in step {sentIn}</StepLink>
             </small>
           )}
-          {origin !== "" && (
-            <small class="origin">
-              <Text text={origin} limit={200} />
-            </small>
-          )}
-          {step.internal !== undefined && step.internal.length > 0 && (
-            <small class="internal">
-              <Text text={step.internal.join("; ")} limit={400} />
-            </small>
-          )}
-          {step.recorded.length > 0 && (
-            <small class="recorded">
-              <Text text={step.recorded.join("; ")} limit={400} />
-            </small>
-          )}
+          <Paragraph tag="small" class="origin" text={origin} limit={200} />
+          <Paragraph tag="small" class="internal" text={step.internal?.join("; ")} />
+          <Paragraph tag="small" class="recorded" text={step.recorded.join("; ")} />
           {step.throws !== undefined && (
             <span class="throws">
               throws: <Text text={step.throws} limit={400} />
@@ -221,63 +178,26 @@ function SelectedStep({ run, at, select }: PropertyPanelProps) {
         </p>
       )}
       {describeOutages(run, at).map((text) => (
-        <p key={text} class="outage">
-          <Text text={text} limit={400} />
-        </p>
+        <Paragraph key={text} class="outage" text={text} />
       ))}
     </div>
   );
 }
 
-interface KeyboardOptions {
-  readonly latest: { readonly current: number };
-  readonly select: (row: number) => void;
-  readonly last: number;
-  readonly loop: number | undefined;
-  readonly search: { readonly current: HTMLInputElement | null };
-}
-
 /** The number of rows that Page Up and Page Down move by. */
 const PAGE_ROWS = 10;
-
-function useKeys({ latest, select, last, loop, search }: KeyboardOptions): void {
-  // Attach the listener before the first paint so that no key press is missed.
-  useLayoutEffect(() => {
-    const handleKey = (event: KeyboardEvent) => {
-      if (event.ctrlKey || event.metaKey || event.altKey || isTyping(event.target)) return;
-      if (event.key.length > 1 && isScrollable(event.target)) return;
-      if (event.key === "/") search.current?.focus();
-      else {
-        const row = findRowForKey(event.key, { selected: latest.current, last, loop });
-        if (row === undefined) return;
-        select(row);
-      }
-      event.preventDefault();
-    };
-    addEventListener("keydown", handleKey);
-    return () => removeEventListener("keydown", handleKey);
-  });
-}
-
-function isTyping(target: EventTarget | null): boolean {
-  return target instanceof HTMLInputElement;
-}
 
 /** Returns whether an element is a panel that the arrow keys must scroll while it has the focus. */
 function isScrollable(target: EventTarget | null): boolean {
   return target instanceof Element && target.matches(".right, .source") && target.scrollHeight > target.clientHeight;
 }
 
-interface RowCursor extends Pick<KeyboardOptions, "last" | "loop"> {
-  readonly selected: number;
-}
-
-function findRowForKey(key: string, { selected, last, loop }: RowCursor): number | undefined {
+function findRowForKey(key: string, selected: number, { steps, loop }: RunPageData): number | undefined {
   switch (key) {
     case "ArrowDown":
     case "j":
       // In an infinite run, the last step is followed by the first step of the loop.
-      return selected === last && loop !== undefined ? loop + 1 : selected + 1;
+      return selected === steps.length && loop !== undefined ? loop + 1 : selected + 1;
     case "ArrowUp":
     case "k":
       return selected - 1;
@@ -288,7 +208,7 @@ function findRowForKey(key: string, { selected, last, loop }: RowCursor): number
     case "Home":
       return 0;
     case "End":
-      return last;
+      return steps.length;
     default:
       return undefined;
   }

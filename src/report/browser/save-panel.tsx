@@ -1,10 +1,11 @@
 /** Exports an explored run as a trace or a test scenario, and imports a saved trace for further exploration. */
+
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { FILE_TOO_LONG, MAX_FILE_LENGTH } from "../../base/limits.ts";
 import { toPrintable } from "../../base/printable.ts";
 import { CopyButton } from "./head.tsx";
-import { Text } from "./value.tsx";
+import { Paragraph } from "./value.tsx";
 
 interface SavePanelProps {
   /** The run, encoded as in the URL. */
@@ -59,11 +60,7 @@ export function SavePanel({ path, replay, requireTrace, toScenario, open }: Save
       <p>
         Replay a saved trace with <code>{toPrintable(replay, 400)}</code>
       </p>
-      {problem !== "" && (
-        <p class="throws" role="alert">
-          <Text text={problem} limit={400} />
-        </p>
-      )}
+      <Paragraph class="throws" role="alert" text={problem} />
       <CopyableSource text={source} label="The run as a scenario" />
     </details>
   );

@@ -1,7 +1,9 @@
 /** The search box of the trace viewer. Pressing Enter jumps to the next match, and Shift+Enter to the previous one. */
+
 import type { RefObject } from "preact";
 import type { Completer } from "./autocomplete.ts";
 import type { RowMatches } from "./find.ts";
+import { useRunView } from "./run-view.tsx";
 
 interface SearchBoxProps {
   readonly input: RefObject<HTMLInputElement | null>;
@@ -10,10 +12,10 @@ interface SearchBoxProps {
   readonly setQuery: (text: string) => void;
   readonly found: RowMatches;
   readonly selected: number;
-  readonly select: (row: number) => void;
 }
 
-export function SearchBox({ input, complete, text, setQuery, found, selected, select }: SearchBoxProps) {
+export function SearchBox({ input, complete, text, setQuery, found, selected }: SearchBoxProps) {
+  const { select } = useRunView();
   const { rows, problem } = found;
   const handleKey = (event: KeyboardEvent) => {
     if (event.key === "Escape") {

@@ -3,13 +3,15 @@
  * initial state, and row N is step N. The list is virtualised: only visible rows are rendered, so a run can be of any
  * length.
  */
+
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { listNames } from "../../base/lists.ts";
 import { toPrintable } from "../../base/printable.ts";
 import type { RunPageData, RunPageStep } from "../page/run-page-data.ts";
 import type { ValueBand } from "./bands.ts";
 import { computeWidths, type LaneColumn } from "./columns.ts";
-import { collectLandmarks, type StepLandmarks } from "./landmarks.ts";
-import { Lanes, type VisibleRows } from "./lanes.tsx";
+import { groupByFirstViolation } from "./landmarks.ts";
+import { Lanes } from "./lanes.tsx";
 import {
   computeRowHeight,
   estimateFieldLines,
@@ -20,13 +22,11 @@ import {
   MAX_ACTOR_LENGTH,
   MAX_EVENT_LENGTH,
 } from "./layout.ts";
+import { type SelectedStepProps, useRunView } from "./run-view.tsx";
 import { layOutTracks, measureLabels } from "./tracks.ts";
-import { ShortText } from "./value.tsx";
+import { BoldText, ShortText } from "./value.tsx";
 
-interface StepListProps {
-  readonly run: RunPageData;
-  readonly selected: number;
-  readonly select: (row: number) => void;
+interface StepListProps extends SelectedStepProps {
   /** Rows that match the search. */
   readonly found: ReadonlySet<number>;
   readonly bands: readonly ValueBand[];
@@ -46,11 +46,17 @@ function measureTimeColumn({ steps }: RunPageData): number {
   return DIGIT_WIDTH * steps.reduce((most, { time }) => Math.max(most, time === undefined ? 0 : `t=${time}`.length), 0);
 }
 
-export function StepList({ run, selected, select, found, bands }: StepListProps) {
+export function StepList({ at: selected, found, bands }: StepListProps) {
+  const { run } = useRunView();
   const { steps, lanes } = run;
   const frame = useRef<HTMLDivElement>(null);
   const size = useViewport(frame);
-  const marks = useMemo(() => collectLandmarks(run), [run]);
+  const tags = useMemo(() => {
+    const violated = groupByFirstViolation(run);
+    return Array.from({ length: steps.length + 1 }, (_, row) =>
+      listRowTags(run, row, listNames(violated.get(row) ?? [])),
+    );
+  }, [run]);
   const timeWidth = useMemo(() => measureTimeColumn(run), [run]);
   const tracks = useMemo(() => layOutTracks(run), [run]);
   // From left to right, a row has its number and time (the margin), its text, and the diagram.
@@ -71,20 +77,17 @@ export function StepList({ run, selected, select, found, bands }: StepListProps)
     [run, room],
   );
   const geometry = useMemo(() => {
-    const heights = Array.from({ length: steps.length + 1 }, (_, row) => {
+    const heights = tags.map(({ length }, row) => {
       const step = steps[row - 1];
-      const lines =
-        (step ? estimateHeadingLines(step, room) : 1) +
-        (fieldLines[row] ?? 0) +
-        listRowTags(run, row, marks.get(row)).length;
+      const lines = (step ? estimateHeadingLines(step, room) : 1) + (fieldLines[row] ?? 0) + length;
       return Math.max(computeRowHeight(lines), measureLabels(tracks, row));
     });
     return new LaneGeometry(run, widths, heights);
-  }, [run, widths, marks, fieldLines]);
-  const arrows = useMemo(() => geometry.computeArrows(), [geometry]);
+  }, [run, widths, fieldLines]);
+
   const rowCount = steps.length + 1;
   // The rows in the viewport, rounded outwards to whole batches, with one more batch on each side.
-  const shown: VisibleRows = {
+  const shown = {
     first: Math.max(0, (Math.floor(geometry.findRow(size.top) / ROW_BATCH) - 1) * ROW_BATCH),
     last: Math.min(rowCount - 1, (Math.ceil(geometry.findRow(size.top + size.height) / ROW_BATCH) + 1) * ROW_BATCH),
   };
@@ -111,28 +114,16 @@ export function StepList({ run, selected, select, found, bands }: StepListProps)
         {Array.from({ length: shown.last - shown.first + 1 }, (_, at) => shown.first + at).map((row) => (
           <StepRow
             key={row}
-            run={run}
             row={row}
             isSelected={row === selected}
             isFound={found.has(row)}
-            select={select}
             geometry={geometry}
-            diagramWidth={widths.all}
             timeWidth={timeWidth}
             below={fieldLines[row] ?? 0}
-            marks={marks.get(row)}
+            tags={tags[row] ?? []}
           />
         ))}
-        <Lanes
-          run={run}
-          geometry={geometry}
-          width={widths.all}
-          bands={bands}
-          tracks={tracks}
-          arrows={arrows}
-          window={shown}
-          selected={selected}
-        />
+        <Lanes run={run} geometry={geometry} bands={bands} tracks={tracks} {...shown} at={selected} />
       </div>
     </div>
   );
@@ -152,32 +143,22 @@ function LaneHeading({ name, column }: { readonly name: string; readonly column:
   );
 }
 
-interface StepRowProps extends Pick<StepListProps, "run" | "select"> {
+interface StepRowProps {
   readonly row: number;
   readonly isSelected: boolean;
   readonly isFound: boolean;
   readonly geometry: LaneGeometry;
-  /** The width of the diagram. */
-  readonly diagramWidth: number;
+
   /** The width of the column of times. */
   readonly timeWidth: number;
   /** The lines that the fields take below the heading. */
   readonly below: number;
-  readonly marks: StepLandmarks | undefined;
+  readonly tags: readonly RowTagProps[];
 }
 
-function StepRow({
-  run,
-  row,
-  isSelected,
-  isFound,
-  select,
-  geometry,
-  diagramWidth,
-  timeWidth,
-  below,
-  marks,
-}: StepRowProps) {
+function StepRow({ isSelected, isFound, geometry, timeWidth, ...text }: StepRowProps) {
+  const { row, tags } = text;
+  const { run, select } = useRunView();
   const { steps, loop } = run;
   const top = geometry.getRowTop(row);
   const end = geometry.getRowTop(row + 1);
@@ -187,7 +168,7 @@ function StepRow({
     isSelected && "selected",
     isFound && "found",
     step?.isCause && "cause",
-    marks !== undefined && marks.reached.length > 0 && "landmark",
+    tags.some(({ sign }) => sign === "◆") && "landmark",
     findLoopStart(loop, steps.length) === row && "loop",
   ];
   const draw = () => (
@@ -200,7 +181,7 @@ function StepRow({
       aria-setsize={steps.length + 1}
       aria-posinset={row + 1}
       class={classes.filter(Boolean).join(" ")}
-      style={{ top: `${top}px`, height: `${end - top}px`, paddingRight: `${diagramWidth}px` }}
+      style={{ top: `${top}px`, height: `${end - top}px`, paddingRight: `${geometry.widths.all}px` }}
       onClick={() => select(row)}
     >
       <span class="number" title={step?.isCause ? "The failure message refers to this step" : undefined}>
@@ -211,31 +192,27 @@ function StepRow({
           t={step?.time ?? 0}
         </span>
       )}
-      <StepText run={run} row={row} below={below} tags={listRowTags(run, row, marks)} />
+      <StepText {...text} />
     </div>
   );
   // Memoise the row so that Preact can skip it. A key press changes only two rows.
-  return useMemo(draw, [run, geometry, diagramWidth, marks, isSelected, isFound]);
-}
-
-interface StepTextProps extends Pick<StepRowProps, "run" | "row" | "below"> {
-  readonly tags: readonly RowTagProps[];
+  return useMemo(draw, [geometry, isSelected, isFound]);
 }
 
 /** The details of a step are beside its heading, or take one or two lines below it. */
 const CLASS_BY_FIELD_LINES = ["rest", "rest below", "rest below wrapped"];
-/** The classes of the three texts of `listRowTexts`. Any further text is about timers or unsynced writes. */
+/** The classes of a row's fields, state changes and history. Any further text is about timers or unsynced writes. */
 const ROW_TEXT_CLASSES = ["", "changes", "history"];
 
-function StepText({ run, row, below, tags }: StepTextProps) {
-  const { who = "", what = "start", internal = [] } = run.steps[row - 1] ?? {};
-  const texts = [...listRowTexts(run, row), ...internal];
+function StepText({ row, below, tags }: Pick<StepRowProps, "row" | "below" | "tags">) {
+  const { steps, start = "" } = useRunView().run;
+  const step = steps[row - 1];
+  const { who = "", what = "start", changes = [], history = [], internal = [] } = step ?? {};
+  const texts = [step ? formatStepFields(step) : start, changes.join("; "), history.join("; "), ...internal];
   return (
     <span class="words">
       {who !== "" && <ShortText text={who} limit={MAX_ACTOR_LENGTH} />}{" "}
-      <b>
-        <ShortText text={what} limit={MAX_EVENT_LENGTH} />
-      </b>
+      <BoldText text={what} limit={MAX_EVENT_LENGTH} />
       <span class={CLASS_BY_FIELD_LINES[below]} title={toPrintable(texts.filter(Boolean).join("; "), 2000)}>
         {texts.map(
           (text, at) =>
@@ -253,20 +230,12 @@ function StepText({ run, row, below, tags }: StepTextProps) {
   );
 }
 
-/** Returns the source line and message fields of a step, its state changes, and its history. Each may be empty. */
-function listRowTexts({ steps, start = "" }: RunPageData, row: number): readonly [string, string, string] {
-  const step = steps[row - 1];
-  return step === undefined
-    ? [start, "", ""]
-    : [formatStepFields(step), step.changes.join("; "), step.history.join("; ")];
-}
-
 const formatStepFields = ({ source, details }: RunPageStep): string => [source, details].filter(Boolean).join(" · ");
 
-/** Returns the tags that appear below the event of a row, one per line. */
-function listRowTags({ steps, loop, explanation }: RunPageData, row: number, marks?: StepLandmarks): RowTagProps[] {
+/** Returns the tags that appear below the event of a row, one per line. The row first violates the `broken` properties. */
+function listRowTags({ steps, loop, explanation, stages }: RunPageData, row: number, broken: readonly string[]) {
   const { cause } = explanation ?? {};
-  const { broken = [], reached = [] } = marks ?? {};
+  const reached = stages.filter((stage) => stage.steps === row).map(({ reach }) => reach);
   const { lost } = steps[row - 1] ?? {};
   const tags: RowTagProps[] = [];
   // With `isNext`, the step that behaves differently is one that could follow this row, and not the row itself.

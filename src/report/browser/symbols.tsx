@@ -2,9 +2,16 @@
  * The symbols for events in the trace viewer's sequence diagram, and its legend. Each symbol has a distinct shape, so
  * the diagram does not rely on colour.
  */
-import type { RunPageStep, TimerPeriod } from "../page/run-page-data.ts";
-import type { RoleColour } from "./colours.ts";
+
+import { dedupe } from "../../base/lists.ts";
+import { roleOf } from "../../modelling/define/event.ts";
+import type { RunPageStep } from "../page/run-page-data.ts";
+import { isStillInFlight } from "../page/run-page-data.ts";
+import type { BandFields } from "./bands.ts";
+import { getRoleColour } from "./colours.ts";
+import { listViolatedProperties } from "./landmarks.ts";
 import type { LanePoint } from "./layout.ts";
+import { useRunView } from "./run-view.tsx";
 import { TimerLegend } from "./timers.tsx";
 import { ShortText } from "./value.tsx";
 
@@ -81,35 +88,29 @@ const SHAPES = {
   ),
 } as const;
 
-interface LegendProps {
-  /** The fields that the lanes show, each with the colour of its role. */
-  readonly fields: readonly { readonly name: string; readonly colour: RoleColour }[];
-  /** Says which requests each of their lanes shows. */
-  readonly requests: readonly string[];
-  readonly signs: ReadonlySet<EventSymbol>;
-  readonly timers: readonly TimerPeriod[];
-  /** Whether any message is never delivered. */
-  readonly hasInFlight: boolean;
-  /** Whether the diagram has any violation bars. */
-  readonly hasViolations: boolean;
-  /** The first step that the evidence refers to, or 0 if there is none. */
-  readonly cause: number;
-}
-
-export function Legend({ fields, requests, signs, timers, hasInFlight, hasViolations, cause }: LegendProps) {
+/** Explains only what occurs in the run. `chosen` has the fields that the lanes show. */
+export function Legend({ chosen }: { readonly chosen: BandFields }) {
+  const { run } = useRunView();
+  const { steps, flights, verdict, loop, lanes, requestLanes, timers } = run;
+  const signs = new Set<EventSymbol>(steps.map(({ kind }) => kind));
+  if (["violated", "threw"].includes(verdict) && loop === undefined) signs.add("violation");
+  if (flights.some(({ isDropped }) => isDropped)) signs.add("lose");
+  // The number of the first step that the failure message refers to, or 0 if there is none.
+  const cause = steps.findIndex(({ isCause }) => isCause) + 1;
+  const roles = dedupe(lanes.map(roleOf)).filter((role) => chosen[role] !== undefined);
   return (
     <ul class="legend">
-      {fields.map(({ name, colour }) => (
-        <li key={name} class="band" style={colour}>
+      {roles.map((role) => (
+        <li key={role} class="band" style={getRoleColour(run, role)}>
           <svg width="12" height="14" aria-hidden="true">
             <rect width="12" height="14" fill-opacity="0.6" />
           </svg>
-          <ShortText text={name} limit={60} />
+          <ShortText text={`shaded by ${[role, ...(chosen[role] ?? [])].join(".")}`} limit={60} />
         </li>
       ))}
-      {requests.map((text) => (
-        <li key={text}>
-          <ShortText text={text} limit={60} />
+      {requestLanes.map(({ lane, about }) => (
+        <li key={lane}>
+          <ShortText text={`${lanes[lane]} = ${about}`} limit={60} />
         </li>
       ))}
       {SIGNS.filter(([sign]) => signs.has(sign)).map(([sign, about]) => (
@@ -121,7 +122,7 @@ export function Legend({ fields, requests, signs, timers, hasInFlight, hasViolat
         </li>
       ))}
       <TimerLegend timers={timers} />
-      {hasInFlight && (
+      {flights.some(isStillInFlight) && (
         <li>
           <svg width="34" height="22" viewBox="-4 -11 34 22" aria-hidden="true">
             <g class="way travels">
@@ -132,7 +133,7 @@ export function Legend({ fields, requests, signs, timers, hasInFlight, hasViolat
           still in flight
         </li>
       )}
-      {hasViolations && (
+      {listViolatedProperties(run).length > 0 && (
         <li>
           <svg width="4" height="14" aria-hidden="true">
             <rect class="bar" width="4" height="14" />

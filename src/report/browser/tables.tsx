@@ -2,19 +2,17 @@
  * Shows an observer's table in the trace viewer, and points to the cells in which the run violates a property. An
  * observer keeps a history of the events that nodes record, and its `tabulate` function presents that as a table.
  */
+
 import { useMemo } from "preact/hooks";
+import { dedupeBy } from "../../base/lists.ts";
 import { toPrintable } from "../../base/printable.ts";
 import type { TableCell, TableRow } from "../../modelling/define/observer-table.ts";
 import type { ObserverTableHistory } from "../page/run-page-data.ts";
-import { ShortText, Text } from "./value.tsx";
+import { type SelectedStepProps, StepLink } from "./run-view.tsx";
+import { ScrollTable } from "./scroll-table.tsx";
+import { BoldText, ShortText, Text } from "./value.tsx";
 
-interface ObserverTableProps {
-  /** The index of the state in the run. */
-  readonly at: number;
-  readonly select: (row: number) => void;
-}
-
-export function ObserverTable({ tables, at, select }: ObserverTableProps & { readonly tables: ObserverTableHistory }) {
+export function ObserverTable({ tables, at }: SelectedStepProps & { readonly tables: ObserverTableHistory }) {
   const { name, columns } = tables;
   const title = tables.states[at]?.title ?? "";
   const rows = listRows(tables, at);
@@ -27,49 +25,28 @@ export function ObserverTable({ tables, at, select }: ObserverTableProps & { rea
       {/* The page may open at the cause, before any cell is wrong, so these lines do not depend on the step. */}
       {violations.map(({ step, property, row, column }) => (
         <p key={property} class="fault">
-          ✗{" "}
-          <b>
-            <ShortText text={row} limit={60} />, <ShortText text={column} limit={60} />
-          </b>
-          : <ShortText text={property} limit={120} /> is violated in{" "}
-          <button type="button" class="to-step" onClick={() => select(step)}>
-            {step === 0 ? "the initial state" : `step ${step}`}
-          </button>
+          ✗ <BoldText text={row} limit={60} />, <ShortText text={column} limit={60} />: <ShortText text={property} /> is
+          violated in <StepLink step={step} />
         </p>
       ))}
       {rows.length > 0 && (
-        // biome-ignore lint/a11y/noNoninteractiveTabindex: the table must be scrollable with the keyboard
-        <section class="table" tabIndex={0} aria-label={toPrintable(title)}>
-          <table class="nodes" style={{ minWidth: `${(columns.length + 1) * MIN_COLUMN_WIDTH}px` }}>
-            <thead>
-              <tr>
-                <td />
-                {columns.map((column) => (
-                  <th key={column} scope="col">
-                    <ShortText text={column} limit={40} />
-                  </th>
-                ))}
-              </tr>
-            </thead>
-            <tbody>
-              {rows.map((row) => (
-                <tr key={row.name}>
-                  <th scope="row">
-                    <ShortText text={row.name} limit={60} />
-                  </th>
-                  {columns.map((column) => (
-                    <ObserverCell
-                      key={column}
-                      cell={row.cells.find((each) => each.column === column)}
-                      at={at}
-                      select={select}
-                    />
-                  ))}
-                </tr>
+        <ScrollTable
+          label={title}
+          columns={columns}
+          class="nodes"
+          style={{ minWidth: `${(columns.length + 1) * MIN_COLUMN_WIDTH}px` }}
+        >
+          {rows.map((row) => (
+            <tr key={row.name}>
+              <th scope="row">
+                <ShortText text={row.name} limit={60} />
+              </th>
+              {columns.map((column) => (
+                <ObserverCell key={column} cell={row.cells.find((each) => each.column === column)} at={at} />
               ))}
-            </tbody>
-          </table>
-        </section>
+            </tr>
+          ))}
+        </ScrollTable>
       )}
     </section>
   );
@@ -82,25 +59,17 @@ function listRows({ rows, states }: ObserverTableHistory, at: number): TableRow[
   return states[at]?.rows.flatMap((number) => rows[number] ?? []) ?? [];
 }
 
-interface ViolatingCell {
-  readonly step: number;
-  readonly property: string;
-  readonly row: string;
-  readonly column: string;
-}
-
 /** Returns the first cell in which each property is violated. */
-function listViolatingCells(tables: ObserverTableHistory): ViolatingCell[] {
-  const violations = new Map<string, ViolatingCell>();
-  for (const step of tables.states.keys())
-    for (const { name: row, cells } of listRows(tables, step))
-      for (const { column, violates = [] } of cells)
-        for (const property of violates)
-          if (!violations.has(property)) violations.set(property, { step, property, row, column });
-  return [...violations.values()];
+function listViolatingCells(tables: ObserverTableHistory) {
+  const all = tables.states.flatMap((_, step) =>
+    listRows(tables, step).flatMap(({ name: row, cells }) =>
+      cells.flatMap(({ column, violates = [] }) => violates.map((property) => ({ step, property, row, column }))),
+    ),
+  );
+  return dedupeBy(all, ({ property }) => property);
 }
 
-function ObserverCell({ cell, at, select }: ObserverTableProps & { readonly cell: TableCell | undefined }) {
+function ObserverCell({ cell, at }: SelectedStepProps & { readonly cell: TableCell | undefined }) {
   const { lines = [], violates = [] } = cell ?? {};
   return (
     <td class={violates.length > 0 ? "wrong" : undefined}>
@@ -109,11 +78,7 @@ function ObserverCell({ cell, at, select }: ObserverTableProps & { readonly cell
         return (
           <div key={number}>
             {step === at ? <ins>{words}</ins> : words}{" "}
-            {step !== undefined && (
-              <button type="button" class="to-step" onClick={() => select(step)}>
-                {step === 0 ? "start" : `step ${step}`}
-              </button>
-            )}
+            {step !== undefined && <StepLink step={step}>{step === 0 ? "start" : `step ${step}`}</StepLink>}
           </div>
         );
       })}

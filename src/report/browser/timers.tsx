@@ -2,10 +2,11 @@
  * Draws the timers in the trace viewer's sequence diagram. Each run of a timer is a labelled bar beside its node's lane
  * (column), and the shape at the bottom shows how it ends. tracks.ts assigns overlapping bars to parallel tracks.
  */
+
 import { toPrintable } from "../../base/printable.ts";
 import type { TimerPeriod } from "../page/run-page-data.ts";
-import type { LaneGeometry } from "./layout.ts";
-import { LABEL_HEIGHT, MAX_NAME_LENGTH, type TimerBar, type TimerTracks, TRACK_SPACING } from "./tracks.ts";
+import type { LayerProps } from "./layer.ts";
+import { LABEL_HEIGHT, MAX_NAME_LENGTH, type TimerBar, TRACK_SPACING } from "./tracks.ts";
 
 /** The shape and the legend text of each end, in legend order. */
 const ENDS = {
@@ -18,15 +19,7 @@ const ENDS = {
 /** The gap between the end of a bar and the next bar in its track, or the bottom of the diagram. */
 const GAP = 8;
 
-interface TimersProps {
-  readonly tracks: TimerTracks;
-  readonly geometry: LaneGeometry;
-  /** The visible rows. */
-  readonly first: number;
-  readonly last: number;
-}
-
-export function Timers({ tracks: { bars, counts, labels }, geometry, first, last }: TimersProps) {
+export function Timers({ tracks: { bars, counts, labels }, geometry, first, last }: LayerProps) {
   const getTrackX = (lane: number, track: number) => geometry.getLaneRight(lane) + (track + 0.25) * TRACK_SPACING;
   /** Returns the y of a track's label in a row, if it has one there. The stack of labels is centred in the row. */
   const findLabelY = ({ lane, track }: TimerBar, row: number) => {
@@ -93,17 +86,13 @@ function TimerLine({ x, top, bottom, end }: TimerLineProps) {
 /** The legend entry for the ends that occur in a run. */
 export function TimerLegend({ timers }: { readonly timers: readonly TimerPeriod[] }) {
   const ends = (Object.keys(ENDS) as TimerPeriod["end"][]).filter((end) => timers.some((timer) => timer.end === end));
-  return (
-    <>
-      {ends.map((end, at) => (
-        <li key={end}>
-          <svg width="10" height="22" aria-hidden="true">
-            <TimerLine x={5} top={2} bottom={16} end={end} />
-          </svg>
-          {at === 0 && "a timer "}
-          {ENDS[end].about}
-        </li>
-      ))}
-    </>
-  );
+  return ends.map((end, at) => (
+    <li key={end}>
+      <svg width="10" height="22" aria-hidden="true">
+        <TimerLine x={5} top={2} bottom={16} end={end} />
+      </svg>
+      {at === 0 && "a timer "}
+      {ENDS[end].about}
+    </li>
+  ));
 }

@@ -3,13 +3,15 @@
  * struck through, and long unchanged parts are collapsed. `Text` and `ShortText` render the strings of a model on all
  * pages.
  */
+
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
+import { formatCount } from "../../base/numbers.ts";
 import { toPrintable } from "../../base/printable.ts";
-import { BRACKETS, type DecodedItem, type PageValuePool } from "../page/value-pool.ts";
+import { BRACKETS, type DecodedItem } from "../page/value-pool.ts";
+import { useRunView } from "./run-view.tsx";
 
 interface ValueDiffProps {
-  readonly values: PageValuePool;
   /** The ID of the value before the step. It is the same ID if nothing changed, and undefined if the value is new. */
   readonly before?: number | undefined;
   readonly after: number | undefined;
@@ -19,46 +21,43 @@ interface ValueDiffProps {
 const MAX_MEMBERS = 12;
 const MAX_CHARACTERS = 120;
 
-export function ValueDiff({ values, before, after }: ValueDiffProps) {
-  if (before === after || before === undefined)
-    return after === undefined ? null : <PlainValue values={values} value={after} />;
-  if (after === undefined)
-    return (
-      <del>
-        <PlainValue values={values} value={before} />
-      </del>
-    );
+export function ValueDiff({ before, after }: ValueDiffProps) {
+  const { values } = useRunView();
+  if (before === after || before === undefined) return after === undefined ? null : <PlainValue value={after} />;
+  const removed = (
+    <del>
+      <PlainValue value={before} />
+    </del>
+  );
+  if (after === undefined) return removed;
   const old = values.decode(before);
   const now = values.decode(after);
-  if (old.kind === "atom" || now.kind === "atom" || old.kind !== now.kind)
-    return (
-      <>
-        <del>
-          <PlainValue values={values} value={before} />
-        </del>{" "}
-        <ins>
-          <PlainValue values={values} value={after} />
-        </ins>
-      </>
-    );
-  return <Members values={values} kind={now.kind} before={old.items} after={now.items} />;
+  if (old.kind !== "atom" && old.kind === now.kind)
+    return <Members kind={now.kind} before={old.items} after={now.items} />;
+  return (
+    <>
+      {removed}{" "}
+      <ins>
+        <PlainValue value={after} />
+      </ins>
+    </>
+  );
 }
 
-function PlainValue({ values, value }: { readonly values: PageValuePool; readonly value: number }) {
-  const decoded = values.decode(value);
+function PlainValue({ value }: { readonly value: number }) {
+  const decoded = useRunView().values.decode(value);
   if (decoded.kind === "atom") return <Text text={decoded.text} />;
-  return <Members values={values} kind={decoded.kind} before={decoded.items} after={decoded.items} />;
+  return <Members kind={decoded.kind} before={decoded.items} after={decoded.items} />;
 }
 
 interface MembersProps {
-  readonly values: PageValuePool;
   readonly kind: keyof typeof BRACKETS;
   readonly before: readonly DecodedItem[];
   readonly after: readonly DecodedItem[];
 }
 
 /** Renders the items of a collection or the fields of an object. A long one shows its first and its changed items. */
-function Members({ values, kind, before, after }: MembersProps) {
+function Members({ kind, before, after }: MembersProps) {
   const [isOpen, setIsOpen] = useState(false);
   const oldItems = new Map(before.map((item) => [item.key, item]));
   const currentKeys = new Set(after.map(({ key }) => key));
@@ -70,17 +69,34 @@ function Members({ values, kind, before, after }: MembersProps) {
     isOpen || all.length <= MAX_MEMBERS || at < MAX_MEMBERS / 2 || isChanged(item);
   const shown = all.filter(isShown).slice(0, isOpen ? all.length : 4 * MAX_MEMBERS);
   const followsHiddenItem = (item: DecodedItem, at: number) => shown[at - 1] !== all[all.indexOf(item) - 1];
+  const renderMember = ({ key, keyValue, value }: DecodedItem) => {
+    const old = oldItems.get(key);
+    const member = (
+      <>
+        {keyValue !== undefined && (
+          <>
+            <PlainValue value={keyValue} />
+            {": "}
+          </>
+        )}
+        {kind === "record" && (
+          <>
+            <span class="name">
+              <Text text={key} />
+            </span>{" "}
+          </>
+        )}
+        <ValueDiff before={old?.value} after={value} />
+      </>
+    );
+    if (!currentKeys.has(key)) return <del>{member}</del>;
+    return old === undefined ? <ins>{member}</ins> : member;
+  };
   const parts = shown.map((item, at) => (
     <>
       {at > 0 && (kind === "record" ? " · " : ", ")}
       {kind !== "record" && !isOpen && followsHiddenItem(item, at) && "…, "}
-      <Member
-        values={values}
-        kind={kind}
-        item={item}
-        before={oldItems.get(item.key)}
-        isGone={!currentKeys.has(item.key)}
-      />
+      {renderMember(item)}
     </>
   ));
   const [start, end] = kind === "record" ? ["", ""] : BRACKETS[kind];
@@ -95,64 +111,53 @@ function Members({ values, kind, before, after }: MembersProps) {
   );
 }
 
-interface MemberProps extends Pick<MembersProps, "values" | "kind"> {
-  readonly item: DecodedItem;
-  readonly before: DecodedItem | undefined;
-  readonly isGone: boolean;
-}
-
-/** Renders the key of a Map entry or the name of a field. The items of arrays and sets have none. */
-function renderMemberName({ values, kind, item }: Pick<MemberProps, "values" | "kind" | "item">) {
-  if (item.keyValue !== undefined)
-    return (
-      <>
-        <PlainValue values={values} value={item.keyValue} />
-        {": "}
-      </>
-    );
-  if (kind !== "record") return null;
-  return (
-    <>
-      <span class="name">
-        <Text text={item.key} />
-      </span>{" "}
-    </>
-  );
-}
-
-function Member({ values, kind, item, before, isGone }: MemberProps) {
-  const name = renderMemberName({ values, kind, item });
-  const value = <ValueDiff values={values} before={before?.value} after={item.value} />;
-  const whole = (
-    <>
-      {name}
-      {value}
-    </>
-  );
-  if (isGone) return <del>{whole}</del>;
-  return before === undefined ? <ins>{whole}</ins> : whole;
+interface TextProps {
+  readonly text: string;
+  readonly limit?: number;
 }
 
 /**
  * Renders model-supplied text, truncated to `limit`. It is isolated so that it cannot affect the layout or direction of
  * the line.
  */
-export function ShortText({ text, limit }: { readonly text: string; readonly limit: number }) {
+export function ShortText({ text, limit = MAX_CHARACTERS }: TextProps) {
   return <bdi>{toPrintable(text, limit)}</bdi>;
 }
 
+export function BoldText(props: TextProps) {
+  return (
+    <b>
+      <ShortText {...props} />
+    </b>
+  );
+}
+
 /** Renders model-supplied text, with a button to expand it if it exceeds `limit`. */
-export function Text({ text, limit = MAX_CHARACTERS }: { readonly text: string; readonly limit?: number }) {
+export function Text({ text, limit = MAX_CHARACTERS }: TextProps) {
   const [isOpen, setIsOpen] = useState(false);
   if (text.length <= limit || isOpen) return <bdi>{toPrintable(text, Number.POSITIVE_INFINITY)}</bdi>;
   return (
     <>
       <bdi>{toPrintable(text, limit)}</bdi>
-      <MoreButton
-        onClick={() => setIsOpen(true)}
-      >{`${(text.length - limit).toLocaleString("en-US")} more characters`}</MoreButton>
+      <MoreButton onClick={() => setIsOpen(true)}>{`${formatCount(text.length - limit)} more characters`}</MoreButton>
     </>
   );
+}
+
+interface ParagraphProps extends Pick<TextProps, "limit"> {
+  readonly text: string | undefined;
+  readonly tag?: "p" | "li" | "small" | "span";
+  readonly class?: string;
+  readonly role?: "alert";
+}
+
+/** Renders `Text` in an element of its own, or nothing if the string is missing or empty. */
+export function Paragraph({ text, limit = 400, tag: Tag = "p", ...attributes }: ParagraphProps) {
+  return text ? (
+    <Tag {...attributes}>
+      <Text text={text} limit={limit} />
+    </Tag>
+  ) : null;
 }
 
 function MoreButton({ onClick, children }: { readonly onClick: () => void; readonly children: ComponentChildren }) {

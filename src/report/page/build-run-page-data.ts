@@ -230,10 +230,10 @@ function markWholeRunViolation(
 
 /** Encodes a value with its children replaced by their indices in the pool. */
 export function toPooledValue(value: Value, intern: (part: Value) => number): PooledValue {
-  if (typeof value === "bigint") return { big: String(value) };
+  if (typeof value === "bigint") return { text: String(value) };
   if (typeof value !== "object" || value === null) return (value ?? null) as PooledValue;
   if (Array.isArray(value)) return { list: value.map(intern) };
-  if (isBytes(value)) return { bytes: formatBytes(value) };
+  if (isBytes(value)) return { text: formatBytes(value) };
   if (value instanceof Set) return { set: [...value].map(intern) };
   if (value instanceof Map) return { map: [...value].flat().map(intern) };
   const record = value as Readonly<Record<string, Value>>;

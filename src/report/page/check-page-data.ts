@@ -58,6 +58,8 @@ export interface CoveredPhases {
  */
 export type ResultStatus = "held" | "partial" | "sampled" | "caught" | "failed" | "open";
 
+export const RESULT_MARKS = { held: "✓", partial: "✓", sampled: "✓", caught: "✓", failed: "✗", open: "?" } as const;
+
 /** How every report labels the count of `partial` results, and explains why it skipped a configuration. */
 export const RESTRICTED = "in a restricted search";
 export const SIMULATE_ONLY = "only for synod simulate";
@@ -72,20 +74,18 @@ export interface CheckPageConfiguration {
   readonly extent?: string | undefined;
   readonly about: string;
   /** The parameters that differ from their defaults, such as `servers=5`. */
-  readonly changed: readonly string[];
+  readonly changed?: string;
   /** The command that checks only this configuration. */
   readonly command: string;
   /** The messages of the configuration's problems, such as violations and errors. */
   readonly troubles: readonly string[];
   readonly warnings: readonly string[];
-  /** The label and the reason of each accepted warning. */
-  readonly accepted: readonly string[];
-  /** What a pass has not checked. */
-  readonly omissions: readonly string[];
+  /** The warnings, whether open or accepted, and what a pass has not checked. */
+  readonly remarks: readonly string[];
   readonly states?: number;
   readonly zones?: number | undefined;
   readonly isReduced?: boolean;
-  readonly depth?: number;
+  readonly depth?: number | undefined;
   readonly seconds?: number;
   /** Set if the violation is an exception. */
   readonly hasThrown?: boolean;

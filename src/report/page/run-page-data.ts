@@ -70,6 +70,13 @@ export interface RunPageData {
   readonly loop?: number | undefined;
 }
 
+/** Formats parameters as `name=value`, without quotes. */
+export function formatSettings(parameters: RunPageData["parameters"]): string {
+  return Object.entries(parameters)
+    .map(([name, value]) => `${name}=${value}`)
+    .join(" ");
+}
+
 /** A column that belongs to requests of a node, and not to the node as a whole. */
 export interface RequestLane {
   /** Its index in `lanes`. */
@@ -212,6 +219,8 @@ export interface MessageFlight {
   readonly isDropped?: true | undefined;
 }
 
+export const isStillInFlight = ({ isReceived, goneIn }: MessageFlight): boolean => !isReceived && goneIn === undefined;
+
 /** The status of a property over the course of a run. */
 export interface PageEvaluation {
   readonly name: string;
@@ -235,9 +244,8 @@ export type PooledValue =
   | number
   | boolean
   | null
-  | { readonly big: string }
-  /** Bytes, already formatted. */
-  | { readonly bytes: string }
+  /** A bigint or bytes, already formatted. */
+  | { readonly text: string }
   | { readonly list: readonly number[] }
   | { readonly set: readonly number[] }
   /** Alternating keys and values. */

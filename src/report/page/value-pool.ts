@@ -8,7 +8,7 @@ import type { PooledValue } from "./run-page-data.ts";
 
 /** The structure of a value. */
 export type DecodedValue =
-  | { readonly kind: "atom"; readonly text: string; readonly isText: boolean }
+  | { readonly kind: "atom"; readonly text: string }
   /** Items are named by their array index or key. Set members have no name. */
   | { readonly kind: "list" | "set" | "map" | "record"; readonly items: readonly DecodedItem[] };
 
@@ -97,11 +97,9 @@ export class PageValuePool {
   }
 
   private decodePooled(value: PooledValue): DecodedValue {
-    if (value === null) return { kind: "atom", text: "–", isText: false };
-    if (typeof value === "string") return { kind: "atom", text: value === "" ? '""' : value, isText: true };
-    if (typeof value !== "object") return { kind: "atom", text: String(value), isText: false };
-    if ("big" in value) return { kind: "atom", text: value.big, isText: false };
-    if ("bytes" in value) return { kind: "atom", text: value.bytes, isText: false };
+    if (value === null) return { kind: "atom", text: "–" };
+    if (typeof value !== "object") return { kind: "atom", text: value === "" ? '""' : String(value) };
+    if ("text" in value) return { kind: "atom", text: value.text };
     if ("list" in value)
       return { kind: "list", items: value.list.map((item, at) => ({ key: String(at), value: item })) };
     if ("set" in value) return { kind: "set", items: value.set.map((item) => ({ key: `#${item}`, value: item })) };
