@@ -42,7 +42,7 @@ const isSameStep = (one: Event, other: Event) =>
   isSameEvent(omitTurn(stripOutcome(one)), omitTurn(stripOutcome(other)));
 
 /** Returns the enabled steps for some events. `listEnabledSteps` treats its filter as a hint, and may return others. */
-function listMatchingSteps(system: System<unknown>, values: StateVector, isWanted: (event: Event) => boolean) {
+export function listMatchingSteps(system: System<unknown>, values: StateVector, isWanted: (event: Event) => boolean) {
   return listEnabledSteps(system, values, isWanted).filter(({ event }) => isWanted(event));
 }
 

@@ -14,6 +14,7 @@ import {
   getModelName,
 } from "./page/check-page-data.ts";
 import { renderCheckPage } from "./page/page.ts";
+import { formatSettings } from "./page/run-page-data.ts";
 import { selectEffectiveParameters } from "./parts/effective-parameters.ts";
 import { getShownFailure } from "./parts/failure.ts";
 import { listProblems, listRunProblems } from "./problems.ts";

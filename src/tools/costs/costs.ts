@@ -3,6 +3,7 @@
  * such as "a value is chosen", at several system sizes. report.ts renders them.
  */
 
+import { findByName, listNames } from "../../base/lists.ts";
 import { SynodError } from "../../errors.ts";
 import type { InFlight } from "../../modelling/actors/actors.ts";
 import type { CostRun, CostTable } from "../../modelling/define/costs.ts";
@@ -103,8 +104,7 @@ export function measureCost<State>(model: Checkable<State>, span: CostSpan, plac
     // The latest step's messages are added only now, since they were not needed for a witness that this step has
     // reached.
     for (const { message } of run.sent.filter(isCounted)) messages[message.type] = (messages[message.type] ?? 0) + 1;
-    if (ends.every(({ name }) => cost[name] !== null)) return cost;
-    if (!run.advance()) return cost;
+    if (ends.every(({ name }) => cost[name] !== null) || !run.advance()) return cost;
   }
 }
 
@@ -115,10 +115,9 @@ export function listWitnesses<State>({ properties, landmarks = [] }: Checkable<S
 
 function requireWitness<State>(model: Checkable<State>, wanted: string): Sometimes<State> {
   const witnesses = listWitnesses(model);
-  const found = witnesses.find(({ name }) => name === wanted);
+  const found = findByName(witnesses, wanted);
   if (found !== undefined) return found;
-  const names = witnesses.map(({ name }) => name);
   throw new SynodError("unknownProperty", `${model.name} has no witness ${wanted}`, {
-    hint: suggestName(wanted, names),
+    hint: suggestName(wanted, listNames(witnesses)),
   });
 }

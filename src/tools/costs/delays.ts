@@ -14,9 +14,10 @@ import type { InFlight } from "../../modelling/actors/actors.ts";
 import { type Address, type Event, isSameEvent, type Message, stripOutcome } from "../../modelling/define/event.ts";
 import type { NodeFault } from "../../modelling/define/event-kinds.ts";
 import type { System } from "../../modelling/define/system.ts";
-import { type EnabledTransition, getInitialValues, listEnabledSteps } from "../../modelling/trace/interpret.ts";
+import { type EnabledTransition, getInitialValues } from "../../modelling/trace/interpret.ts";
 import { type MessageCopy, MessageTracker } from "../../modelling/trace/message-tracker.ts";
 import type { Value } from "../../modelling/values/value.ts";
+import { listMatchingSteps } from "../../report/correction.ts";
 
 /** The limits of a run. */
 const MAX_STEPS = 10_000;
@@ -109,8 +110,7 @@ export class DelayCounter<State> {
   }
 
   private listSteps(kind: Event["kind"]): EnabledTransition[] {
-    const isWanted = (event: Event) => event.kind === kind;
-    return listEnabledSteps(this.system, this.values, isWanted).filter(({ event }) => isWanted(event));
+    return listMatchingSteps(this.system, this.values, (event) => event.kind === kind);
   }
 
   private scheduleArrivals(): void {

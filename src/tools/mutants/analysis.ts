@@ -11,7 +11,6 @@ import { sum } from "../../base/numbers.ts";
 import { hasKeys } from "../../base/records.ts";
 import { SynodError } from "../../errors.ts";
 import { sha256 } from "../../modelling/trace/encoding.ts";
-import type { ModelError } from "../../modelling/trace/exception.ts";
 import { isPartial } from "../../search/analysis/conclusion.ts";
 import { SECOND } from "../../search/engine/costs.ts";
 import type { Counterexample } from "../../verdict/result.ts";
@@ -22,20 +21,13 @@ import {
   type RoutineCheckPlan,
   runBaselines,
 } from "./baselines.ts";
-import { type CommandLimits, CpuBudget } from "./budget.ts";
+import type { CommandLimits } from "./budget.ts";
 import type { DeclaredRuns } from "./declared-runs.ts";
 import { LocalStateFacts } from "./facts.ts";
 import { selectProtocolEdits } from "./handlers.ts";
 import { type LargerCheckResult, LargerConfigurations } from "./larger-configurations.ts";
-import { SourceMutant } from "./mutant.ts";
-import {
-  type BaselineSearch,
-  buildTarget,
-  formatTargetName,
-  listPhaseTallies,
-  OriginalProgram,
-  type ProbedRun,
-} from "./original.ts";
+import { type MutantTrace, SourceMutant } from "./mutant.ts";
+import { type BaselineSearch, buildTarget, formatTargetName, OriginalProgram, type ProbedRun } from "./original.ts";
 import type { ModelProgram } from "./program.ts";
 import { InvariantProposer } from "./proposals.ts";
 import type {
@@ -59,7 +51,7 @@ import { loadDismissals } from "./source/dismissals-file.ts";
 import { findDismissedEdits } from "./source/dismissed-edits.ts";
 import { getEditNumber, type SourceEdit } from "./source/mutators.ts";
 import { ORDER, TRUTH } from "./source/probes.ts";
-import { getSourceText, type ParsedSource } from "./source/syntax.ts";
+import type { ParsedSource } from "./source/syntax.ts";
 
 /** What to mutate, as plain data, so that every thread can repeat the analysis. */
 export interface MutationJob extends RoutineCheckPlan {
@@ -97,7 +89,7 @@ interface NumberedEdit {
 export interface ExaminedMutant {
   readonly outcome: MutantStatus;
   /** Returns the run that fails or, for a mutant that survived, the run that leads to the first step that differs. */
-  readonly trace: () => Promise<Counterexample | ModelError | undefined>;
+  readonly trace: () => Promise<MutantTrace | undefined>;
 }
 
 /** The work of a mutant's first runs in an abridged check. More rarely catch it, least of all a dismissed one. */
@@ -109,20 +101,19 @@ export class MutationAnalysis {
   readonly checkSeconds: number;
   /** The job for other threads, which need not find out again which configurations take too long. */
   readonly sharedJob: MutationJob;
-  private readonly program: ModelProgram;
+
   private readonly original: OriginalProgram;
   private readonly baselines: readonly BaselineSearch[];
   private readonly soundBaselines: readonly BaselineSearch[];
   private readonly tooLarge: readonly OversizedConfiguration[];
   private readonly declaredRuns: readonly DeclaredRuns[];
   /** Recorded random runs of the unchanged model, with which the steps of a mutant are compared. */
-  private readonly samples: readonly ProbedRun<unknown>[];
+  private readonly samples: readonly ProbedRun[];
   private readonly changes: readonly NumberedEdit[];
   private readonly budgets: ReturnType<typeof computeBudgets>;
   private readonly larger: LargerConfigurations;
   /** Undefined if the routine check is abridged, or too large to keep all local states of the nodes. */
   private readonly proposer: InvariantProposer | undefined;
-  private readonly limits: CommandLimits;
 
   /** Checks the unchanged model. Throws SYN025 if it does not pass, and SYN005 if there is nothing to mutate. */
   static async create(
@@ -131,32 +122,25 @@ export class MutationAnalysis {
     signal: AbortSignal,
     onProgress = (_done: number) => {},
   ) {
-    const original = new OriginalProgram(program);
-    const limits = { ...job.limits, signal };
-    return new MutationAnalysis(job, program, original, await runBaselines(original, job, limits, onProgress), limits);
+    const original = new OriginalProgram(program, { ...job.limits, signal });
+    return new MutationAnalysis(job, original, await runBaselines(original, job, onProgress));
   }
 
-  private constructor(
-    job: MutationJob,
-    program: ModelProgram,
-    original: OriginalProgram,
-    baselines: Baselines,
-    limits: CommandLimits,
-  ) {
+  private constructor(job: MutationJob, original: OriginalProgram, baselines: Baselines) {
     const { checked, tooLarge, declared } = baselines;
     this.sharedJob = { ...job, skipped: baselines.skipped };
     this.declaredRuns = declared;
     this.samples = declared.flatMap(({ samples }) => samples);
-    this.program = program;
+
     this.original = original;
-    this.limits = limits;
+
     // Planted bugs come last, since a violated property explains more than a missing violation.
     const isPlanted = ({ model }: BaselineSearch) => Number(model.expect !== undefined);
     this.baselines = checked.toSorted((a, b) => isPlanted(a) - isPlanted(b) || a.result.distinct - b.result.distinct);
     this.soundBaselines = checked.filter(({ model }) => model.expect === undefined);
     this.tooLarge = tooLarge;
-    this.changes = selectEdits(selectProtocolEdits(program, original, [...checked, ...this.samples]), original, job);
-    const digest = hashSources(program, job.folder);
+    this.changes = selectEdits(selectProtocolEdits(original, [...checked, ...this.samples]), original, job);
+    const digest = hashSources(original.program, job.folder);
     this.plan = { ...buildPlanScope(baselines, job), ...buildMutationList(this.changes, original, job), digest };
     this.checkSeconds = sum([...checked, ...declared].map(({ seconds }) => seconds));
     this.budgets = computeBudgets(this.checkSeconds, job);
@@ -166,13 +150,12 @@ export class MutationAnalysis {
     this.proposer = isComplete && this.plan.abridged === undefined ? new InvariantProposer(facts) : undefined;
     // The larger configurations are derived from the searches, or from the random runs if no sound one was searched.
     const startingPoints = this.soundBaselines.length > 0 ? this.baselines : this.samples;
-    this.larger = new LargerConfigurations(original, startingPoints, facts, this.budgets.shared, limits);
+    this.larger = new LargerConfigurations(original, startingPoints, facts, this.budgets.shared);
   }
 
   /** Returns how often the code of a mutant would evaluate differently. `index` refers to `plan.mutations`. */
   countDifferences(index: number): number {
-    const mutant = this.createMutant(index);
-    return sum(this.baselines.map((baseline) => mutant.countDifferences(baseline)));
+    return this.createMutant(index).countDifferences(this.baselines.flatMap(({ tallies }) => tallies));
   }
 
   /**
@@ -190,10 +173,7 @@ export class MutationAnalysis {
    */
   async examine(index: number, onSurvival = () => {}): Promise<ExaminedMutant> {
     const mutant = this.createMutant(index);
-    const createWithTrace = (outcome: MutantStatus): ExaminedMutant => ({
-      outcome,
-      trace: async () => mutant.failingRun,
-    });
+
     const verdict = await this.checkMutant(mutant, index);
     if (verdict.status === "caught")
       return { outcome: verdict, trace: () => this.getFailingRun(mutant, verdict.failure) };
@@ -204,12 +184,12 @@ export class MutationAnalysis {
         : undefined;
     // If no step is known to differ so far, look for one in the larger configurations.
     const wantsLeads = verdict.status === "survived" && difference === undefined;
-    const budget = new CpuBudget(this.budgets.larger, this.limits);
+    const budget = this.original.createBudget(this.budgets.larger);
     // After an abridged check, the skipped part might still catch the mutant, so no hole can be proved.
     const { proof, unconfirmed, leads }: LargerCheckResult = this.plan.abridged
       ? { leads: new Map() }
       : await this.larger.examine(mutant, budget, { wantsLeads });
-    if (proof !== undefined) return createWithTrace(this.applyProof(verdict, proof));
+    if (proof !== undefined) return { outcome: this.applyProof(verdict, proof), trace: async () => mutant.failingRun };
     if (verdict.status === "undecided") return createWithoutTrace(verdict);
     if (unconfirmed)
       return createWithoutTrace({ status: "undecided", configuration: unconfirmed.configuration, unconfirmed });
@@ -227,8 +207,7 @@ export class MutationAnalysis {
     const declaredLeads = [...leads].filter(([target]) => !hasKeys(target.set));
     const lead = difference ?? declaredLeads[0]?.[1];
     if (lead === undefined) return createWithoutTrace(this.explainNoCoverage(mutant, index));
-    const { source, edit } = this.changes[index] as NumberedEdit;
-    const words = new Set(`${getSourceText(source, edit.syntax)} ${lead.text}`.match(/\w+/g));
+    const words = new Set(`${mutant.edit.syntax.text} ${lead.text}`.match(/\w+/g));
     const proposal = this.proposer?.propose(facts, words);
     const exercised = declaredLeads.length > 0 && {
       exercisedIn: declaredLeads.map(([target]) => formatTargetName(target)).sort(),
@@ -254,14 +233,14 @@ export class MutationAnalysis {
    * long.
    */
   private async checkMutant(mutant: SourceMutant, index: number): Promise<RoutineVerdict> {
-    const { declaredRuns, budgets, limits } = this;
+    const { declaredRuns, budgets } = this;
     const skipsSearches = this.skipsSearches(index);
-    const createBudget = (originalSeconds: number) => new CpuBudget(budgets.ofRuns(originalSeconds), limits);
+    const createBudget = (originalSeconds: number) => this.original.createBudget(budgets.ofRuns(originalSeconds));
     const work = skipsSearches ? FEW_RUNS_WORK.dismissed : FEW_RUNS_WORK.ordinary;
     const few = declaredRuns.map((each) => () => each.tryFew(mutant, work, createBudget));
     const all = declaredRuns.map((each) => () => each.tryAll(mutant, createBudget));
     const search = () =>
-      runRoutineCheck(mutant, skipsSearches ? [] : this.baselines, new CpuBudget(budgets.routine, limits));
+      runRoutineCheck(mutant, skipsSearches ? [] : this.baselines, this.original.createBudget(budgets.routine));
     const verdicts: RoutineVerdict[] = [];
     // An abridged check makes a few runs and then searches. A full check searches and then makes all runs.
     const parts = this.plan.abridged ? [...few, search] : [search, ...all];
@@ -284,29 +263,25 @@ export class MutationAnalysis {
     return this.plan.abridged !== undefined && this.plan.mutations[index]?.dismissed !== undefined;
   }
 
-  private async getFailingRun(
-    mutant: SourceMutant,
-    { configuration }: MutantFailure,
-  ): ReturnType<ExaminedMutant["trace"]> {
+  private async getFailingRun(mutant: SourceMutant, { configuration }: MutantFailure) {
     const runs = this.declaredRuns.find(({ target }) => formatTargetName(target) === configuration);
-    if (runs === undefined) return mutant.failingRun;
-    // The shrinker has a time limit of its own.
-    return await mutant.shrinkFailingRun(runs.target, new CpuBudget(Number.POSITIVE_INFINITY, this.limits));
+    return runs === undefined ? mutant.failingRun : await mutant.shrinkFailingRun(runs.target);
   }
 
   /** Returns how a survivor differs in random runs, given that no step of its searches does. */
   private async findDifferenceInRuns(mutant: SourceMutant, index: number): Promise<MutantDifference | undefined> {
-    const budget = new CpuBudget(this.budgets.routine, this.limits);
+    const budget = this.original.createBudget(this.budgets.routine);
     for (const sample of this.skipsSearches(index) ? [] : this.samples) {
-      if (!mutant.mayDifferIn(...listPhaseTallies(sample))) continue;
+      if (!mutant.mayDifferIn(sample.tallies)) continue;
       const { result } = await mutant.run(sample.target, budget, (model) => compareSteps(sample, model, budget));
       if (result?.lead !== undefined) return result.lead;
     }
     // No sampled step differs either. If the searches have reached the change, they show that it has no effect there,
     // so report no difference. An abridged check has skipped the large searches, and cannot rely on that.
-    if (!this.plan.abridged && this.soundBaselines.some((each) => mutant.countDifferences(each) > 0)) return undefined;
+    if (!this.plan.abridged && this.soundBaselines.some((each) => mutant.countDifferences(each.tallies) > 0))
+      return undefined;
     // Otherwise, runs that reach the change give a weaker lead, which names no particular step.
-    const runs = this.declaredRuns.find(({ tallies }) => mutant.mayDifferIn(...tallies));
+    const runs = this.declaredRuns.find(({ tallies }) => mutant.mayDifferIn(tallies));
     return (
       runs && { text: `random runs of ${formatTargetName(runs.target)} reach the change, so their steps may differ` }
     );
@@ -328,22 +303,23 @@ export class MutationAnalysis {
 
   private createMutant(index: number): SourceMutant {
     const { source, edit } = this.changes[index] as NumberedEdit;
-    return new SourceMutant(this.program, this.original, source, edit);
+    return new SourceMutant(this.original, source, edit);
   }
 
   private async findTraceToDifference({ at }: MutantDifference): Promise<Counterexample | undefined> {
     if (at === undefined) return undefined;
     const model = buildTarget(await this.original.loadModels(), at.target);
-    return await findRunToCall(at.call, model, new CpuBudget(this.budgets.routine, this.limits));
+    return await findRunToCall(at.call, model, this.original.createBudget(this.budgets.routine));
   }
 
   /** Returns the status of a mutant in which no step differs, with the reason. */
   private explainNoCoverage(mutant: SourceMutant, index: number): MutantStatus {
     const { probe, edit } = mutant;
     const searches = this.skipsSearches(index) ? [] : this.soundBaselines;
-    const runs = this.declaredRuns.filter(({ tallies }) => !mutant.mayDifferIn(...tallies));
-    const tallies = [...searches.flatMap(listPhaseTallies), ...runs.flatMap((each) => each.tallies)];
-    const configurations = [...searches, ...runs].map(({ target }) => formatTargetName(target));
+    const runs = this.declaredRuns.filter(({ tallies }) => !mutant.mayDifferIn(tallies));
+    const checked = [...searches, ...runs];
+    const tallies = checked.flatMap((each) => each.tallies);
+    const configurations = checked.map(({ target }) => formatTargetName(target));
     const occurs = (outcomes?: readonly number[]) => tallies.some((tally) => tally.count(probe, outcomes) > 0);
     const neverRuns = !occurs();
     const describeNoEffect = () => (occurs(edit.differsOn) ? NO_EFFECT : describeMissingOutcome(edit));
@@ -477,7 +453,7 @@ function buildMutationList(
       start: toOneBasedPosition(syntax.node.loc?.start),
       end: toOneBasedPosition(syntax.node.loc?.end),
       mutator,
-      original: getSourceText(source, syntax),
+      original: syntax.text,
       replacement,
       ...(dismissed !== undefined && { dismissed }),
     };

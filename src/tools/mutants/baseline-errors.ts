@@ -4,8 +4,7 @@
  */
 
 import { isErrorOfKind, SynodError, summariseError } from "../../errors.ts";
-import type { SimulationResult } from "../../random/simulate/results/result.ts";
-import type { CheckResult } from "../../search/analysis/result.ts";
+import type { CommonResult } from "../../verdict/result.ts";
 import { type CommandLimits, isOver } from "./budget.ts";
 import { formatTargetName, type MutationTarget } from "./original.ts";
 
@@ -37,11 +36,7 @@ export function createBaselineLimitError(target: MutationTarget, limits: Command
   });
 }
 
-export function requirePass(
-  target: MutationTarget,
-  result: CheckResult | SimulationResult,
-  limits: CommandLimits,
-): void {
+export function requirePass(target: MutationTarget, result: CommonResult, limits: CommandLimits): void {
   if (result.asExpected) return;
   if (result.inconclusive?.kind === "limit") throw createBaselineLimitError(target, limits);
   throw createBaselineError(target, result.verdict === "inconclusive" ? "is inconclusive" : "fails");

@@ -19,7 +19,7 @@ import { sameValue } from "../../modelling/values/value.ts";
 import { listSampled, type SearchProgress } from "../../search/analysis/result.ts";
 import { SECOND } from "../../search/engine/costs.ts";
 import { createBaselineError, createBaselineRejecter, requirePass } from "./baseline-errors.ts";
-import { type CommandLimits, isOver } from "./budget.ts";
+import { isOver } from "./budget.ts";
 import { DeclaredRuns, type RunsTarget } from "./declared-runs.ts";
 import { type BaselineSearch, formatTargetName, type MutationTarget, type OriginalProgram } from "./original.ts";
 import type { CallRecording } from "./recording.ts";
@@ -68,13 +68,13 @@ const ABRIDGE_WORK = { ofCheck: 15 * SECOND, ofSearch: SECOND, ofRun: SECOND };
 export async function runBaselines(
   original: OriginalProgram,
   routine: RoutineCheckPlan,
-  limits: CommandLimits,
   onProgress: (done: number) => void,
 ): Promise<Baselines> {
   const { targets, optional, skipped, size } = routine;
-  const measuredRuns: DeclaredRuns[] = [];
-  for (const target of routine.declared.filter((each) => !includesTarget(skipped, each)))
-    measuredRuns.push(await DeclaredRuns.create(original, target, limits, () => onProgress(0)));
+  const measuredRuns = routine.declared
+    .filter((each) => !includesTarget(skipped, each))
+    .map((target) => new DeclaredRuns(original, target));
+  for (const each of measuredRuns) await each.measure(1, () => onProgress(0));
   const slow = listTooSlowTargets(measuredRuns, optional);
   const declared = measuredRuns.filter(({ target }) => !slow.includes(target));
   for (const [done, each] of declared.entries()) await each.prepare(() => onProgress(done));
@@ -89,7 +89,7 @@ export async function runBaselines(
   const longTargets = [...(skipped ?? slow)];
   const tooLarge: OversizedConfiguration[] = [];
   for (const [done, target] of targets.entries()) {
-    if (isOver(limits))
+    if (isOver(original.limits))
       throw new SynodError("undecided", "the command reached the time limit before the unchanged model was checked", {
         hint: "Raise --time.",
       });
@@ -100,7 +100,7 @@ export async function runBaselines(
     const granted = Math.max(totalAllowance.remaining, ABRIDGE_WORK.ofSearch);
     const allowance = mayBeSkipped ? new WorkAllowance(granted) : undefined;
     const reportProgress = () => onProgress(routine.declared.length + done);
-    const baseline = await runBaseline(original, target, allowance ?? size, limits, reportProgress);
+    const baseline = await runBaseline(original, target, allowance ?? size, reportProgress);
     const work = allowance === undefined ? 0 : granted - allowance.remaining;
     totalAllowance.spend(work);
     if (work >= ABRIDGE_WORK.ofSearch) longTargets.push(target);
@@ -158,13 +158,11 @@ async function runBaseline(
   original: OriginalProgram,
   target: MutationTarget,
   size: BaselineSizeLimit | WorkAllowance,
-  limits: CommandLimits,
   onProgress: () => void,
 ): Promise<BaselineSearch | OversizedConfiguration> {
-  const name = formatTargetName(target);
+  const { limits } = original;
   const allowance = size instanceof WorkAllowance ? size : undefined;
   const run = (model: Checkable, recording: CallRecording) => {
-    const { maxMemory } = limits;
     const stop = new AbortController();
     // The size is enforced by aborting, because the option `maxStates` would turn off the guided runs and the decision
     // diagrams, which `synod check` uses.
@@ -172,14 +170,14 @@ async function runBaseline(
       onProgress();
       if (isOver(limits) || (allowance === undefined && exceeds(size, coverage, recording))) stop.abort();
     };
-    return checkWithin(model, { maxMemory, signal: stop.signal, onProgress: watch }, { allowance });
+    return checkWithin(model, { maxMemory: limits.maxMemory, signal: stop.signal, onProgress: watch }, { allowance });
   };
   const baseline = await original.runProbed(target, run).catch(createBaselineRejecter(target));
   const { model, result, recording } = baseline;
   if (result.verdict === "violated" && !result.asExpected) throw createBaselineError(target, "fails");
   // A configuration is also too large if a `recovers` property could only be sampled, although there was time left.
   const isTooLarge = exceeds(size, result, recording) || (listSampled(result).length > 0 && !isOver(limits));
-  if (isTooLarge) return { name, isStaged: model.stages !== undefined };
+  if (isTooLarge) return { name: formatTargetName(target), isStaged: model.stages !== undefined };
   requirePass(target, result, limits);
   return baseline;
 }

@@ -12,6 +12,7 @@ import { canonicalText } from "../../modelling/values/value.ts";
 import { ParameterUrn } from "../../random/simulate/draws/sequence.ts";
 import { Random } from "../../random/walk/random.ts";
 import { getTargetModel, type MutationTarget, type ProbedRun } from "./original.ts";
+import type { ExportedModels } from "./program.ts";
 
 export interface CandidateConfiguration {
   readonly target: MutationTarget;
@@ -39,24 +40,20 @@ function formatSelector(models: readonly Model[], model: Model, target: Mutation
  * Returns the configurations that the author has written, then the routine ones with larger parameters, then some with
  * drawn parameters.
  */
-export function listCandidates(
-  models: Parameters<typeof getTargetModel>[0],
-  baselines: readonly ProbedRun<unknown>[],
-): CandidateConfiguration[] {
+export function listCandidates(models: ExportedModels, baselines: readonly ProbedRun[]): CandidateConfiguration[] {
+  const getModel = (target: MutationTarget) => getTargetModel(models, target);
   const routine = baselines.filter(({ model }) => model.expect === undefined).map(({ target }) => target);
   const onePerModel = [...new Map(baselines.map(({ target }) => [`${target.entry} ${target.model}`, target])).values()];
   const targets = [
-    ...onePerModel.flatMap((target) => listDeclaredTargets(getTargetModel(models, target), target)),
-    ...routine.flatMap((target) => raiseParameters(getTargetModel(models, target), target, "together")),
-    ...routine
-      .flatMap((target) => raiseParameters(getTargetModel(models, target), target, "separately"))
-      .slice(0, MAX_VARIATIONS),
-    ...onePerModel.flatMap((target) => listDrawnTargets(getTargetModel(models, target), target)),
+    ...onePerModel.flatMap((target) => listDeclaredTargets(getModel(target), target)),
+    ...routine.flatMap((target) => raiseParameters(getModel(target), target, "together")),
+    ...routine.flatMap((target) => raiseParameters(getModel(target), target, "separately")).slice(0, MAX_VARIATIONS),
+    ...onePerModel.flatMap((target) => listDrawnTargets(getModel(target), target)),
   ];
   // Drop the targets that the routine check covers, and those that amount to the same values as an earlier one.
-  const known = new Set(routine.map((target) => getTargetKey(getTargetModel(models, target), target)));
+  const known = new Set(routine.map((target) => getTargetKey(getModel(target), target)));
   return targets.flatMap((target) => {
-    const model = getTargetModel(models, target);
+    const model = getModel(target);
     const key = getTargetKey(model, target);
     if (known.has(key)) return [];
     known.add(key);

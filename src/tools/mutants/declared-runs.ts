@@ -10,9 +10,10 @@ import { setImmediate } from "node:timers/promises";
 import { sum } from "../../base/numbers.ts";
 import { SEED } from "../../check/random-runs.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
-import { isEvaluable, isRecovery } from "../../modelling/define/property.ts";
+import { isEvaluable } from "../../modelling/define/property.ts";
 import type { SimulationResult } from "../../random/simulate/results/result.ts";
 import { simulateInTurns } from "../../random/simulate/simulate.ts";
+import { isCheap } from "../../report/page/evaluations.ts";
 import { SECOND } from "../../search/engine/costs.ts";
 import { throttleCheck } from "../../search/engine/limits.ts";
 import {
@@ -21,7 +22,7 @@ import {
   createBaselineRejecter,
   requirePass,
 } from "./baseline-errors.ts";
-import { type CommandLimits, CpuBudget, isOver } from "./budget.ts";
+import { type CpuBudget, isOver } from "./budget.ts";
 import { type DeclaredRunChunk, listChunks, playChunk } from "./chunks.ts";
 import type { SourceMutant } from "./mutant.ts";
 import {
@@ -51,29 +52,20 @@ type MeasuredChunk = TalliedRun<DeclaredRunChunk & { readonly work: number }>;
 type DeclaredRunsVerdict = Extract<MutantStatus, { status: "caught" | "undecided" }> | undefined;
 
 /**
- * The declared runs of one configuration. Call `create`, then `prepare`, after which `tryFew` works. Unless the check
- * is abridged, also call `complete`, which `tryAll` needs.
+ * The declared runs of one configuration. Measuring one chunk gives an estimate of `work`. After `prepare`, `tryFew`
+ * works. Unless the check is abridged, also call `complete`, which `tryAll` needs.
  */
 export class DeclaredRuns {
   readonly target: RunsTarget;
   /** Runs with recorded steps, which show what code belongs to handlers, and how the steps of a survivor differ. */
-  readonly samples: ProbedRun<unknown>[] = [];
+  readonly samples: ProbedRun[] = [];
   private readonly measured: MeasuredChunk[] = [];
   private fullRun: TalliedRun<SimulationResult> | undefined;
   private readonly original: OriginalProgram;
-  private readonly limits: CommandLimits;
 
-  /** Makes the first chunk with the unchanged model, which gives an estimate of `work`. Throws SYN025 if it fails. */
-  static async create(original: OriginalProgram, target: RunsTarget, limits: CommandLimits, onProgress: () => void) {
-    const declared = new DeclaredRuns(original, target, limits);
-    await declared.measure(1, onProgress);
-    return declared;
-  }
-
-  private constructor(original: OriginalProgram, target: RunsTarget, limits: CommandLimits) {
+  constructor(original: OriginalProgram, target: RunsTarget) {
     this.original = original;
     this.target = target;
-    this.limits = limits;
   }
 
   /** An estimate of the counted work of all runs. */
@@ -100,11 +92,11 @@ export class DeclaredRuns {
 
   /** Makes all runs with the unchanged model. Throws SYN025 unless they pass. */
   async complete(onProgress: () => void): Promise<void> {
-    const { original, target, limits } = this;
-    const budget = new CpuBudget(Number.POSITIVE_INFINITY, limits);
+    const { original, target } = this;
+    const budget = original.createBudget();
     const run = (model: Checkable) => this.simulate(model, budget, onProgress);
     const all = await original.runTallied(target, run).catch(createBaselineRejecter(target));
-    requirePass(target, all.result, limits);
+    requirePass(target, all.result, original.limits);
     this.fullRun = all;
   }
 
@@ -130,7 +122,7 @@ export class DeclaredRuns {
 
   /** Makes all runs with a mutant, provided that the unchanged model has made them. */
   async tryAll(mutant: SourceMutant, createBudget: (seconds: number) => CpuBudget): Promise<DeclaredRunsVerdict> {
-    if (this.fullRun === undefined || !mutant.mayDifferIn(this.fullRun.tally)) return undefined;
+    if (this.fullRun === undefined || !mutant.mayDifferIn(this.tallies)) return undefined;
     const budget = createBudget(this.fullRun.seconds);
     const { result, failure } = await mutant.run(this.target, budget, (model) => this.simulate(model, budget));
     if (result === undefined || result.inconclusive?.kind === "limit") return this.toVerdict(failure);
@@ -140,8 +132,8 @@ export class DeclaredRuns {
 
   /** Returns the chunks that fit into the work, or the best one if none does. */
   private selectChunks(mutant: SourceMutant, work: number): MeasuredChunk[] {
-    const computeDensity = ({ tally, result }: MeasuredChunk) => mutant.countDifferencesIn(tally) / (1 + result.work);
-    const affected = this.measured.filter(({ tally }) => mutant.mayDifferIn(tally));
+    const computeDensity = ({ tally, result }: MeasuredChunk) => mutant.countDifferences([tally]) / (1 + result.work);
+    const affected = this.measured.filter(({ tally }) => mutant.mayDifferIn([tally]));
     const ranked = affected.sort((a, b) => computeDensity(b) - computeDensity(a));
     const selected: MeasuredChunk[] = [];
     for (const chunk of ranked)
@@ -164,9 +156,10 @@ export class DeclaredRuns {
     return simulateInTurns(model, { ...limits, onProgress, seed: SEED, runs: this.target.runs });
   }
 
-  /** Runs chunks with the unchanged model until the given number of them have been measured. */
-  private async measure(chunks: number, onProgress: () => void): Promise<void> {
-    const { original, target, limits, measured } = this;
+  /** Runs chunks with the unchanged model until this many have been measured. Throws SYN025 if they fail. */
+  async measure(chunks: number, onProgress: () => void): Promise<void> {
+    const { original, target, measured } = this;
+    const { limits } = original;
     const isStopped = () => isOver(limits) || process.memoryUsage.rss() > limits.maxMemory;
     const rejectUnchanged = createBaselineRejecter(target);
     const whole = await original
@@ -195,15 +188,12 @@ export class DeclaredRuns {
    */
   private async record(): Promise<void> {
     const draws = new Set(this.measured.slice(0, RECORDED.draws).map(({ result }) => result.drawn));
-    const { limits } = new CpuBudget(Number.POSITIVE_INFINITY, this.limits);
+    const { limits } = this.original.createBudget();
     const options = { ...limits, seed: SEED, runs: Math.ceil(RECORDED.runs / draws.size), strategy: "paced" };
     // Keep only the properties of single states and steps. `recovers` is dropped too, because its fault-free runs would
     // multiply the recorded steps.
     const run = (model: Checkable) =>
-      simulateInTurns(
-        { ...model, properties: model.properties.filter(isEvaluable).filter((each) => !isRecovery(each)) },
-        options,
-      );
+      simulateInTurns({ ...model, properties: model.properties.filter(isEvaluable).filter(isCheap) }, options);
     for (const set of draws) this.samples.push(await this.original.runProbed({ ...this.target, set: { ...set } }, run));
   }
 }

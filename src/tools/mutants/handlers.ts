@@ -7,9 +7,10 @@
  * node. Observers, initial states, values that are computed while the model is built, code in node_modules and files
  * that are loaded through `createRequire` are not mutated.
  */
+
 import { sum } from "../../base/numbers.ts";
+import type { System } from "../../modelling/define/system.ts";
 import type { OriginalProgram, ProbedRun } from "./original.ts";
-import type { ModelProgram } from "./program.ts";
 import { listSystems } from "./recording.ts";
 import type { SourceEdit } from "./source/mutators.ts";
 import { TRUTH } from "./source/probes.ts";
@@ -29,9 +30,8 @@ import { findUsedCode } from "./used-code.ts";
 
 /** Returns the edits in handlers, in the functions that handlers call, and in lists of durable fields. */
 export function selectProtocolEdits(
-  program: ModelProgram,
   original: OriginalProgram,
-  baselines: readonly ProbedRun<unknown>[],
+  baselines: readonly ProbedRun[],
 ): Map<ParsedSource, readonly SourceEdit[]> {
   // The code of a planted bug runs only in configurations that expect a violation.
   const sound = baselines.filter(({ model }) => model.expect === undefined);
@@ -39,7 +39,7 @@ export function selectProtocolEdits(
   const afterLoading = sound.flatMap(({ building, steps, elsewhere }) => [building, steps, elsewhere]);
   const used = findUsedCode(
     [...original.edits.keys()],
-    (source, specifier) => program.resolveImport(source, specifier),
+    (source, specifier) => original.program.resolveImport(source, specifier),
     (syntax) => afterLoading.some((tally) => tally.count(original.getProbeId(syntax)) > 0),
   );
   const handlers = findHandlers(original, used, sound, baselines);
@@ -66,7 +66,7 @@ export function selectProtocolEdits(
 const containsAny = (syntax: SyntaxNode, wanted: ReadonlySet<SyntaxNode>): boolean =>
   walkSubtree(syntax).some((each) => wanted.has(each));
 
-function collectDurableFields({ components }: ReturnType<typeof listSystems>[number]): readonly string[] {
+function collectDurableFields({ components }: System<unknown>): readonly string[] {
   return components.flatMap(({ definition }) => (definition as { durable?: readonly string[] })?.durable ?? []);
 }
 
@@ -94,8 +94,8 @@ function listsDurableFields(
 function findHandlers(
   original: OriginalProgram,
   used: ReadonlySet<SyntaxNode>,
-  sound: readonly ProbedRun<unknown>[],
-  all: readonly ProbedRun<unknown>[],
+  sound: readonly ProbedRun[],
+  all: readonly ProbedRun[],
 ): ReadonlySet<SyntaxNode> {
   // A function runs either while `steps` are computed, or `elsewhere`, as in a property or an observer.
   const hasRun = (syntax: SyntaxNode, phase: "steps" | "elsewhere", baselines = sound) =>
@@ -148,15 +148,12 @@ const HOOKS = ["start", "restart", "replace"];
 /** Returns the fields of a file that hold handlers, and the variables with object literals that they refer to. */
 function findHandlerTables(file: readonly SyntaxNode[]): readonly SyntaxNode[] {
   const objects = file.filter(({ node }) => node.type === "ObjectExpression");
-  const definitions = objects.filter(({ children }) => children.some((field) => TABLES.includes(getKeyName(field))));
-  const fields = definitions.flatMap(({ children }) => children);
-  const tables = new Set(
-    fields.filter((field) => [...TABLES, ...HOOKS].includes(getKeyName(field)) && !listsActions(field)),
-  );
+  const listFields = (markers: readonly string[], names: readonly string[]) =>
+    objects
+      .filter(({ children }) => children.some((field) => markers.includes(getKeyName(field))))
+      .flatMap(({ children }) => children.filter((field) => names.includes(getKeyName(field)) && !listsActions(field)));
   // An object with `reads` is an action of a transition system, whose `next` is its handler.
-  for (const object of objects)
-    if (object.children.some((field) => getKeyName(field) === "reads"))
-      for (const field of object.children) if (getKeyName(field) === "next") tables.add(field);
+  const tables = new Set([...listFields(TABLES, [...TABLES, ...HOOKS]), ...listFields(["reads"], ["next"])]);
   const variables = objects.filter((object) => includeWrappers(object).parent?.node.type === "VariableDeclarator");
   // The set grows during iteration, as in `on: handlers` with `const handlers = { ...common }`.
   for (const table of tables) {

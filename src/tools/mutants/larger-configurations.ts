@@ -10,34 +10,30 @@
  * A mutant that fails, but for which no command is found that the unchanged model passes, is undecided.
  */
 
-import { checkWithin } from "../../check/check.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { sameValue } from "../../modelling/values/value.ts";
-import { simulateInTurns } from "../../random/simulate/simulate.ts";
 import { isUnfinished } from "../../search/analysis/result.ts";
-import { type CommandLimits, CpuBudget } from "./budget.ts";
+import type { CpuBudget } from "./budget.ts";
 import { type CandidateConfiguration, listCandidates } from "./candidates.ts";
 import type { LocalStateFacts } from "./facts.ts";
 import { type EngineResult, findFirstCounterexample, type SourceMutant } from "./mutant.ts";
-import { listPhaseTallies, type MutationTarget, type OriginalProgram, type ProbedRun } from "./original.ts";
-import { HoleProver, type ProofCommand } from "./proofs.ts";
-import type { HoleProof, MutantFailure } from "./result.ts";
+import type { MutationTarget, OriginalProgram, ProbedRun } from "./original.ts";
+import { type EngineOptions, HoleProver, type ProofCommand, runEngine } from "./proofs.ts";
+import type { HoleProof, UnconfirmedFailure } from "./result.ts";
 import { compareSteps, type MutantDifference } from "./routine-check.ts";
 
 /** The efforts of successive rounds. Each round tries every candidate. */
 const ROUNDS = [
-  { maxStates: 5000, runs: 32 },
-  { maxStates: 50_000, runs: 256 },
-  { maxStates: 500_000, runs: 2048 },
-  { maxStates: 5_000_000, runs: 16_384 },
-] as const;
+  { maxStates: 5000, seed: 1, runs: 32 },
+  { maxStates: 50_000, seed: 2, runs: 256 },
+  { maxStates: 500_000, seed: 3, runs: 2048 },
+  { maxStates: 5_000_000, seed: 4, runs: 16_384 },
+];
+
+type RoundEffort = (typeof ROUNDS)[number];
 
 /** Before a failure is blamed on a mutant, the unchanged model must not fail in this many times the runs. */
 const CONFIRMATION_FACTOR = 10;
-
-type AttemptMethod = { readonly maxStates: number } | NonNullable<HoleProof["random"]>;
-
-const getRoundRuns = (round: number) => ({ seed: round + 1, runs: (ROUNDS[round] ?? ROUNDS[0]).runs });
 
 /** A candidate, and what is known about it so far. */
 interface TrackedCandidate extends CandidateConfiguration {
@@ -49,16 +45,16 @@ interface TrackedCandidate extends CandidateConfiguration {
 }
 
 /** A run in which the unchanged model violates nothing. */
-interface PassingAttempt extends ProbedRun<unknown> {
+interface PassingAttempt extends ProbedRun {
   readonly candidate: TrackedCandidate;
-  readonly method: AttemptMethod;
+  readonly method: EngineOptions;
 }
 
 /** What the larger configurations reveal about a mutant. */
 export interface LargerCheckResult {
   readonly proof?: HoleProof;
-  /** A failure in a configuration for which no command is known that the unchanged model passes. */
-  readonly unconfirmed?: MutantFailure & Pick<HoleProof, "set">;
+
+  readonly unconfirmed?: UnconfirmedFailure;
   /**
    * For each configuration in which a step of the mutant differs, the first difference. It is filled only with
    * `wantsLeads`.
@@ -68,9 +64,9 @@ export interface LargerCheckResult {
 
 export class LargerConfigurations {
   private readonly original: OriginalProgram;
-  private readonly baselines: readonly ProbedRun<unknown>[];
+  private readonly baselines: readonly ProbedRun[];
   private readonly facts: LocalStateFacts;
-  private readonly limits: CommandLimits;
+
   private readonly proofs: HoleProver;
   private trackedCandidates: readonly TrackedCandidate[] | undefined;
   /** The unchanged model's attempts in each round. The first mutant that reaches a round makes them, for all others. */
@@ -81,20 +77,14 @@ export class LargerConfigurations {
   private secondsLeft: number;
 
   /** The states of the unchanged model are added to `facts`, so that a bound is not mistaken for an invariant. */
-  constructor(
-    original: OriginalProgram,
-    baselines: readonly ProbedRun<unknown>[],
-    facts: LocalStateFacts,
-    seconds: number,
-    limits: CommandLimits,
-  ) {
+  constructor(original: OriginalProgram, baselines: readonly ProbedRun[], facts: LocalStateFacts, seconds: number) {
     this.original = original;
     this.baselines = baselines;
     this.facts = facts;
     this.secondsPerCommand = seconds;
     this.secondsLeft = seconds;
-    this.limits = limits;
-    this.proofs = new HoleProver(original, limits);
+
+    this.proofs = new HoleProver(original);
   }
 
   /** Tries a mutant until it has a proof or the budget is spent. */
@@ -104,15 +94,15 @@ export class LargerConfigurations {
     { wantsLeads }: { wantsLeads: boolean },
   ): Promise<LargerCheckResult> {
     const differencesPerSecond = (attempt: PassingAttempt) =>
-      mutant.countDifferences(attempt) / Math.max(attempt.seconds, 0.001);
+      mutant.countDifferences(attempt.tallies) / Math.max(attempt.seconds, 0.001);
     const leads = new Map<MutationTarget, MutantDifference>();
-    let unconfirmed: LargerCheckResult["unconfirmed"];
-    for (const round of ROUNDS.keys()) {
+    let unconfirmed: UnconfirmedFailure | undefined;
+    for (const [round, effort] of ROUNDS.entries()) {
       if (budget.isSpent()) break;
-      this.rounds[round] ??= await budget.runUncharged(() => this.runRound(round));
+      this.rounds[round] ??= await budget.runUncharged(() => this.runRound(effort));
       // Begin with the attempts in which the edited code differs most often for their cost.
       const attempts = this.rounds[round]
-        .filter((attempt) => mutant.mayDifferIn(...listPhaseTallies(attempt)))
+        .filter((attempt) => mutant.mayDifferIn(attempt.tallies))
         .sort((a, b) => differencesPerSecond(b) - differencesPerSecond(a));
       for (const attempt of attempts) {
         const { candidate, method, target } = attempt;
@@ -123,7 +113,7 @@ export class LargerConfigurations {
         }
         const failure = await mutant.findFailure(target, budget, (model) => runUnaudited(model, method, budget));
         if (failure === undefined) continue;
-        const proof = await budget.runUncharged(() => this.findProof(candidate, round, mutant));
+        const proof = await budget.runUncharged(() => this.findProof(candidate, effort, mutant));
         if (proof !== undefined) return { proof, leads };
         // `findProof` may have found that the unchanged model fails there too. The candidate then says nothing.
         if (candidate.fails) leads.delete(target);
@@ -143,15 +133,11 @@ export class LargerConfigurations {
   /** Looks for a command that shows a failure which an attempt has found. A complete search is the best one. */
   private async findProof(
     candidate: TrackedCandidate,
-    round: number,
+    { seed, runs }: RoundEffort,
     mutant: SourceMutant,
   ): Promise<HoleProof | undefined> {
-    const random = getRoundRuns(round);
-    const commands: ProofCommand[] = [
-      ...(candidate.isSearchable ? [{ candidate }] : []),
-      { candidate, random },
-      { candidate, random: { ...random, runs: CONFIRMATION_FACTOR * random.runs } },
-    ];
+    const withRuns = [runs, CONFIRMATION_FACTOR * runs].map((runs) => ({ candidate, random: { seed, runs } }));
+    const commands: ProofCommand[] = candidate.isSearchable ? [{ candidate }, ...withRuns] : withRuns;
     // A mutant might merely reach a failure sooner than the unchanged model does. So the unchanged model must not fail
     // any of the commands before random runs count as a proof. A complete search counts at once.
     for (const command of commands) {
@@ -162,7 +148,7 @@ export class LargerConfigurations {
       const proof = isComplete ? await this.proofs.tryProve(command, mutant, this.secondsPerCommand) : undefined;
       if (proof !== undefined) return proof;
     }
-    for (const command of commands.filter((each) => each.random !== undefined)) {
+    for (const command of withRuns) {
       const proof = await this.proofs.tryProve(command, mutant, this.secondsPerCommand);
       if (proof !== undefined) return proof;
     }
@@ -182,18 +168,17 @@ export class LargerConfigurations {
   /**
    * Tries the unchanged model on every candidate with the effort of a round, and returns the attempts that it passes.
    */
-  private async runRound(number: number): Promise<readonly PassingAttempt[]> {
-    const { maxStates } = ROUNDS[number] ?? ROUNDS[0];
+  private async runRound({ maxStates, ...random }: RoundEffort): Promise<readonly PassingAttempt[]> {
     const attempts: PassingAttempt[] = [];
     for (const candidate of await this.getCandidates()) {
       if (candidate.canSearch) attempts.push(...(await this.runAttempt(candidate, { maxStates })));
-      if (candidate.canSimulate) attempts.push(...(await this.runAttempt(candidate, getRoundRuns(number))));
+      if (candidate.canSimulate) attempts.push(...(await this.runAttempt(candidate, random)));
     }
     return attempts;
   }
 
-  private async runAttempt(candidate: TrackedCandidate, method: AttemptMethod): Promise<PassingAttempt[]> {
-    const budget = new CpuBudget(this.secondsLeft, this.limits);
+  private async runAttempt(candidate: TrackedCandidate, method: EngineOptions): Promise<PassingAttempt[]> {
+    const budget = this.original.createBudget(this.secondsLeft);
     if (candidate.fails || this.secondsLeft <= 0 || budget.isSpent()) return [];
     const run = (model: Checkable) => runUnaudited(model, method, budget);
     const probed = await this.original.runProbed(candidate.target, run).catch(() => undefined);
@@ -216,10 +201,8 @@ export class LargerConfigurations {
  * Searches or simulates a model without the purity checks, for speed. That is safe because every counterexample is
  * replayed.
  */
-function runUnaudited(model: Checkable, method: AttemptMethod, { limits }: CpuBudget): Promise<EngineResult> {
+function runUnaudited(model: Checkable, method: EngineOptions, budget: CpuBudget): Promise<EngineResult> {
   const stages = model.stages?.map((stage) => ({ ...stage, system: stage.system.fresh("trusting") }));
   const trusting = { ...model, system: model.system.fresh("trusting"), ...(stages && { stages }) };
-  return "seed" in method
-    ? simulateInTurns(trusting, { ...method, ...limits })
-    : checkWithin(trusting, { ...method, ...limits });
+  return runEngine(trusting, method, budget);
 }

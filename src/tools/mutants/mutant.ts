@@ -13,15 +13,8 @@ import type { SimulationResult } from "../../random/simulate/results/result.ts";
 import type { CheckResult } from "../../search/analysis/result.ts";
 import type { Counterexample } from "../../verdict/result.ts";
 import type { CpuBudget } from "./budget.ts";
-import {
-  buildTarget,
-  formatTargetName,
-  listPhaseTallies,
-  type MutationTarget,
-  type OriginalProgram,
-  type PhaseTallies,
-} from "./original.ts";
-import type { ModelInstantiator, ModelProgram } from "./program.ts";
+import { buildTarget, formatTargetName, type MutationTarget, type OriginalProgram } from "./original.ts";
+import type { ModelInstantiator } from "./program.ts";
 import type { MutantFailure } from "./result.ts";
 import { instrumentSource } from "./source/instrument.ts";
 import { applyEdit, type SourceEdit } from "./source/mutators.ts";
@@ -45,14 +38,13 @@ export class SourceMutant {
   /** The number of the probe that observes the edited code in the unchanged model. */
   readonly probe: number;
   /** The run that shows the most recent failure, if there is one. */
-  failingRun: Counterexample | ModelError | undefined;
+  failingRun: MutantTrace | undefined;
   private readonly source: ParsedSource;
-  private readonly program: ModelProgram;
+
   private readonly original: OriginalProgram;
   private instantiate: ModelInstantiator | undefined;
 
-  constructor(program: ModelProgram, original: OriginalProgram, source: ParsedSource, edit: SourceEdit) {
-    this.program = program;
+  constructor(original: OriginalProgram, source: ParsedSource, edit: SourceEdit) {
     this.original = original;
     this.source = source;
     this.edit = edit;
@@ -60,16 +52,12 @@ export class SourceMutant {
   }
 
   /** Returns how often the edited code would have evaluated differently in a run of the original. */
-  countDifferences(tallies: PhaseTallies): number {
-    return sum(listPhaseTallies(tallies).map((tally) => this.countDifferencesIn(tally)));
-  }
-
-  countDifferencesIn(tally: ProbeTally): number {
-    return tally.count(this.probe, this.edit.differsOn);
+  countDifferences(tallies: readonly ProbeTally[]): number {
+    return sum(tallies.map((tally) => tally.count(this.probe, this.edit.differsOn)));
   }
 
   /** Returns false only if the mutant would have done exactly the same while these outcomes were counted. */
-  mayDifferIn(...tallies: readonly ProbeTally[]): boolean {
+  mayDifferIn(tallies: readonly ProbeTally[]): boolean {
     const outcomes = this.edit.dropsEffects ? ANY_OUTCOME : this.edit.differsOn;
     return tallies.some((tally) => tally.count(this.probe, outcomes) > 0);
   }
@@ -80,7 +68,7 @@ export class SourceMutant {
     budget: CpuBudget,
     run: (model: Checkable) => Promise<Result> | Result,
   ): Promise<MutantRunOutcome<Result>> {
-    this.instantiate ??= await this.program.compile((each) =>
+    this.instantiate ??= await this.original.program.compile((each) =>
       each === this.source
         ? addBudgetProbes(parseSource(each.path, applyEdit(each, this.edit)))
         : guardedFiles.getOrInsertComputed(each, addBudgetProbes),
@@ -122,14 +110,19 @@ export class SourceMutant {
   }
 
   /** Returns `failingRun`, which random runs have found in `target`, after shrinking it. */
-  async shrinkFailingRun(target: MutationTarget, budget: CpuBudget): Promise<Counterexample | ModelError | undefined> {
+  async shrinkFailingRun(target: MutationTarget): Promise<MutantTrace | undefined> {
     const found = this.failingRun;
     if (found === undefined || found instanceof ModelError) return found;
+    // The shrinker has a time limit of its own.
+    const budget = this.original.createBudget();
     const { signal, maxMemory } = budget.limits;
     const { result } = await this.run(target, budget, (model) => shrink(model, found, { signal, maxMemory }));
     return result ?? found;
   }
 }
+
+/** A run that shows a failure. */
+export type MutantTrace = Counterexample | ModelError;
 
 export type EngineResult = CheckResult | SimulationResult;
 

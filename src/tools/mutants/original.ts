@@ -10,8 +10,8 @@ import type { Checkable, Model } from "../../modelling/define/model.ts";
 import type { ParameterValues } from "../../modelling/define/parameters.ts";
 import { isProbing } from "../../modelling/values/purity/probe.ts";
 import type { CheckResult } from "../../search/analysis/result.ts";
-import { readCpuSeconds } from "./budget.ts";
-import type { ModelInstantiator, ModelProgram } from "./program.ts";
+import { type CommandLimits, CpuBudget, readCpuSeconds } from "./budget.ts";
+import type { ExportedModels, ModelInstantiator, ModelProgram } from "./program.ts";
 import { CallRecording, type CallWatcher, watchModel } from "./recording.ts";
 import { instrumentSource } from "./source/instrument.ts";
 import { listEdits, type SourceEdit } from "./source/mutators.ts";
@@ -34,8 +34,6 @@ export interface MutationTarget {
 export const formatTargetName = ({ model, configuration }: MutationTarget): string =>
   formatConfigurationName(model, configuration);
 
-type ExportedModels = Awaited<ReturnType<ModelInstantiator>>;
-
 export function getTargetModel(
   models: ExportedModels,
   { entry, model }: Pick<MutationTarget, "entry" | "model">,
@@ -48,27 +46,18 @@ export function getTargetModel(
 export const buildTarget = (models: ExportedModels, target: MutationTarget): Checkable =>
   getTargetModel(models, target).configured(target.configuration, target.set);
 
-/** The outcomes of the probes during one run, by phase. */
-export interface PhaseTallies {
-  /** While the modules load, including those of other models. */
+/** A search or simulation of the unchanged model, with its recorded steps. */
+export interface ProbedRun<Result = unknown> {
+  /** The outcomes of the probes while the modules load, including those of other models. */
   readonly loading: ProbeTally;
-  /** While the configuration is built. */
+  /** Those while the configuration is built. */
   readonly building: ProbeTally;
-  /** While steps are computed. */
+  /** Those while steps are computed. */
   readonly steps: ProbeTally;
-  /** At any other time, which is mostly in properties and observers. */
+  /** Those at any other time, which is mostly in properties and observers. */
   readonly elsewhere: ProbeTally;
-}
-
-export const listPhaseTallies = ({ loading, building, steps, elsewhere }: PhaseTallies) => [
-  loading,
-  building,
-  steps,
-  elsewhere,
-];
-
-/** A search or simulation of the unchanged model, with its tallies and recorded steps. */
-export interface ProbedRun<Result> extends PhaseTallies {
+  /** All four of them. */
+  readonly tallies: readonly ProbeTally[];
   readonly target: MutationTarget;
   readonly model: Checkable;
   readonly result: Result;
@@ -91,17 +80,26 @@ export class OriginalProgram {
   readonly edits = new Map<ParsedSource, readonly SourceEdit[]>();
   /** The most iterations that any loop of the unchanged model has made. */
   longestLoop = 0;
+  readonly program: ModelProgram;
+  readonly limits: CommandLimits;
   private readonly placedProbes = new Map<SyntaxNode, Partial<Record<ProbeKind, number>>>();
   private probeCount = 0;
   private readonly instantiate: Promise<ModelInstantiator>;
 
-  constructor(program: ModelProgram) {
+  constructor(program: ModelProgram, limits: CommandLimits) {
+    this.program = program;
+    this.limits = limits;
     this.instantiate = program.compile((source) => this.addProbes(source));
+  }
+
+  /** Returns a budget of CPU seconds that also ends at the limits of the command. */
+  createBudget(seconds = Number.POSITIVE_INFINITY): CpuBudget {
+    return new CpuBudget(seconds, this.limits);
   }
 
   /** Returns the number of the probe of a kind on a syntax node, and assigns one if there is none. */
   getProbeId(syntax: SyntaxNode, kind: ProbeKind = "ran"): number {
-    const probes = this.placedProbes.getOrInsertComputed(syntax, (): Partial<Record<ProbeKind, number>> => ({}));
+    const probes = this.placedProbes.getOrInsert(syntax, {});
     probes[kind] ??= this.probeCount++;
     return probes[kind];
   }
@@ -118,8 +116,8 @@ export class OriginalProgram {
     const instantiate = await this.instantiate;
     const startedAt = readCpuSeconds();
     const createTally = () => new ProbeTally(this.probeCount);
-    const tallies = { loading: createTally(), building: createTally(), steps: createTally(), elsewhere: createTally() };
-    const { loading, building, steps, elsewhere } = tallies;
+    const tallies = [createTally(), createTally(), createTally(), createTally()] as const;
+    const [loading, building, steps, elsewhere] = tallies;
     // The probes count into `probes.tally`, which is switched as each phase begins.
     const probes = new ProbeRuntime();
     probes.tally = loading;
@@ -152,7 +150,18 @@ export class OriginalProgram {
     const result = await run(watchModel(model, watcher), recording);
     probes.tally = undefined;
     this.longestLoop = Math.max(this.longestLoop, probes.longestLoop);
-    return { target, model, result, recording, ...tallies, seconds: readCpuSeconds() - startedAt };
+    return {
+      target,
+      model,
+      result,
+      recording,
+      loading,
+      building,
+      steps,
+      elsewhere,
+      tallies,
+      seconds: readCpuSeconds() - startedAt,
+    };
   }
 
   /**

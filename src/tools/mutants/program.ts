@@ -20,8 +20,11 @@ import { PROBES_VARIABLE } from "./source/instrument.ts";
 import type { ProbeRuntime } from "./source/probes.ts";
 import { type ParsedSource, parseSource } from "./source/syntax.ts";
 
-/** Runs the modules afresh, and returns the models that each entry file exports. */
-export type ModelInstantiator = (probes: ProbeRuntime) => Promise<readonly (readonly Model[])[]>;
+/** The models that each entry file exports. */
+export type ExportedModels = readonly (readonly Model[])[];
+
+/** Runs the modules afresh. */
+export type ModelInstantiator = (probes: ProbeRuntime) => Promise<ExportedModels>;
 
 const AsyncFunction = (async () => undefined).constructor as new (
   ...parts: string[]

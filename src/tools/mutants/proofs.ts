@@ -8,10 +8,10 @@ import { checkWithin } from "../../check/check.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { canonicalText } from "../../modelling/values/value.ts";
 import { simulateInTurns } from "../../random/simulate/simulate.ts";
-import { type CommandLimits, CpuBudget } from "./budget.ts";
+import type { CpuBudget } from "./budget.ts";
 import type { CandidateConfiguration } from "./candidates.ts";
 import { type EngineResult, findFirstCounterexample, type SourceMutant } from "./mutant.ts";
-import { listPhaseTallies, type OriginalProgram } from "./original.ts";
+import type { OriginalProgram } from "./original.ts";
 import type { HoleProof } from "./result.ts";
 import type { ProbeTally } from "./source/probes.ts";
 
@@ -32,12 +32,11 @@ interface OriginalOutcome {
 
 export class HoleProver {
   private readonly original: OriginalProgram;
-  private readonly limits: CommandLimits;
+
   private readonly outcomes = new Map<string, OriginalOutcome>();
 
-  constructor(original: OriginalProgram, limits: CommandLimits) {
+  constructor(original: OriginalProgram) {
     this.original = original;
-    this.limits = limits;
   }
 
   /** Runs a command with the unchanged model, for at most `seconds` of CPU time, unless its outcome is known. */
@@ -52,28 +51,33 @@ export class HoleProver {
   }
 
   private async runOriginal(command: ProofCommand, seconds: number): Promise<OriginalOutcome> {
-    const budget = new CpuBudget(seconds, this.limits);
-    const run = (model: Checkable) => runCommand(command, model, budget);
+    const budget = this.original.createBudget(seconds);
+    const run = (model: Checkable) => runEngine(model, command.random, budget);
     const probed = await this.original.runProbed(command.candidate.target, run).catch(() => undefined);
     if (probed === undefined || findFirstCounterexample(probed.result))
       return { verdict: "fails", tallies: [], seconds };
     if (!probed.result.asExpected) return { verdict: "inconclusive", tallies: [], seconds };
-    return { verdict: "passes", tallies: listPhaseTallies(probed), seconds: probed.seconds };
+    return { verdict: "passes", tallies: probed.tallies, seconds: probed.seconds };
   }
 
   /** Returns a proof if the command passes with the unchanged model within `seconds`, and fails with the mutant. */
   async tryProve(command: ProofCommand, mutant: SourceMutant, seconds: number): Promise<HoleProof | undefined> {
     const originalOutcome = await this.getOriginalOutcome(command, seconds);
-    if (originalOutcome.verdict !== "passes" || !mutant.mayDifferIn(...originalOutcome.tallies)) return undefined;
+    if (originalOutcome.verdict !== "passes" || !mutant.mayDifferIn(originalOutcome.tallies)) return undefined;
     const { candidate, random } = command;
     const { target, selector } = candidate;
-    const budget = new CpuBudget(3 * originalOutcome.seconds + 1, this.limits);
-    const failure = await mutant.findFailure(target, budget, (model) => runCommand(command, model, budget));
+    const budget = this.original.createBudget(3 * originalOutcome.seconds + 1);
+    const failure = await mutant.findFailure(target, budget, (model) => runEngine(model, command.random, budget));
     const added = target.with && { with: target.with };
     return failure && { ...failure, selector, set: target.set, ...added, ...(random && { random }) };
   }
 }
 
-function runCommand({ random }: ProofCommand, model: Checkable, { limits }: CpuBudget): Promise<EngineResult> {
-  return random === undefined ? checkWithin(model, limits) : simulateInTurns(model, { ...random, ...limits });
+/** The options of random runs, or else of a search. */
+export type EngineOptions = HoleProof["random"] | { readonly maxStates: number };
+
+export function runEngine(model: Checkable, options: EngineOptions, { limits }: CpuBudget): Promise<EngineResult> {
+  return options && "seed" in options
+    ? simulateInTurns(model, { ...options, ...limits })
+    : checkWithin(model, { ...options, ...limits });
 }

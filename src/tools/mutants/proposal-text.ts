@@ -2,6 +2,7 @@
  * Prints an invariant that `synod mutants` proposes (proposals.ts) as a TypeScript module. The module declares the
  * fields that it reads, so it does not depend on the model's own types.
  */
+import { exclude } from "../../base/lists.ts";
 import type { FactSubject } from "./facts.ts";
 import type { InvariantProposal } from "./result.ts";
 
@@ -35,11 +36,8 @@ export function renderProposal(subject: FactSubject, claim: InvariantClaim): Inv
     .replaceAll(/(?<=[a-z])(?=[A-Z])/g, " ")
     .toLowerCase()
     .split(/[^a-z0-9]+/);
-  const nameWords = words.filter((word) => !["", "the", "of", "is"].includes(word));
-  const name = nameWords.join("-");
-  const variable = nameWords
-    .map((word, at) => (at === 0 ? word : word.charAt(0).toUpperCase() + word.slice(1)))
-    .join("");
+  const name = exclude(words, ["", "the", "of", "is"]).join("-");
+  const variable = name.replaceAll(/-(.)/g, (_, letter) => letter.toUpperCase());
   const define = claim.kind === "grows" ? "stepEach" : "alwaysEach";
   const key = JSON.stringify(subject.name);
   const [state, members] =
@@ -104,11 +102,10 @@ function renderType(terms: readonly InvariantTerm[], depth: number): string {
   const absent = terms.some((term) => isOptional(term, depth)) ? " | null | undefined" : "";
   const leaf = terms.find(({ path }) => path.length === depth);
   if (leaf !== undefined) return TYPES[leaf.measure] + absent;
-  const names = [...new Set(terms.map(({ path }) => path[depth]))];
-  const groups = names.map((name) => terms.filter(({ path }) => path[depth] === name));
-  const mayLack = groups.map((group) => group.some((term) => isOptional(term, depth + 1)));
+  const groups = [...Map.groupBy(terms, ({ path }) => path[depth])];
+  const mayLack = groups.map(([, group]) => group.some((term) => isOptional(term, depth + 1)));
   const fields = groups.map(
-    (group, at) => `readonly ${names[at]}${mayLack[at] ? "?" : ""}: ${renderType(group, depth + 1)}`,
+    ([name, group], at) => `readonly ${name}${mayLack[at] ? "?" : ""}: ${renderType(group, depth + 1)}`,
   );
   // TypeScript rejects a value that has no field in common with a type whose fields are all optional.
   return `${mayLack.every(Boolean) ? "object & " : ""}{ ${fields.join("; ")} }${absent}`;

@@ -89,16 +89,13 @@ function listClaims(terms: readonly InvariantTerm[]): InvariantClaim[] {
   const pairs = terms
     .filter(({ measure }) => measure !== "size")
     .flatMap((one) => numbers.filter((other) => other !== one).map((other) => [one, other] as const));
-  const createAtLeast = (terms: readonly [InvariantTerm, InvariantTerm]): InvariantClaim => ({
-    kind: "at least",
-    terms,
-  });
+  const comparisons = pairs.map((terms) => ({ kind: "at least", terms }) as const);
   return [
-    ...pairs.filter(([one, other]) => haveSameName(one, other)).map(createAtLeast),
+    ...comparisons.filter(({ terms }) => haveSameName(...terms)),
     ...terms
       .filter(({ measure }) => measure !== "smallest key")
       .map((term): InvariantClaim => ({ kind: "grows", terms: [term] })),
-    ...pairs.filter(([one, other]) => !haveSameName(one, other) && one.measure !== "value").map(createAtLeast),
+    ...comparisons.filter(({ terms }) => !haveSameName(...terms) && terms[0].measure !== "value"),
   ];
 }
 
@@ -118,11 +115,8 @@ function hasMatchingSides(
   test: (one: number, other: number) => boolean,
 ): boolean {
   const passes = (left: Value, right: Value) => test(evaluateTerm(one, left), evaluateTerm(other, right));
-  if (kind === "at least") {
-    for (const state of states) if (passes(state, state)) return true;
-  } else
-    for (const [before, successors] of steps) for (const after of successors) if (passes(after, before)) return true;
-  return false;
+  if (kind === "at least") return states.values().some((state) => passes(state, state));
+  return steps.entries().some(([before, successors]) => successors.values().some((after) => passes(after, before)));
 }
 
 const isBrokenIn = (observed: SubjectFacts, claim: InvariantClaim): boolean =>

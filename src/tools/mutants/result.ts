@@ -64,6 +64,9 @@ export interface HoleProof extends MutantFailure {
   readonly random?: { readonly seed: number; readonly runs: number };
 }
 
+/** A failure for which no command is known that passes without the change. */
+export type UnconfirmedFailure = MutantFailure & Pick<HoleProof, "set">;
+
 /** A property that holds in all checked configurations, and that the mutant violates. */
 export interface InvariantProposal {
   readonly name: string;
@@ -97,8 +100,7 @@ export type MutantStatus =
       readonly status: "undecided";
       readonly configuration: string;
       readonly proof?: HoleProof;
-      /** A failure for which no command is known that passes without the change. */
-      readonly unconfirmed?: MutantFailure & Pick<HoleProof, "set">;
+      readonly unconfirmed?: UnconfirmedFailure;
     };
 
 export type MutantStatusName = MutantStatus["status"];

@@ -15,12 +15,12 @@ import type { CheckOptions } from "../../check/options.ts";
 import { type Checkable, requireProperty } from "../../modelling/define/model.ts";
 import { evaluateAtEnd, replay } from "../../modelling/trace/replay.ts";
 import { simulateInTurns } from "../../random/simulate/simulate.ts";
-import { type CheckResult, isUnfinished } from "../../search/analysis/result.ts";
+import { isUnfinished } from "../../search/analysis/result.ts";
 import type { CpuBudget } from "./budget.ts";
 import { describeStepDifference } from "./difference.ts";
 import { LocalStateFacts } from "./facts.ts";
 import type { EngineResult, SourceMutant } from "./mutant.ts";
-import { type BaselineSearch, listPhaseTallies, type MutationTarget, type ProbedRun } from "./original.ts";
+import type { BaselineSearch, MutationTarget, ProbedRun } from "./original.ts";
 import { findFirstDifference, type GroupCall, hasSameStartAndActions, listSystems } from "./recording.ts";
 import type { MutantFailure, MutantStatus } from "./result.ts";
 
@@ -40,16 +40,13 @@ export interface SurvivedVerdict {
 
 export type RoutineVerdict = SurvivedVerdict | Extract<MutantStatus, { status: "caught" | "undecided" }>;
 
-/** Returns whether a search has used decision diagrams, which do not count generated states. */
-const usedDiagrams = ({ generated }: CheckResult): boolean => Number.isNaN(generated);
-
 /**
  * Returns the state limit for a mutant's first search. A mutant may make one state space infinite and fail quickly in
- * another, so each search is limited at first. A search with decision diagrams gets only a time limit, since a limit on
- * states would rule them out.
+ * another, so each search is limited at first. A search with decision diagrams, which leave `generated` as NaN, gets
+ * only a time limit, since a limit on states would rule them out.
  */
 const getFirstLimits = ({ result }: BaselineSearch) =>
-  usedDiagrams(result) ? {} : { maxStates: 2 * result.distinct + 3000 };
+  Number.isNaN(result.generated) ? {} : { maxStates: 2 * result.distinct + 3000 };
 
 const NOT_COMPARED = { text: "a configuration has too many steps to compare, so they may or may not differ" };
 
@@ -91,7 +88,7 @@ export async function runRoutineCheck(
 
   for (const baseline of baselines) {
     const { target, loading, building, elsewhere, model } = baseline;
-    if (!mutant.mayDifferIn(...listPhaseTallies(baseline))) continue;
+    if (!mutant.mayDifferIn(baseline.tallies)) continue;
     const compared = await mutant.run(target, budget, (changed): StepComparison | undefined =>
       stillViolates(baseline, changed) ? { isSettled: true } : compareSteps(baseline, changed, budget),
     );
@@ -104,7 +101,7 @@ export async function runRoutineCheck(
     }
     // Code that also runs outside of steps (while the model is loaded or built, or `elsewhere`, as in a property) can
     // change a verdict without changing a step.
-    const mayChangeProperties = mutant.edit.mutator !== "durable" && mutant.mayDifferIn(loading, building, elsewhere);
+    const mayChangeProperties = mutant.edit.mutator !== "durable" && mutant.mayDifferIn([loading, building, elsewhere]);
     if (isSettled && !mayChangeProperties) continue;
     const found = await search(baseline, getFirstLimits(baseline), budget.createSubBudget(3 * baseline.seconds + 1));
     if (found === "passed") continue;
@@ -141,11 +138,7 @@ async function findFailureAtRandom(mutant: SourceMutant, { target, model }: Base
 type StepComparison = { readonly isSettled: boolean; readonly lead?: MutantDifference };
 
 /** Compares a mutant's steps with those of a run of the original. Returns undefined if the budget runs out. */
-export function compareSteps(
-  original: ProbedRun<unknown>,
-  mutant: Checkable,
-  budget: CpuBudget,
-): StepComparison | undefined {
+export function compareSteps(original: ProbedRun, mutant: Checkable, budget: CpuBudget): StepComparison | undefined {
   const { target, model, recording } = original;
   if (!hasSameStartAndActions(model, mutant))
     return { isSettled: false, lead: { text: "the initial state is different" } };
@@ -196,11 +189,13 @@ export function findMutantFailure(
   const violation = mutant.recordViolation(result);
   if (violation !== undefined) return violation;
   // Nothing is violated, so the result is inconclusive. Name the first witness, action or property that it missed.
-  const missed = inconclusive !== undefined && "witnesses" in inconclusive ? [inconclusive] : [];
-  const names = missed.flatMap((each) => [
-    ...each.witnesses,
-    ...each.actions,
-    ...("properties" in each ? each.properties : []),
-  ]);
+  const names =
+    inconclusive && "witnesses" in inconclusive
+      ? [
+          ...inconclusive.witnesses,
+          ...inconclusive.actions,
+          ...("properties" in inconclusive ? inconclusive.properties : []),
+        ]
+      : [];
   return { kind: "vacuous", by: names[0] ?? "", configuration };
 }

@@ -4,7 +4,7 @@
  * configuration with the added properties.
  */
 
-import { includesName, listNames } from "../../../base/lists.ts";
+import { findByName, includesName, listNames } from "../../../base/lists.ts";
 import { quoteForShell } from "../../../base/shell.ts";
 import { addResultWarnings, listLabelledWarnings } from "../../../modelling/define/accepted-warnings.ts";
 import { type Checkable, listAddedProperties } from "../../../modelling/define/model.ts";
@@ -62,7 +62,7 @@ function toTrialFinding(model: Checkable, result: PropertyResult): TrialFinding 
   // A property that is too strong would seem to catch every bug. So its counterexample is replayed on the model without
   // the bug. If it fails there too, the property is wrong.
   const sound = model.sound?.();
-  const inSound = sound?.properties.find((each) => each.name === name);
+  const inSound = sound && findByName(sound.properties, name);
   const failsWithoutBug =
     sound !== undefined && inSound !== undefined && reproduces(sound.system, [inSound], counterexample);
   const isWrong = model.expect === undefined || failsWithoutBug;
@@ -70,11 +70,14 @@ function toTrialFinding(model: Checkable, result: PropertyResult): TrialFinding 
   return { property: name, status: isWrong ? "wrong" : "caught", steps: steps.length, message: evidence.message };
 }
 
+/** A violated property and the length of its shortest counterexample. */
+export type Kill = { readonly property: string; readonly steps: number };
+
 /** A configuration that was searched, with the violations of all properties in order of length. */
 export interface TriedConfiguration {
   readonly name: string;
   readonly isSound: boolean;
-  readonly kills: readonly { readonly property: string; readonly steps: number }[];
+  readonly kills: readonly Kill[];
   readonly trial: AddedPropertyTrial;
 }
 
@@ -98,7 +101,7 @@ function summariseProperty(property: string, all: readonly TriedConfiguration[])
   const filterByStatus = (...statuses: readonly TrialFinding["status"][]) =>
     propertyFindings.filter(({ status }) => statuses.includes(status));
   const listSoundNames = (some: typeof propertyFindings) => listNames(some.filter(({ isSound }) => isSound));
-  const sortByLength = (some: typeof propertyFindings) => some.toSorted((a, b) => (a.steps ?? 0) - (b.steps ?? 0));
+
   const missed = filterByStatus("held", "vacuous", "unknown").filter(({ isSound }) => !isSound);
   return {
     property,
@@ -108,13 +111,15 @@ function summariseProperty(property: string, all: readonly TriedConfiguration[])
     partial: listSoundNames(filterByStatus("held").filter(({ trial, isWitness }) => trial.isPartial && !isWitness)),
     vacuous: listSoundNames(filterByStatus("vacuous")),
     unchecked: listSoundNames(filterByStatus("unknown")),
-    violations: sortByLength(filterByStatus("wrong")).map(({ name, steps = 0, message = "", trial, isSound }) => ({
-      name,
-      steps,
-      message,
-      command: `synod check ${trial.words} --property ${quoteForShell(property)}`,
-      hasBug: !isSound,
-    })),
+    violations: filterByStatus("wrong")
+      .sort((a, b) => (a.steps ?? 0) - (b.steps ?? 0))
+      .map(({ name, steps = 0, message = "", trial, isSound }) => ({
+        name,
+        steps,
+        message,
+        command: `synod check ${trial.words} --property ${quoteForShell(property)}`,
+        hasBug: !isSound,
+      })),
     /**
      * The planted bugs that the property catches. `existing` is the earliest violation of one of the model's own
      * properties.

@@ -13,7 +13,6 @@ import {
   DISMISSALS_FILE,
   type DismissalComment,
   getProof,
-  type HoleProof,
   isDismissed,
   type MutantFailure,
   type MutantResult,
@@ -22,6 +21,7 @@ import {
   type Mutation,
   type MutationPlan,
   needsAttention,
+  type UnconfirmedFailure,
 } from "../result.ts";
 import type { SourceMutationRun } from "./run.ts";
 
@@ -140,7 +140,7 @@ export function formatProofCommand(outcome: MutantStatus): string | undefined {
   return `synod ${random === undefined ? "check" : "simulate"} ${quoteForShell(selector)}${options}`;
 }
 
-function describeUnconfirmed(failure: MutantFailure & Pick<HoleProof, "set">): string {
+function describeUnconfirmed(failure: UnconfirmedFailure): string {
   const settings = Object.entries(failure.set).map(([name, value]) => formatParameter(name, value));
   const where = settings.length === 0 ? "" : ` with ${settings.join(", ")}`;
   return `${describeFailure(failure)}${where}, but no command was found there that the unchanged model passes`;

@@ -16,7 +16,8 @@ import {
   wrapText,
 } from "../../../report/parts/layout.ts";
 import { formatMarkdownTable } from "../../../report/parts/markup.ts";
-import { isRowAsExpected, type Kill, type MatrixRow, type PropertyCatches } from "../planted/kill-matrix.ts";
+import type { Kill } from "../planted/added-properties.ts";
+import { isRowAsExpected, type MatrixRow, type PropertyCatches } from "../planted/kill-matrix.ts";
 
 export type KillMatrix = { readonly rows: readonly MatrixRow[]; readonly catches: readonly PropertyCatches[] };
 
@@ -80,15 +81,16 @@ export function formatMatrixSummary({ rows, catches }: KillMatrix, { style, widt
     rows.filter((row) => row.verdict === verdict).map(({ name }) => name);
   const formatGroup = (label: string, names: readonly string[], paint: Paint) =>
     names.length === 0 ? [] : wrapText(`${label}: ${toPrintable(names.join(", "), 2000)}`, width).map(paint);
-  const useless = catches.filter(({ caught }) => caught.length === 0);
-  const redundant = catches.filter(({ caught, alone }) => caught.length > 0 && alone.length === 0);
-  const listProperties = (group: readonly PropertyCatches[]) => group.map(({ property }) => property);
+  const useless = catches.flatMap(({ property, caught }) => (caught.length === 0 ? property : []));
+  const redundant = catches.flatMap(({ property, caught, alone }) =>
+    caught.length > 0 && alone.length === 0 ? property : [],
+  );
   return [
     `${formatCount(listNames("caught").length)} caught, ${formatCount(listNames("harmless").length)} harmless`,
     ...formatGroup("survive", listNames("survives"), style.red),
     ...formatGroup("false positive", listNames("flagged"), style.red),
-    ...formatGroup("redundant: other properties catch the same bugs", listProperties(redundant), style.dim),
-    ...formatGroup("catch nothing", listProperties(useless), style.dim),
+    ...formatGroup("redundant: other properties catch the same bugs", redundant, style.dim),
+    ...formatGroup("catch nothing", useless, style.dim),
   ].join("\n");
 }
 

@@ -11,13 +11,12 @@ import { explainMutantStatus, formatProofCommand, neverRuns } from "./findings.t
 import type { SourceMutationRun } from "./run.ts";
 
 export function renderStrykerReport({ plan, outcomes }: SourceMutationRun): string {
-  const mutants = plan.mutations.map((each, id) => ({
-    file: each.file,
-    mutant: toStrykerMutant(each, outcomes[id], id),
-  }));
   const files = Object.entries(plan.sources).map(([file, source]) => {
     const language = file.endsWith("ts") ? "typescript" : "javascript";
-    return [file, { language, source, mutants: mutants.flatMap((each) => (each.file === file ? each.mutant : [])) }];
+    const mutants = plan.mutations.flatMap((each, id) =>
+      each.file === file ? toStrykerMutant(each, outcomes[id], id) : [],
+    );
+    return [file, { language, source, mutants }];
   });
   const report = {
     schemaVersion: "2",

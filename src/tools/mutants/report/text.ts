@@ -15,6 +15,7 @@ import {
   truncateToWidth,
   wrapIndented,
   wrapText,
+  wrapUnindented,
 } from "../../../report/parts/layout.ts";
 import { DISMISS_KEYWORD, describeMutation, getProof, type MutantResult } from "../result.ts";
 import {
@@ -35,12 +36,10 @@ import type { SourceMutationRun } from "./run.ts";
 const MAX_FINDINGS = 10;
 const MAX_COMMANDS = 4;
 
-/** Formats the whole report. `getProposalPath` returns the file to which a proposed invariant is written. */
-export function formatSourceRun(
-  run: SourceMutationRun,
-  layout: TextLayout,
-  getProposalPath: (proposal: string) => string,
-): string {
+/** Returns the file to which a proposed invariant is written. */
+type ProposalLocator = (name: string) => string;
+
+export function formatSourceRun(run: SourceMutationRun, layout: TextLayout, getProposalPath: ProposalLocator): string {
   const { style, width, verbose } = layout;
   const results = listMutantResults(run);
   const findings = groupFindings(results);
@@ -58,20 +57,22 @@ export function formatSourceRun(
     for (const finding of statusFindings) lines.push(...formatFinding(finding, layout, getProposalPath));
     lines.push("");
   }
-  for (const { file, line, message } of listDismissalWarnings(run))
-    lines.push(
-      ...wrapText(`warning: ${toPrintable(file)}:${line}: ${toPrintable(message, 1000)}`, width).map(style.yellow),
-    );
-  lines.push(...wrapText(formatStatusCounts(results), width));
-  lines.push(...wrapIndented(describeScope(run, results), width, style.dim, 0));
-  lines.push(...formatOmissions(run, layout));
+  const warnings = listDismissalWarnings(run).map(
+    ({ file, line, message }) => `warning: ${toPrintable(file)}:${line}: ${toPrintable(message, 1000)}`,
+  );
+  lines.push(
+    ...wrapUnindented(warnings, width, style.yellow),
+    ...wrapText(formatStatusCounts(results), width),
+    ...wrapUnindented(describeScope(run, results), width, style.dim),
+    ...formatOmissions(run, layout),
+  );
   const hidden = findings.length - shownOthers.length - shownGroups.flat().length;
   const hints = compact(
     hidden > 0 && `--verbose shows ${pluralise(hidden, "more finding")}.`,
     findings.length > 0 && "--mutant NAME runs one again, with its trace.",
     others.length > 0 && `To ignore one, write "// ${DISMISS_KEYWORD} [before → after]: reason" above it.`,
   );
-  return `${[...lines, ...wrapIndented(hints, width, style.dim, 0)].join("\n")}\n`;
+  return `${[...lines, ...wrapUnindented(hints, width, style.dim)].join("\n")}\n`;
 }
 
 export function formatOmissions(
@@ -137,11 +138,7 @@ function describeScope({ plan, seconds: elapsed }: SourceMutationRun, results: r
   ];
 }
 
-function formatFinding(
-  finding: MutantFinding,
-  layout: TextLayout,
-  getProposalPath: (proposal: string) => string,
-): string[] {
+function formatFinding(finding: MutantFinding, layout: TextLayout, getProposalPath: ProposalLocator): string[] {
   const [first] = finding;
   if (neverRuns(first)) {
     const last = Math.max(...finding.map(({ start }) => start.line));
@@ -172,11 +169,7 @@ export function formatMutant(result: MutantResult, explanation: string, more: nu
   return [...formatTitle(result, layout), ...wrapIndented([toPrintable(explanation, 400) + others], layout.width)];
 }
 
-function formatProposal(
-  result: MutantResult,
-  layout: TextLayout,
-  getProposalPath: (proposal: string) => string,
-): string[] {
+function formatProposal(result: MutantResult, layout: TextLayout, getProposalPath: ProposalLocator): string[] {
   const { style, width, verbose } = layout;
   if (result.status !== "unnoticed" || result.proposal === undefined) return [];
   const { about, name, code } = result.proposal;

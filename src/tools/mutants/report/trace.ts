@@ -5,12 +5,10 @@ import { ModelError } from "../../../modelling/trace/exception.ts";
 import { renderException } from "../../../report/parts/failure.ts";
 import { compact, type TextLayout, toPrintable } from "../../../report/parts/layout.ts";
 import { formatBriefParameters, formatRunLength, renderTrace } from "../../../report/parts/trace-text.ts";
-import type { Counterexample } from "../../../verdict/result.ts";
+import type { MutantTrace } from "../mutant.ts";
 import { getProof, type MutantResult } from "../result.ts";
 import { explainMutantStatus, formatProofCommand, getMutationName, getStatusTerm } from "./findings.ts";
 import { formatMutant } from "./text.ts";
-
-type MutantTrace = Counterexample | ModelError;
 
 export function formatMutantTrace(result: MutantResult, run: MutantTrace | undefined, layout: TextLayout): string {
   const command = formatProofCommand(result);

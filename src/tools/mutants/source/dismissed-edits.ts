@@ -6,7 +6,6 @@
 import { describeMutation } from "../result.ts";
 import type { WrittenDismissal } from "./dismissals-file.ts";
 import { getEditNumber, type SourceEdit } from "./mutators.ts";
-import { getSourceText } from "./syntax.ts";
 
 interface DismissedEdits {
   readonly edits: readonly SourceEdit[];
@@ -31,8 +30,7 @@ export function findDismissedEdits(
   const onLines = all.filter(({ syntax }) => syntax.line >= from && syntax.line <= to);
   if (mutants === undefined) return { edits: onLines };
 
-  const formatPlain = (edit: SourceEdit) =>
-    describeMutation({ ...edit, original: getSourceText(source, edit.syntax) }).join(" → ");
+  const formatPlain = (edit: SourceEdit) => describeMutation({ ...edit, original: edit.syntax.text }).join(" → ");
   const formatNumbered = (edit: SourceEdit) => `#${getEditNumber(edit, all)} ${formatPlain(edit)}`;
   const edits: SourceEdit[] = [];
   for (const name of mutants) {

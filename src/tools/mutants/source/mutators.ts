@@ -22,7 +22,6 @@ import {
   getDeclaredName,
   getKeyName,
   getLastName,
-  getSourceText,
   includeWrappers,
   isFunction,
   type ParsedSource,
@@ -63,7 +62,7 @@ const MUTATORS = [
 /** Returns all edits of a file, in source order. Which of them concern handlers is decided later, from a run. */
 export function listEdits(source: ParsedSource): SourceEdit[] {
   const all = [...walkSubtree(source.root)].filter((syntax) => !isInBound(syntax));
-  return all.flatMap((syntax) => MUTATORS.flatMap((mutator) => mutator(syntax, source)));
+  return all.flatMap((syntax) => MUTATORS.flatMap((mutator) => mutator(syntax)));
 }
 
 /** Returns the number in a mutant's name, which is its position among the edits of its line. */
@@ -217,17 +216,18 @@ const OTHER_ORDERS: Readonly<Record<OrderOperator, readonly OrderOperator[]>> = 
   ">=": [">", "<="],
 };
 
-const replaceOperator = (source: ParsedSource, { left, right }: Record<"left" | "right", Node>, operator: string) =>
-  `${getSourceText(source, left)} ${operator} ${getSourceText(source, right)}`;
+/** Returns the text of a binary expression or an assignment, with another operator. */
+const replaceOperator = ({ children }: SyntaxNode, operator: string) =>
+  children.map(({ text }) => text).join(` ${operator} `);
 
-function mutateComparison(syntax: SyntaxNode, source: ParsedSource): SourceEdit[] {
+function mutateComparison(syntax: SyntaxNode): SourceEdit[] {
   const { node } = syntax;
   if (node.type !== "BinaryExpression" || !Object.hasOwn(OTHER_ORDERS, node.operator)) return [];
   const operator = node.operator as OrderOperator;
   return OTHER_ORDERS[operator].map((other) => ({
     mutator: "comparison",
     syntax,
-    replacement: replaceOperator(source, node, other),
+    replacement: replaceOperator(syntax, other),
     probe: { kind: "order", syntax },
     differsOn: ANY_OUTCOME.filter((each) => TRUE_ON[operator].includes(each) !== TRUE_ON[other].includes(each)),
   }));
@@ -239,50 +239,49 @@ function isString(node: Node): boolean {
 }
 
 /** `a + 1` becomes `a`, and any other sum becomes a difference, and vice versa. */
-function mutateArithmetic(syntax: SyntaxNode, source: ParsedSource): SourceEdit[] {
+function mutateArithmetic(syntax: SyntaxNode): SourceEdit[] {
   const { node } = syntax;
   if (node.type !== "BinaryExpression" || !["+", "-"].includes(node.operator) || isString(node)) return [];
-  if (node.right.type === "NumericLiteral" && node.right.value === 1)
-    return [createEdit("arithmetic", syntax, getSourceText(source, node.left))];
-  return [createEdit("arithmetic", syntax, replaceOperator(source, node, node.operator === "+" ? "-" : "+"))];
+  const [left] = syntax.children;
+  if (left && node.right.type === "NumericLiteral" && node.right.value === 1)
+    return [createEdit("arithmetic", syntax, left.text)];
+  return [createEdit("arithmetic", syntax, replaceOperator(syntax, node.operator === "+" ? "-" : "+"))];
 }
 
 /** `Math.max(a, b)` becomes `Math.min(a, b)`, `a` and `b`. */
-function mutateMinMax(syntax: SyntaxNode, source: ParsedSource): SourceEdit[] {
-  const { node } = syntax;
-  if (node.type !== "CallExpression" || !/^Math\.(?:min|max)$/.test(getSourceText(source, node.callee))) return [];
-  const operands = node.arguments.map((each) => getSourceText(source, each));
-  const swapped = `Math.${getLastName(node.callee) === "min" ? "max" : "min"}(${operands.join(", ")})`;
-  const isPair = operands.length === 2 && node.arguments.every(({ type }) => type !== "SpreadElement");
-  const alone = isPair ? node.arguments.map((each) => renderOperand(source, each, syntax)) : [];
+function mutateMinMax(syntax: SyntaxNode): SourceEdit[] {
+  const [callee, ...operands] = syntax.children;
+  if (syntax.node.type !== "CallExpression" || (callee?.text !== "Math.min" && callee?.text !== "Math.max")) return [];
+  const swapped = `Math.${callee.text === "Math.min" ? "max" : "min"}(${operands.map(({ text }) => text).join(", ")})`;
+  const isPair = operands.length === 2 && operands.every(({ node }) => node.type !== "SpreadElement");
+  const alone = isPair ? operands.map(renderOperand) : [];
   return [swapped, ...alone].map((replacement) => createEdit("arithmetic", syntax, replacement));
 }
 
-/** Returns the text of an operand that replaces a whole expression, in parentheses unless it is safe anywhere. */
-function renderOperand(source: ParsedSource, operand: Node, whole: SyntaxNode): string {
-  const text = getSourceText(source, operand);
+/** Returns the text of an operand that replaces its whole expression, in parentheses unless it is safe anywhere. */
+function renderOperand({ node: operand, text, parent }: SyntaxNode): string {
   const isPrimary = /^(?:Identifier|Member|Call|Array|Parenthesized|StringLiteral|NullLiteral|BooleanLiteral)/.test(
     operand.type,
   );
   // A number needs parentheses before a dot, as in `(1).toString()`.
-  const isNumber = operand.type === "NumericLiteral" && !/Member/.test(whole.parent?.node.type ?? "");
+  const isNumber = operand.type === "NumericLiteral" && !/Member/.test(parent?.parent?.node.type ?? "");
   return isPrimary || isNumber ? text : `(${text})`;
 }
 
 /** `a ?? b` becomes `b`, and `a ??= b` becomes `a = b`. */
-function mutateDefault(syntax: SyntaxNode, source: ParsedSource): SourceEdit[] {
+function mutateDefault(syntax: SyntaxNode): SourceEdit[] {
   const { node } = syntax;
   if (node.type === "LogicalExpression" && node.operator === "??")
-    return [createEdit("default", syntax, renderOperand(source, node.right, syntax))];
+    return [createEdit("default", syntax, renderOperand(syntax.children[1] as SyntaxNode))];
   if (node.type !== "AssignmentExpression" || node.operator !== "??=") return [];
-  return [createEdit("default", syntax, replaceOperator(source, node, "="))];
+  return [createEdit("default", syntax, replaceOperator(syntax, "="))];
 }
 
 // ---- Removals
 
-function removeStatement(syntax: SyntaxNode, source: ParsedSource): SourceEdit[] {
+function removeStatement(syntax: SyntaxNode): SourceEdit[] {
   const { node } = syntax;
-  if (/^(?:super\(|console\.)/.test(getSourceText(source, node))) return [];
+  if (/^(?:super\(|console\.)/.test(syntax.text)) return [];
   const removal = createEdit("statement", syntax, "");
   if (node.type === "ExpressionStatement") return [removal];
   // A function such as `() => self.count++` or `() => send(…)` returns what is really a statement.
@@ -307,17 +306,18 @@ function isResult(syntax: SyntaxNode): boolean {
 }
 
 /** Returns whether an object literal is a set of changes or conditions, which still makes sense with one less. */
-function hasOptionalFields(object: SyntaxNode, source: ParsedSource): boolean {
+function hasOptionalFields(object: SyntaxNode): boolean {
   const { parent } = includeWrappers(object);
   if (object.children.some(({ node }) => node.type === "SpreadElement") || getDeclaredName(object) === "where")
     return true;
   if (["assign", "alternative"].includes(getCalleeName(parent?.node) ?? "")) return true;
   const isReturned = isResult(object) || (parent?.node.type === "ArrayExpression" && isResult(parent));
-  return isReturned && walkAncestors(object).some((each) => isFunction(each) && isNext(each, source));
+  return isReturned && walkAncestors(object).some((each) => isFunction(each) && isNext(each));
 }
 
 /** Returns whether a function is the `next` of an action in a transition system, directly or by its name. */
-function isNext(syntax: SyntaxNode, { root }: ParsedSource): boolean {
+function isNext(syntax: SyntaxNode): boolean {
+  const root = [...walkAncestors(syntax)].at(-1) ?? syntax;
   const name = getDeclaredName(syntax);
   const refersToIt = (each: SyntaxNode) => getDeclaredName(each) === "next" && getLastName(each.node) === name;
   return name === "next" || (name !== undefined && walkSubtree(root).some(refersToIt));
@@ -335,14 +335,14 @@ function findReplacedStateName(object: SyntaxNode): string | undefined {
 }
 
 /** Removes a change to a field. If the object lists the whole new state, the field gets its old value instead. */
-function removeField(syntax: SyntaxNode, source: ParsedSource): SourceEdit[] {
+function removeField(syntax: SyntaxNode): SourceEdit[] {
   const { node, parent } = syntax;
   if (node.type !== "ObjectProperty" || parent?.node.type !== "ObjectExpression") return [];
-  if (hasOptionalFields(parent, source)) return [createEdit("field", syntax, "", parent)];
+  if (hasOptionalFields(parent)) return [createEdit("field", syntax, "", parent)];
   const state = findReplacedStateName(parent);
   if (state === undefined || node.computed || node.key.type !== "Identifier") return [];
   const unchanged = `${node.key.name}: ${state}.${node.key.name}`;
-  return getSourceText(source, node) === unchanged ? [] : [createEdit("field", syntax, unchanged, parent)];
+  return syntax.text === unchanged ? [] : [createEdit("field", syntax, unchanged, parent)];
 }
 
 /** Removes a name from an array of strings. Whether the array lists durable fields is decided later, from a run. */

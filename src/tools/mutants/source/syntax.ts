@@ -15,6 +15,7 @@ export interface SyntaxNode<Kind extends Node = Node> {
   readonly start: number;
   readonly end: number;
   readonly line: number;
+  readonly text: string;
 }
 
 export interface ParsedSource {
@@ -29,7 +30,7 @@ export interface ParsedSource {
 export function parseSource(path: string, text: string): ParsedSource {
   try {
     const { program, comments } = parseFile(path, text);
-    return { path, text, root: buildTree(program, undefined), comments: comments ?? [] };
+    return { path, text, root: buildTree(program, text), comments: comments ?? [] };
   } catch (failure) {
     throw new SynodError("noModels", `cannot parse ${path}: ${summariseError(failure)}`, { cause: failure });
   }
@@ -38,14 +39,15 @@ export function parseSource(path: string, text: string): ParsedSource {
 /** The fields that hold types, which do not run. */
 const TYPE_FIELDS = ["typeAnnotation", "typeParameters", "typeArguments", "returnType", "superTypeParameters"];
 
-function buildTree(node: Node, parent: SyntaxNode | undefined): SyntaxNode {
+function buildTree(node: Node, source: string, parent?: SyntaxNode): SyntaxNode {
   const line = node.loc?.start.line ?? 1;
-  const syntax: SyntaxNode = { node, parent, children: [], start: node.start ?? 0, end: node.end ?? 0, line };
+  const [start, end] = [node.start ?? 0, node.end ?? 0];
+  const syntax: SyntaxNode = { node, parent, children: [], start, end, line, text: source.slice(start, end) };
   if (node.type === "TSInterfaceDeclaration" || node.type === "TSTypeAliasDeclaration") return syntax;
   // In `{ name }`, the key and the value are the same text.
   const isShorthand = node.type === "ObjectProperty" && node.shorthand;
   const children = listChildren(node, isShorthand ? [...TYPE_FIELDS, "key"] : TYPE_FIELDS);
-  for (const child of children) syntax.children.push(buildTree(child, syntax));
+  for (const child of children) syntax.children.push(buildTree(child, source, syntax));
   syntax.children.sort((a, b) => a.start - b.start);
   return syntax;
 }
@@ -60,9 +62,6 @@ export function* walkSubtree(syntax: SyntaxNode): Generator<SyntaxNode> {
 export function* walkAncestors({ parent }: SyntaxNode): Generator<SyntaxNode> {
   for (let each = parent; each !== undefined; each = each.parent) yield each;
 }
-
-export const getSourceText = ({ text }: ParsedSource, { start, end }: Pick<Node, "start" | "end">): string =>
-  text.slice(start ?? 0, end ?? 0);
 
 export const isFunction = (syntax: SyntaxNode): syntax is SyntaxNode<FunctionNode> =>
   loadBabelTypes().isFunction(syntax.node);
