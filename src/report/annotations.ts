@@ -7,7 +7,9 @@
  * model.
  */
 
+import { resolve } from "node:path";
 import { groupBy } from "../base/group-by.ts";
+import { dedupe } from "../base/lists.ts";
 import { pluralise } from "../base/numbers.ts";
 import { toPrintable } from "../base/printable.ts";
 import { type CodeChange, formatLineRange, formatMoment, getLastLine } from "../job/result/code.ts";
@@ -16,7 +18,7 @@ import { type AnnotationRange, findAnnotationRange } from "./annotated-lines.ts"
 import { describeCause } from "./parts/cause.ts";
 import { compact } from "./parts/layout.ts";
 import type { ReportedProblem } from "./problems.ts";
-import type { Setting } from "./run.ts";
+import type { Report, Setting } from "./run.ts";
 
 /** GitHub shows at most this many errors per step, and the same numbers of warnings and of notices. */
 const MAX_ANNOTATIONS = 10;
@@ -69,10 +71,10 @@ function groupRelated(problems: readonly ReportedProblem[]): ProblemGroup[] {
  * located at the model.
  */
 function areRelated(one: ReportedProblem, other: ReportedProblem): boolean {
-  const [[change], [otherChange]] = [listBlamedChanges(one), listBlamedChanges(other)];
-  if (change !== undefined && otherChange !== undefined) return overlaps(change, otherChange);
-  const blamesNothing = change === undefined && otherChange === undefined;
-  return blamesNothing && getSubjectKey(one) === getSubjectKey(other);
+  const [change] = listBlamedChanges(one);
+  const [otherChange] = listBlamedChanges(other);
+  if (change && otherChange) return overlaps(change, otherChange);
+  return !change && !otherChange && getSubjectKey(one) === getSubjectKey(other);
 }
 
 /**
@@ -126,7 +128,7 @@ function toAnnotation([problem, ...others]: ProblemGroup, setting: Setting): Ann
 
 function formatRelatedProblems(problems: readonly ReportedProblem[]): string {
   const texts = groupBy(problems, ({ property = "" }) => property).map((alike) => {
-    const models = [...new Set(alike.map(({ model }) => model))];
+    const models = dedupe(alike.map(({ model }) => model));
     return compact(alike[0]?.property, `in ${models.join(", ")}`).join(" ");
   });
   return `also: ${texts.join("; ")}`;
@@ -153,14 +155,16 @@ function formatNotices(bugs: readonly ProblemGroup[], setting: Setting): string 
 }
 
 const formatTitle = ({ model, property }: ReportedProblem): string =>
-  [model, ...(property === undefined ? [] : [property])].map((name) => toPrintable(name, MAX_TITLE_LENGTH)).join(": ");
+  compact(model, property)
+    .map((name) => toPrintable(name, MAX_TITLE_LENGTH))
+    .join(": ");
 
 /**
  * Joins the messages and the replay command within GitHub's size limit. The replay command comes last and must not be
  * truncated, so the messages share the remaining space.
  */
 function formatAnnotationBody(messages: readonly string[], replay: string | undefined): string {
-  const replayLines = replay === undefined ? [] : [toPrintable(`replay: ${replay}`, MAX_MESSAGE_LENGTH)];
+  const replayLines = compact(replay && toPrintable(`replay: ${replay}`, MAX_MESSAGE_LENGTH));
   const room = MAX_ANNOTATION_LENGTH - replayLines.join("").length;
   // Reserve one character per message for the line break.
   const limit = Math.min(MAX_MESSAGE_LENGTH, Math.floor(room / messages.length) - 1);
@@ -175,4 +179,10 @@ export function formatWorkflowCommand(level: AnnotationLevel, { place, title, me
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `${name}=${escapeData(String(value)).replaceAll(":", "%3A").replaceAll(",", "%2C")}`);
   return `::${level}${parts.length === 0 ? "" : ` ${parts.join(",")}`}::${escapeData(message)}\n`;
+}
+
+/** Appends a command's summary to `GITHUB_STEP_SUMMARY` if that is set, and writes it to `--out` otherwise. */
+export function placeJobSummary(command: string, text: string, { env, folder }: Setting): Report {
+  const path = env.GITHUB_STEP_SUMMARY;
+  return path ? { append: { [resolve(folder, path)]: text } } : { files: { [`${command}.summary.md`]: text } };
 }

@@ -45,6 +45,7 @@ import {
 import { NewFields } from "./new-fields.ts";
 import { contrastOutcomes, type ModelVersions } from "./outcome-contrast.ts";
 import { evaluateAlongRun, isCheap, isViolated } from "./page/evaluations.ts";
+import { formatStepNumber } from "./page/run-page-data.ts";
 import { locateProperty } from "./property-place.ts";
 
 /** Explains a run that violates `property`, and names up to two other properties that it violates earlier. */
@@ -60,7 +61,7 @@ export function explainFailure<State>(
   const [first] = others;
   const lasting = others.find(({ step, statuses }) => step > (first?.step ?? end) && isViolated(statuses.at(-1)));
   const before = [first, lasting].flatMap((each) =>
-    each === undefined ? [] : [{ step: each.step, property: each.name, message: each.findings[0]?.message ?? "" }],
+    each ? { step: each.step, property: each.name, message: each.findings[0]?.message ?? "" } : [],
   );
   // A run with a loop violates its property as a whole, and not in one step.
   const violation = { ...(run.loop === undefined && { step: end }), property, message };
@@ -124,7 +125,7 @@ export function findCauseSinceRevision<State>(
 export function formatViolations(breaks: FailureExplanation["breaks"]): readonly string[] {
   if (breaks.length < 2) return breaks.map(({ message }) => message);
   return breaks.map(({ step, property, message }) => {
-    const where = step === undefined ? "the whole run" : step === 0 ? "the initial state" : `step ${step}`;
+    const where = step === undefined ? "the whole run" : formatStepNumber(step);
     return `${where} violates ${property}: ${message}`;
   });
 }
@@ -210,9 +211,7 @@ function findCause<State>(
 
 /** Returns whether two systems have the same components, so that their states can be compared. */
 export const haveSameComponents = (one: System<unknown>, other: System<unknown>): boolean =>
-  joinComponentNames(one) === joinComponentNames(other);
-
-const joinComponentNames = ({ components }: System<unknown>): string => listNames(components).join();
+  sameValue(listNames(one.components), listNames(other.components));
 
 /** A step's index and its outcome in the correct model. */
 type DifferingStep = { readonly at: number; readonly expected: EnabledTransition };

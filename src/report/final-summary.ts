@@ -10,6 +10,7 @@ import { isLeftToMerge } from "../verdict/ledger.ts";
 import {
   compact,
   fitsIn,
+  formatLabelledNames,
   narrowLayout,
   type TextLayout,
   toPrintable,
@@ -75,19 +76,12 @@ function classifyOutcome(outcome: AnyOutcome) {
   return outcome.result.inconclusive?.kind === "vacuous" ? "vacuous" : "inconclusive";
 }
 
-/** Counts results by outcome, and lists by name those that need attention. */
-function tallyOutcomes(outcomes: readonly AnyOutcome[]) {
-  const listMembers = (group: string) => listNames(outcomes.filter((each) => classifyOutcome(each) === group));
-  const problemGroups = PROBLEM_GROUPS.map(([label, colour]) => ({ label, colour, names: listMembers(label) }));
-  return {
-    held: listMembers("held").length,
-    partial: listMembers("partial").length,
-    sampled: listMembers("sampled").length,
-    caught: listMembers("caught").length,
-    replayed: listMembers("replayed").length,
-    lost: listMembers("lost").length,
-    problemGroups: problemGroups.filter(({ names }) => names.length > 0),
-  };
+/** Lists by name the outcomes that need attention. */
+function listProblemGroups(outcomes: readonly AnyOutcome[]) {
+  const groups = Object.groupBy(outcomes, classifyOutcome);
+  return PROBLEM_GROUPS.flatMap(([label, colour]) =>
+    groups[label] ? { label, colour, names: listNames(groups[label]) } : [],
+  );
 }
 
 /** Says what applies to all results, and what was skipped. After a failure, the skips do not matter. */
@@ -97,15 +91,12 @@ export function renderFinalRemarks(
 ): string {
   const { style, width } = narrowLayout(layout);
   const shown = getOverallVerdict(exitCode) === "violated" ? [] : skips;
-  const lines = [
-    ...(isOverview && exitCode === 0
-      ? wrapText("synod check <model> shows its sizes, its properties and what is not covered", width)
-      : []),
-    ...shown.flatMap((skip) => renderSkipped(skip, width)),
-  ];
+  const hint =
+    isOverview && exitCode === 0 && "synod check <model> shows its sizes, its properties and what is not covered";
   return [
-    ...(settings ? wrapText(`all with ${toPrintable(settings, 2000)}`, width) : []),
-    ...lines.map(style.dim),
+    ...wrapUnindented(compact(settings && `all with ${toPrintable(settings, 2000)}`), width),
+    ...wrapUnindented(compact(hint), width, style.dim),
+    ...shown.flatMap((skip) => renderSkipped(skip, width)).map(style.dim),
   ].join("\n");
 }
 
@@ -132,10 +123,10 @@ const LONGEST_TIME = "12 min 34 s";
 export function renderFinalVerdict(summary: FinalSummary, layout: TextLayout): string {
   const { style, width } = summary.exitCode === 0 ? narrowLayout(layout) : layout;
   const [word, colour] = getExitLabel(summary);
-  const problemGroups = tallyOutcomes(summary.outcomes).problemGroups.toReversed();
+  const problemGroups = listProblemGroups(summary.outcomes).toReversed();
   const counts = formatCounts(summary, summary.exitCode === 0);
-  const namedProblems = problemGroups.map(
-    ({ label, names }) => `${formatCount(names.length)} ${label}: ${toPrintable(names.join(", "), 2000)}`,
+  const namedProblems = problemGroups.map(({ label, names }) =>
+    formatLabelledNames(`${formatCount(names.length)} ${label}`, names, 2000),
   );
   const countedProblems = problemGroups.map(
     ({ label, names }) => `${pluralise(names.length, "configuration")} ${label}`,
@@ -170,23 +161,24 @@ export function renderFinalVerdict(summary: FinalSummary, layout: TextLayout): s
 /** Counts the outcomes that need no attention. The words `no violation` are used only if `isPass` is set. */
 function formatCounts(summary: Pick<FinalSummary, "command" | "outcomes" | "left">, isPass: boolean): string[] {
   const { command = "check", outcomes, left } = summary;
-  const { held, partial, sampled, caught, replayed, lost } = tallyOutcomes(outcomes);
+  const { held = [], partial = [], sampled = [], caught, replayed, lost } = Object.groupBy(outcomes, classifyOutcome);
+  const passCount = held.length + partial.length + sampled.length;
   // `expected` names the property that a planted bug must violate.
   const passes = listResults(outcomes).filter(({ asExpected, expected }) => asExpected && expected === undefined);
   const runs = sum(listSimulations(passes).map(countRunsMade));
-  const formatSearches = (many: number, kind: string) =>
+  const formatSearches = ({ length: many }: readonly AnyOutcome[], kind: string) =>
     many > 0 && `${formatCount(many)} ${kind} search${many === 1 ? "" : "es"}`;
   const work = compact(
     formatSearches(held, "exhaustive"),
     formatSearches(partial, "restricted"),
     runs > 0 && pluralise(runs, "random run"),
   );
-  const passed = isPass ? `no violation in ${work.join(" and ")}` : `${formatCount(held + partial + sampled)} passed`;
+  const passed = isPass ? `no violation in ${work.join(" and ")}` : `${formatCount(passCount)} passed`;
   return compact(
-    held + partial + sampled > 0 && passed,
-    caught > 0 && `${pluralise(caught, "planted bug")} caught`,
-    replayed > 0 && `${pluralise(replayed, "saved trace")} no longer failing`,
-    lost > 0 && `${pluralise(lost, "saved failure")} not replayed to the end`,
+    passCount > 0 && passed,
+    caught && `${pluralise(caught.length, "planted bug")} caught`,
+    replayed && `${pluralise(replayed.length, "saved trace")} no longer failing`,
+    lost && `${pluralise(lost.length, "saved failure")} not replayed to the end`,
     left > 0 && `${formatCount(left)} not ${PAST_TENSE[command]}`,
   );
 }
@@ -196,7 +188,7 @@ function renderSkipped({ names, reason, hint = "", command }: SkippedConfigurati
     ...wrapText(`${formatCount(names.length)} skipped (${reason}): ${toPrintable(names.join(", "), 2000)}`, width),
     ...wrapIndented([hint], width),
     // A command stays on one line, so that it can be copied.
-    ...(command === undefined ? [] : [`${INDENT}${toPrintable(command, 2000)}`]),
+    ...compact(command && `    ${toPrintable(command, 2000)}`),
   ];
 }
 
@@ -212,8 +204,6 @@ function formatTotals({ outcomes }: FinalSummary): string {
   ).join(", ");
 }
 
-const INDENT = "    ";
-
 /** Formats a model's overview line. `column` is the width of the name column. */
 export function renderModelLine(
   summary: Pick<FinalSummary, "outcomes" | "left">,
@@ -222,10 +212,11 @@ export function renderModelLine(
   layout: TextLayout,
 ) {
   const { style, width } = narrowLayout(layout);
-  const { problemGroups, lost } = tallyOutcomes(summary.outcomes);
+  const problemGroups = listProblemGroups(summary.outcomes);
   const isFailed = problemGroups.some(({ colour }) => colour === "red");
   // A model that is gone has only its saved failures, and nothing of it was checked.
-  const isOpen = problemGroups.length + summary.left > 0 || lost === summary.outcomes.length;
+  const isOpen =
+    problemGroups.length + summary.left > 0 || summary.outcomes.every((each) => classifyOutcome(each) === "lost");
   const markWithoutFailure = isOpen ? "?" : "✓";
   const mark = isFailed ? "✗" : markWithoutFailure;
   const counts = [

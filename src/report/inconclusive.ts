@@ -22,7 +22,6 @@ import { describeEmpty } from "../search/analysis/unexercised.ts";
 import { isLeftToMerge } from "../verdict/ledger.ts";
 import type { CutOffRun, PropertyResult } from "../verdict/result.ts";
 import { compact, toPrintable } from "./parts/layout.ts";
-import { describeCutShortSampling, WHY_SAMPLED } from "./sampled.ts";
 
 /** Says where a bound of the model has cut off the run that leaves a property undecided. */
 export function describeCutOff({ bounds, steps, ends, goalHolds }: CutOffRun): string {
@@ -66,6 +65,10 @@ function formatCutOffAdvice({ persistence, cutOff }: PropertyResult): string {
   return `${BOUNDED_PERSISTENCE_ADVICE}${how}`;
 }
 
+/** A `recovers` property is only sampled if a search has too many states for a fault-free run from each. */
+const SAMPLING_ADVICE =
+  "`simulateOnly: true` in its options confines it to random runs, which needs a configuration with `runs`";
+
 /** Explains why the property `name` is undecided. The most specific reason wins. */
 function explainUndecided(result: ConfigurationResult, kind: keyof typeof UNDECIDED_REASONS, name: string): string {
   // A property may come with its own explanation.
@@ -77,7 +80,8 @@ function explainUndecided(result: ConfigurationResult, kind: keyof typeof UNDECI
       `the bound ${stops.join(" and ")} cuts off a step that has a deadline, which can stop time for all nodes; let the node give up instead, as with \`enabled\` on its timer, or accept this with time: { upTo: ${JSON.stringify(stops)} }`,
       600,
     );
-  if (listSampled(result).includes(name)) return WHY_SAMPLED;
+  if (listSampled(result).includes(name))
+    return `only sampled, since there are too many states for a fault-free run from each; ${SAMPLING_ADVICE}; to search them all anyway, use --engine explicit`;
   return property?.cutOff === undefined ? UNDECIDED_REASONS[kind] : formatCutOffAdvice(property);
 }
 
@@ -174,7 +178,7 @@ export function listInconclusiveReasons(result: ConfigurationResult): Inconclusi
       if (result.method === "runs") return [{ message: `${LIMIT_MESSAGES[limit]}: not all runs were completed` }];
       const sampled = listSampled(result).map((name) => ({
         property: name,
-        message: describeCutShortSampling(name),
+        message: `${name} was only sampled; ${SAMPLING_ADVICE}`,
       }));
       if (sampled.length > 0) return [{ message: LIMIT_MESSAGES[limit] }, ...sampled];
       const beyond = result.guided ? `, except by ${describeGuidedRuns(result)} with seed ${result.guided.seed}` : "";

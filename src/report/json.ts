@@ -160,36 +160,29 @@ function toShrunkJson({ counterexample, trace, isShortest, stoppedBy, error }: S
 export function formatReplayJson(
   command: "replay" | "shrink",
   exitCode: number,
-  { model, parameters, property, start, loop, evidence, steps, retimed }: ReplayedTraceView,
+  replayed: ReplayedTraceView,
   folder: string,
   shrunk?: Shrunk,
   trace?: string,
 ): string {
-  const { before, isShortest, stoppedBy, tries, seconds } = shrunk ?? {};
+  const { evidence, steps } = replayed;
   const failureVerdict = exitCode === 2 ? "error" : "violated";
   return formatJsonDocument({
     command,
     verdict: evidence === undefined ? "held" : failureVerdict,
     exitCode,
-    model,
-    parameters,
-    property,
-    start,
-    loop,
-    retimed,
+    ...pickFields(replayed, ["model", "parameters", "property", "start", "loop", "retimed"]),
     evidence: evidence && toSerialisableEvidence(evidence),
-    steps: steps.map(({ event, at, changes, recorded, throws, request, calledAt }) => {
-      return {
-        event,
-        at,
-        changes,
-        recorded,
-        throws,
-        request,
-        calledAt: calledAt && formatCallSite([calledAt], folder),
-      };
+    steps: steps.map((step) => ({
+      ...pickFields(step, ["event", "at", "changes", "recorded", "throws", "request"]),
+      calledAt: formatCallSite(step.calledAt, folder),
+    })),
+    ...(shrunk && {
+      ...pickFields(shrunk, ["before", "isShortest", "stoppedBy"]),
+      trace,
+      tries: shrunk.tries,
+      timings: { seconds: shrunk.seconds },
     }),
-    ...(shrunk && { before, isShortest, stoppedBy, trace, tries, timings: { seconds } }),
   });
 }
 

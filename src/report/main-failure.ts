@@ -7,7 +7,7 @@
 import { groupBy } from "../base/group-by.ts";
 import { listNames } from "../base/lists.ts";
 import { formatCount, pluralise } from "../base/numbers.ts";
-import { compareByInterest, type FoundFailure, listFailures } from "../job/result/failures.ts";
+import { compareByInterest, listFailures } from "../job/result/failures.ts";
 import type { CompletedOutcome, ErrorOutcome } from "../job/result/outcome.ts";
 import {
   explainWarningLabels,
@@ -16,34 +16,26 @@ import {
 } from "../modelling/define/accepted-warnings.ts";
 import type { Counterexample } from "../verdict/result.ts";
 import { type FailureFollowUp, getShownFailure, renderException, renderFailure } from "./parts/failure.ts";
-import { fitsIn, type TextLayout, toPrintable, wrapUnindented } from "./parts/layout.ts";
+import { compact, fitsIn, type TextLayout, toPrintable, wrapUnindented } from "./parts/layout.ts";
 import { isCompleted } from "./run.ts";
 import { describeSharedChange } from "./same-change.ts";
 
-/** A failure, with the outcome of the configuration that has it. */
-interface ConfigurationFailure {
-  readonly outcome: CompletedOutcome;
-  readonly failure: FoundFailure;
-  /** The run to show, which is the shrunk one if there is one. */
-  readonly counterexample: Counterexample;
-  readonly result: CompletedOutcome["result"];
-}
-
-function collectFailures(outcomes: readonly CompletedOutcome[]): ConfigurationFailure[] {
-  return outcomes.flatMap((outcome) =>
-    listFailures(outcome.result).map((failure) => {
-      const { counterexample } = failure.shrunk ?? failure;
-      return { outcome, failure, counterexample, result: outcome.result };
-    }),
+/** Returns the failures with their outcomes and the runs to show, the main one first. The earlier outcome wins a tie. */
+function rankFailures(outcomes: readonly CompletedOutcome[]) {
+  const failures = outcomes.flatMap((outcome) =>
+    listFailures(outcome.result).map((failure) => ({
+      ...getShownFailure(outcome, failure),
+      outcome,
+      failure,
+      result: outcome.result,
+    })),
   );
+  return failures.sort(compareByInterest);
 }
-
-/** Returns the failure whose trace is shown. The earlier outcome wins a tie. */
-const findMainFailure = (outcomes: readonly CompletedOutcome[]) => collectFailures(outcomes).sort(compareByInterest)[0];
 
 /** Returns whether one of the outcomes has a trace for the same property that is at least as short. */
 export function hasTraceAsShort(outcomes: readonly CompletedOutcome[], { property, steps }: Counterexample): boolean {
-  return collectFailures(outcomes).some(
+  return rankFailures(outcomes).some(
     ({ counterexample: known }) => known.property === property && known.steps.length <= steps.length,
   );
 }
@@ -52,26 +44,28 @@ export function hasTraceAsShort(outcomes: readonly CompletedOutcome[], { propert
 export function renderMainFailure(
   outcomes: readonly CompletedOutcome[],
   layout: TextLayout,
-  next: FailureFollowUp = {},
+  next: FailureFollowUp,
   printed?: string,
 ): string {
-  const [main, ...all] = collectFailures(outcomes).sort(compareByInterest);
+  const [main, ...all] = rankFailures(outcomes);
   if (main === undefined) return "";
   const isPrinted = main.outcome.name === printed;
   const others = all.filter(({ outcome }) => !isPrinted || outcome !== main.outcome);
-  const groups = groupBy(others, ({ counterexample }) => counterexample.property);
-  const notes = groups.map((group) => {
-    const names = group.map(({ outcome }) => outcome.name);
-    return appendConfigurations(
-      `also violated: ${toPrintable(group[0]?.counterexample.property ?? "", 60)}`,
-      names,
-      layout,
-    );
-  });
-  const [shown, ...rest] = [main, ...others].map(
-    ({ outcome, failure }) => getShownFailure(outcome, failure).explanation,
+  const notes = Array.from(
+    Map.groupBy(others, ({ counterexample }) => counterexample.property),
+    ([property, group]) =>
+      appendConfigurations(
+        `also violated: ${toPrintable(property, 60)}`,
+        group.map(({ outcome }) => outcome.name),
+        layout,
+      ),
   );
-  notes.push(describeSharedChange(shown, rest));
+  notes.push(
+    describeSharedChange(
+      main.explanation,
+      others.map(({ explanation }) => explanation),
+    ),
+  );
   const reminder = next.replay ? `the trace of ${toPrintable(main.outcome.name)} is above; replay: ${next.replay}` : "";
   if (isPrinted) return wrapUnindented([...notes, reminder], layout.width).join("\n");
   return renderFailure(main.outcome, main.failure, layout, { ...next, notes });
@@ -92,8 +86,7 @@ export function renderExceptions(
   printed?: string,
 ): string[] {
   return groupExceptions(outcomes).flatMap(([first, ...others]) => {
-    const names = listNames(others);
-    const notes = names.length === 0 ? [] : [appendConfigurations("also thrown", names, layout)];
+    const notes = compact(others.length > 0 && appendConfigurations("also thrown", listNames(others), layout));
     if (first?.name === printed) return notes;
     return first ? renderException(first.exception, first.error.message, layout, { download, notes }) : [];
   });
@@ -121,7 +114,7 @@ export function renderGroupedWarnings(
 
 /** Returns the trace file of the main failure, or else of the last exception, with the name of its configuration. */
 export function findLastTrace(outcomes: readonly (CompletedOutcome | ErrorOutcome)[]) {
-  const main = findMainFailure(outcomes.filter(isCompleted));
+  const [main] = rankFailures(outcomes.filter(isCompleted));
   if (main !== undefined)
     return {
       name: main.outcome.name,

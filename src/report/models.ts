@@ -18,7 +18,6 @@ import {
   toPrintable,
   truncateToWidth,
   wrapIndented,
-  wrapText,
   wrapUnindented,
 } from "./parts/layout.ts";
 import { formatParameter, formatParameters } from "./parts/trace-text.ts";
@@ -189,7 +188,7 @@ function renderTable(rows: readonly ListingRow[], layout: TextLayout): string[] 
   const names = rows.map(([name]) => toPrintable(name, 100));
   const column = measureWidest(names, Math.floor(width * 0.45));
   return rows.flatMap(([, about], at) => {
-    const meaning = about === "" ? [] : wrapText(toPrintable(about), width - column - 6);
+    const meaning = wrapUnindented([toPrintable(about)], width - column - 6);
     return renderBesideName(names[at] ?? "", meaning, column, layout);
   });
 }

@@ -6,6 +6,7 @@
  * is what the correct model does, so `1 - side` is the other side.
  */
 
+import { dedupeWith } from "../base/lists.ts";
 import { toPrintable } from "../base/printable.ts";
 import type { FailureCause } from "../job/result/explanation.ts";
 import { toDisplayedEvent } from "../modelling/define/display.ts";
@@ -145,8 +146,7 @@ function describeEventResult(event: Event): string {
 function selectDifferingChanges(outcomes: readonly (readonly StateChange[])[]): readonly (readonly StateChange[])[] {
   const isAtSamePlace = (change: StateChange) => (other: StateChange) =>
     other.component === change.component && other.path === change.path;
-  const all = outcomes.flat();
-  const places = all.filter((change, at) => all.findIndex(isAtSamePlace(change)) === at);
+  const places = dedupeWith(outcomes.flat(), (one, other) => isAtSamePlace(one)(other));
   // For each place that either side changes, a pair with the change of each side.
   const pairs = places.map((place) =>
     outcomes.map((changes) => changes.find(isAtSamePlace(place)) ?? { ...place, after: place.before }),

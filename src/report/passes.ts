@@ -111,23 +111,23 @@ function describeConditions(passes: readonly ConfigurationResult[], verbose: boo
     const { draws } = selectEffectiveParameters(result);
     const methodTexts =
       result.method === "runs"
-        ? compact(
+        ? [
             !hasSearch && describeDraws(draws),
             ...(verbose ? describeUntriedValues(draws) : [describeNeverDrawn(draws)]),
-          )
-        : compact(isReductionLimited(result) && describeReduction(result), formatAssumptions(result));
+          ]
+        : [isReductionLimited(result) && describeReduction(result), formatAssumptions(result)];
     // If only some configurations leave a property out, the table of properties says what covers it.
     const unchecked = (result.unchecked ?? []).filter(
       ({ name, reason }) => verbose || reason === "needs-search" || !checked.includes(name),
     );
     // Likewise, what one configuration has not exercised is no gap if the passes together have.
     const unexercised = listUnexercised(result).filter((each) => verbose || !isExercisedBy(ledgers, each));
-    const texts = [
+    const texts = compact(
       ...methodTexts,
       ...describeObjectAssumptions(result),
       ...describeUnchecked(unchecked),
-      ...compact(describeUnexercised(unexercised)),
-    ];
+      describeUnexercised(unexercised),
+    );
     for (const text of texts) byText.getOrInsert(text, []).push(getShortName(result));
   }
   return [...byText].map(([text, names]) => (names.length < passes.length ? `${names.join(", ")}: ${text}` : text));

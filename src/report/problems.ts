@@ -26,7 +26,7 @@ import type { MermaidRun } from "./trace/mermaid.ts";
 export interface ReportedProblem {
   readonly model: string;
   /** The property or witness, or undefined if the problem concerns the run as a whole. */
-  readonly property: string | undefined;
+  readonly property?: string | undefined;
   readonly kind: "violated" | "not violated" | "vacuous" | "limit" | "error" | "warning";
   /** One line per message. Messages may contain unprintable text from the model. */
   readonly messages: readonly string[];
@@ -47,7 +47,7 @@ export interface ReportedProblem {
  */
 export function listRunProblems({ exitCode, outcomes, error }: CommandRun): ReportedProblem[] {
   const createRunProblem = (kind: ReportedProblem["kind"], message: string) => [
-    { model: "synod", property: undefined, kind, messages: [message], sites: [] },
+    { model: "synod", kind, messages: [message], sites: [] },
   ];
   const isOfOutcome = outcomes.some((each) => !isCompleted(each) && each.error.message === error?.message);
   if (error !== undefined && !isOfOutcome) return createRunProblem("error", `${error.code}: ${error.message}`);
@@ -105,8 +105,6 @@ function toViolationProblem(outcome: CompletedOutcome, failure: FoundFailure): R
   };
 }
 
-const toLineStart = ({ file, line }: Omit<Site, "column">): Site => ({ file, line, column: 1 });
-
 /** Says which random run or saved trace a simulation's failure comes from. Returns an empty string for a search. */
 function formatFailureOrigin(result: ConfigurationResult, { counterexample, random }: FoundFailure): string {
   if (result.method === "search") return "";
@@ -114,17 +112,18 @@ function formatFailureOrigin(result: ConfigurationResult, { counterexample, rand
   return ` ${counterexample.isFoundBySearch ? "found from" : "saved in"} ${counterexample.saved}`;
 }
 
-export function listWarningProblems(outcome: CompletedOutcome | ErrorOutcome): ReportedProblem[] {
-  // Warnings that have withheld a pass are among the problems already.
-  if (!isCompleted(outcome) || outcome.result.inconclusive?.kind === "warning") return [];
-  return listLabelledWarnings(outcome.result).map((message) => createProblem(outcome.result, "warning", [message]));
-}
+/** Leaves out the warnings that have withheld a pass, since they are among the problems already. */
+export const listOpenWarnings = (result: ConfigurationResult): string[] =>
+  result.inconclusive?.kind === "warning" ? [] : listLabelledWarnings(result);
+
+export const listWarningProblems = (result: ConfigurationResult): ReportedProblem[] =>
+  listOpenWarnings(result).map((message) => createProblem(result, "warning", [message]));
 
 function toErrorProblem({ name, error, exception }: ErrorOutcome): ReportedProblem {
   const { start, steps, property, thrownAt = [], explanation } = exception ?? {};
   // An error from Synod's audit of the handlers has no stack in the user's code, so add the functions that ran.
   const handlers = explanation?.ran?.[0]?.functions ?? [];
-  const sites = [...thrownAt, ...handlers.map(toLineStart)];
+  const sites = [...thrownAt, ...handlers.map(({ file, line }) => ({ file, line, column: 1 }))];
   const after = steps === undefined ? "" : ` (after ${pluralise(steps.length, "step")}${formatStartSuffix(start)})`;
   const messages = [`${error.code}: ${error.message}${after}`, ...(exception?.details ?? error.details ?? [])];
   const known = { model: name, property, kind: "error", messages, sites } as const;

@@ -7,7 +7,7 @@
  */
 
 import { groupBy } from "../base/group-by.ts";
-import { listNames } from "../base/lists.ts";
+import { dedupeBy, listNames } from "../base/lists.ts";
 import { formatCount } from "../base/numbers.ts";
 import type { ConfigurationResult } from "../job/result/outcome.ts";
 import { createLedger, isExamined, type LedgerEntry } from "../verdict/ledger.ts";
@@ -107,9 +107,11 @@ function mergeLemmaRows(lemmas: readonly PropertyTableRow[], isFirst: boolean): 
 function collectPropertyCoverage(results: readonly ConfigurationResult[]) {
   const examineSearches = createCoverageLookup(listSearches(results));
   const examineRuns = createCoverageLookup(listSimulations(results));
-  const all = results.flatMap(({ properties }) => properties);
-  return groupBy(all, ({ name }) => name).map(([first]) => {
-    const { name = "", role } = first ?? {};
+  const all = dedupeBy(
+    results.flatMap(({ properties }) => properties),
+    ({ name }) => name,
+  );
+  return all.map(({ name, role }) => {
     const { count, text } = examineSearches(name);
     return { name, role, searches: [count], inSearches: text, inRuns: examineRuns(name).text };
   });

@@ -24,7 +24,6 @@ import { RESULT_MARKS } from "./page/check-page-data.ts";
 import { compact, toPrintable } from "./parts/layout.ts";
 import { formatRunLength } from "./parts/trace-text.ts";
 import { findSearchOrigin, getResultStatus } from "./run.ts";
-import { formatSampledRemark } from "./sampled.ts";
 import { listUnexercised } from "./unchecked.ts";
 
 /** A property or a witness with its result. */
@@ -65,8 +64,7 @@ export function summariseResult(result: ConfigurationResult) {
 export const listUndecidedRuns = ({ properties }: ConfigurationResult): Counterexample[] =>
   properties.flatMap(({ undecidedRun }) => undecidedRun ?? []);
 
-const formatDownSuffix = ({ down }: Pick<PropertyResult, "down">): string =>
-  down ? `, with ${toPrintable(down, 200)} down` : "";
+const formatDownSuffix = ({ down }: PropertyResult): string => (down ? `, with ${toPrintable(down, 200)} down` : "");
 
 /** Formats the number of states, with all of its digits. */
 export function formatStates({ distinct, exactDistinct }: CheckResult): string {
@@ -74,8 +72,7 @@ export function formatStates({ distinct, exactDistinct }: CheckResult): string {
 }
 
 /** Formats the number of zones (states with a range of clock values). It is empty for a model without time. */
-export const formatZones = ({ zones }: Pick<CheckResult, "zones">): string =>
-  zones === undefined ? "" : pluralise(zones, "zone");
+export const formatZones = ({ zones }: CheckResult): string => (zones === undefined ? "" : pluralise(zones, "zone"));
 
 /** States the timing assumptions under which a model held. Returns an empty string for any other result. */
 export function formatAssumptions(result: ConfigurationResult): string {
@@ -86,21 +83,18 @@ export function formatAssumptions(result: ConfigurationResult): string {
     limit === undefined ? `${what} of any length` : `${what} up to ${limit}`;
   // Rounding removes the error of the multiplication.
   const percent = Number((100 * drift).toPrecision(12));
-  const parts = compact(
+  const parts = [
     drift === 0 ? "no clock drift" : `clock drift up to ${percent} %`,
     formatLimit("message delays", delay),
     pause === 0 ? "no pauses" : formatLimit("pauses", pause),
-  );
-  const until =
-    stoppingBounds.length === 0
-      ? ""
-      : `; covers runs only until time stops at the bound ${stoppingBounds.join(" or ")}`;
+  ];
   const recoveries = listNames(result.properties.filter(({ isRecovery }) => isRecovery));
-  const recoveryCaveat =
-    recoveries.length === 0
-      ? ""
-      : `; but once the faults stop, messages take no time in the check of ${recoveries.join(" and ")}`;
-  return `assumes ${parts.join(", ")}${toPrintable(until + recoveryCaveat)}`;
+  const caveats = compact(
+    stoppingBounds.length > 0 && `; covers runs only until time stops at the bound ${stoppingBounds.join(" or ")}`,
+    recoveries.length > 0 &&
+      `; but once the faults stop, messages take no time in the check of ${recoveries.join(" and ")}`,
+  );
+  return `assumes ${parts.join(", ")}${toPrintable(caveats.join(""))}`;
 }
 
 /** Returns the suffix that limits a claim to the runs that were searched, such as ` from two-leaders-at-once`. */
@@ -191,7 +185,10 @@ function formatRemark(property: PropertyResult, result: ConfigurationResult): st
   if (property.timeStoppedAt !== undefined) return "not violated before time stops";
   if (status !== "unknown" && property.isEmpty) return `vacuous: ${describeEmpty(property)}`;
   if (result.method === "runs") return status === "unknown" ? "not violated so far" : formatRunsRemark(property);
-  if (property.isSampled) return formatSampledRemark(result);
+  if (property.isSampled) {
+    const runs = result.guided?.runs;
+    return `sampled: not violated in the first states${runs ? ` or in ${pluralise(runs, "random run")}` : ""}`;
+  }
   if (status === "held") return formatPassCaveat(property, result.bounds);
   return ["possible", "eventually"].includes(kind) ? "unknown: requires the full state space" : "not violated so far";
 }

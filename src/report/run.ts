@@ -159,13 +159,13 @@ export function formatThrowSites(
   folder: string,
 ): Record<"thrownAt" | "thrownInPackage", string | undefined> {
   return {
-    thrownAt: formatCallSite(thrownAt, folder),
-    thrownInPackage: thrownInPackage && formatCallSite([thrownInPackage], folder),
+    thrownAt: formatCallSite(thrownAt[0], folder),
+    thrownInPackage: formatCallSite(thrownInPackage, folder),
   };
 }
 
-/** Formats the innermost call site as `file:line:column`. */
-export function formatCallSite([site]: readonly Site[], folder: string): string | undefined {
+/** Formats a call site as `file:line:column`. */
+export function formatCallSite(site: Site | undefined, folder: string): string | undefined {
   return site && `${relative(folder, site.file)}:${site.line}:${site.column}`;
 }
 

@@ -18,14 +18,14 @@ export function renderCoverage(coverage: CoverageResult, layout: TextLayout): st
   const { width } = layout;
   const rate = `coverage: ${pluralise(newPerThousandRuns, "new state")} per 1,000 runs at the end`;
   // A sort is a kind of step. Each gets a row with the phases in which it was taken, and those in which it never was.
-  const sorts = [...new Set(exercised.map(({ sort }) => sort))];
-  const names = sorts.map((sort) => toPrintable(sort, 60));
+  const bySort = [...Map.groupBy(exercised, ({ sort }) => sort)];
+  const names = bySort.map(([sort]) => toPrintable(sort, 60));
   const column = measureWidest(names, Math.floor(width / 3));
   return [
     ...wrapIndented([rate], width),
-    ...sorts.flatMap((sort, at) => {
+    ...bySort.flatMap(([sort, taken], at) => {
       const never = missing.filter((each) => each.sort === sort).map(({ phase }) => toPrintable(phase, 60));
-      const taken = exercised.filter((each) => each.sort === sort);
+
       const phases = taken.map(({ phase, times }) => `${toPrintable(phase, 60)} ${formatCompact(times)}`.trim());
       if (never.length > 0) phases.push(`never ${never.join(" or ")}`);
       return renderBesideName(

@@ -10,7 +10,7 @@ import { createLedger, type LedgerEntry } from "../verdict/ledger.ts";
 import { getTentativeWarnings } from "../verdict/vacuity.ts";
 import { describeUntriedValues } from "./draws.ts";
 import { selectEffectiveParameters } from "./parts/effective-parameters.ts";
-import { compact, toPrintable } from "./parts/layout.ts";
+import { compact, formatLabelledNames, toPrintable } from "./parts/layout.ts";
 
 /** Returns a sentence for each reason why properties were skipped. */
 export function describeUnchecked(unchecked: readonly UncheckedProperty[]): string[] {
@@ -31,7 +31,7 @@ export const listUnexercised = (result: ConfigurationResult): LedgerEntry[] =>
 /** Names what was not exercised. Returns an empty string if there are no entries. */
 export function describeUnexercised(records: readonly LedgerEntry[]): string {
   const names = records.map(({ of, name }) => (of === "property" ? name : `the ${of} ${name}`));
-  return names.length === 0 ? "" : `not exercised: ${toPrintable(names.join(", "), 600)}`;
+  return formatLabelledNames("not exercised", names, 600);
 }
 
 const isPass = ({ verdict }: ConfigurationResult): boolean => verdict === "held" || verdict === "no-failure";
@@ -53,17 +53,14 @@ export function describeOmissions(result: ConfigurationResult, listed: readonly 
 
 /** States what is assumed of nodes that wrap the user's own objects: a complete `view`, a fake clock or randomness. */
 export function describeObjectAssumptions({ assumedViews = [], faked }: ConfigurationResult): string[] {
-  const describeRoles = (roles: readonly string[] | undefined, text: string) =>
-    roles?.length ? [`${text}: ${toPrintable(roles.join(", "))}`] : [];
   const { clock = [], random = [] } = faked ?? {};
   const withBoth = clock.filter((role) => random.includes(role));
-  const excludeBoth = (roles: readonly string[]) => exclude(roles, withBoth);
-  return [
-    ...describeRoles(assumedViews, "assumes that `view` shows all that matters of an object (spot checks agree)"),
-    ...describeRoles(withBoth, "covers only a fake clock and one sequence of random numbers"),
-    ...describeRoles(excludeBoth(clock), "covers only a fake clock"),
-    ...describeRoles(excludeBoth(random), "covers only one sequence of random numbers"),
-  ];
+  return compact(
+    formatLabelledNames("assumes that `view` shows all that matters of an object (spot checks agree)", assumedViews),
+    formatLabelledNames("covers only a fake clock and one sequence of random numbers", withBoth),
+    formatLabelledNames("covers only a fake clock", exclude(clock, random)),
+    formatLabelledNames("covers only one sequence of random numbers", exclude(random, clock)),
+  );
 }
 
 /** Returns the omissions and the parameter values that random runs never tried, for a report that lists no draws. */

@@ -4,9 +4,10 @@
  */
 
 import { dedupe } from "../../base/lists.ts";
+import { groupPartsByRole } from "../page/condition.ts";
 import { isLane, type RunPageData, type StatePart } from "../page/run-page-data.ts";
 import type { PageValuePool } from "../page/value-pool.ts";
-import { groupPartsByRole, listTableFields } from "./fields.ts";
+import { listTableFields } from "./fields.ts";
 
 /** Returns the completions of the input. Each one includes the input itself. */
 export type Completer = (text: string) => readonly string[];

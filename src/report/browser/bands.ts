@@ -3,13 +3,15 @@
  * field of its state. A band is a range of rows in which that field keeps its value. All nodes of a role, such as
  * `server`, show the same field.
  */
+
 import { countOccurrences } from "../../base/counts.ts";
 import { dedupe } from "../../base/lists.ts";
 import { roleOf } from "../../modelling/define/event.ts";
+import { groupPartsByRole } from "../page/condition.ts";
 import { isLane, type RunPageData } from "../page/run-page-data.ts";
 import type { PageValuePool } from "../page/value-pool.ts";
 import { getRoleColour, type RoleColour } from "./colours.ts";
-import { groupPartsByRole, listTableFields } from "./fields.ts";
+import { listTableFields } from "./fields.ts";
 import { MAX_SHORT_RUN_STATES } from "./layout.ts";
 
 /** A range of consecutive states in which the field has the same value. */

@@ -1,17 +1,4 @@
-/**
- * Computes the rows of a state table in the trace viewer, one per field, including nested fields. The rows are fixed
- * for the whole run so that the layout does not shift between steps.
- */
-
-import { roleOf } from "../../modelling/define/event.ts";
-import type { StatePart } from "../page/run-page-data.ts";
 import type { PageValuePool } from "../page/value-pool.ts";
-
-/** Maps each role, such as `server`, to the indices in a state of its parts that are wanted. */
-export function groupPartsByRole(parts: readonly StatePart[], isWanted: (part: StatePart) => boolean) {
-  const places = parts.flatMap((part, place) => (isWanted(part) ? place : []));
-  return Map.groupBy(places, (place) => roleOf(parts[place]?.name ?? ""));
-}
 
 export interface StateTableField {
   /** The path to the field, such as `["leads", "epoch"]`. It is empty if the state has no fields. */

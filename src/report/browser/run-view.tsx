@@ -1,7 +1,9 @@
 /** Provides the panels of the trace viewer with what stays the same while the user moves through a run. */
+
 import { type ComponentChildren, createContext } from "preact";
 import { useContext } from "preact/hooks";
 import type { RunPageData } from "../page/run-page-data.ts";
+import { formatStepNumber } from "../page/run-page-data.ts";
 import type { PageValuePool } from "../page/value-pool.ts";
 
 interface RunView {
@@ -25,7 +27,7 @@ export function StepLink({ step, children }: { readonly step: number; readonly c
   const { select } = useRunView();
   return (
     <button type="button" class="to-step" onClick={() => select(step)}>
-      {children ?? (step === 0 ? "the initial state" : `step ${step}`)}
+      {children ?? formatStepNumber(step)}
     </button>
   );
 }

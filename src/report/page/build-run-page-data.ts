@@ -5,6 +5,7 @@
  * The history of a step is what it records and what it changes in the observers that the violated property reads.
  */
 
+import { findByName, listNames } from "../../base/lists.ts";
 import { actsOn } from "../../modelling/define/event-kinds.ts";
 import { type Evidence, listFollowUpSections } from "../../modelling/define/evidence.ts";
 import { pickParameterFields } from "../../modelling/define/instances.ts";
@@ -49,7 +50,7 @@ export interface RunPageInput<State> extends Partial<Pick<RunPageData, "notes" |
 export function buildRunPageData<State>(input: RunPageInput<State>): RunPageData {
   const { model, property, verdict, evidence, notes = [], stages = [], replay } = input;
   const { system, properties, name } = model;
-  const violatedProperty = properties.find((each) => each.name === property.name);
+  const violatedProperty = findByName(properties, property.name);
   const run = input.hasHistory ? input.run : addStepHistories(system, violatedProperty, input.run);
   const history = new HistoryDescriber(system, violatedProperty, run.states);
   const parts = listStateParts(system.components).map((part) =>
@@ -62,7 +63,7 @@ export function buildRunPageData<State>(input: RunPageInput<State>): RunPageData
   const requests = listUsedLanes(run.steps);
   const lanes = parts
     .filter(isLane)
-    .flatMap((part) => [part.name, ...requests.filter(({ node }) => node === part.name).map((lane) => lane.name)]);
+    .flatMap(({ name }) => [name, ...listNames(requests.filter(({ node }) => node === name))]);
   // An explored run may continue after its violation, whose message is not about those later steps.
   const end = input.explanation?.breaks.at(-1)?.step;
   const failing = input.isExplored && end !== undefined ? truncateRun(run, end) : run;

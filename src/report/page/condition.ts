@@ -98,6 +98,12 @@ export function parseCondition(text: string, parts: readonly StatePart[]): State
   return { places, readings: listBindings(text, parts).map((names) => parseClause(text, names, parts, places)) };
 }
 
+/** Maps each role, such as `server`, to the indices in a state of its parts that are wanted. */
+export function groupPartsByRole(parts: readonly StatePart[], isWanted: (part: StatePart) => boolean) {
+  const places = parts.flatMap((part, place) => (isWanted(part) ? place : []));
+  return Map.groupBy(places, (place) => roleOf(parts[place]?.name ?? ""));
+}
+
 /** Maps names to the indices of the parts they refer to. */
 type PartBinding = ReadonlyMap<string, number>;
 
@@ -107,8 +113,7 @@ const MAX_BINDINGS = 2000;
 /** Returns every way of binding `any server` and `another server` to distinct nodes. */
 function listBindings(text: string, parts: readonly StatePart[]): readonly PartBinding[] {
   let bindings: readonly PartBinding[] = [new Map(parts.map(({ name }, at) => [name, at]))];
-  for (const role of new Set(parts.filter(isLane).map(({ name }) => roleOf(name)))) {
-    const nodes = [...parts.keys()].filter((at) => roleOf(parts[at]?.name ?? "") === role);
+  for (const [role, nodes] of groupPartsByRole(parts, isLane)) {
     for (const word of [`any ${role}`, `another ${role}`].filter((each) => text.includes(each))) {
       if (bindings.length * nodes.length > MAX_BINDINGS)
         throw createConditionError(`too many combinations of nodes: write a number for some ${role}`);

@@ -70,6 +70,8 @@ export interface RunPageData {
   readonly loop?: number | undefined;
 }
 
+export const formatStepNumber = (step: number): string => (step === 0 ? "the initial state" : `step ${step}`);
+
 /** Formats parameters as `name=value`, without quotes. */
 export function formatSettings(parameters: RunPageData["parameters"]): string {
   return Object.entries(parameters)

@@ -35,9 +35,7 @@ export class PageValuePool {
   }
 
   decode(id: number): DecodedValue {
-    const known = this.cache.get(id);
-    if (known !== undefined) return known;
-    const decoded = this.decodePooled(this.pool.at(id) ?? null);
+    const decoded = this.cache.get(id) ?? this.decodePooled(this.pool.at(id) ?? null);
     this.cache.set(id, decoded);
     return decoded;
   }

@@ -2,13 +2,14 @@
  * Describes what a specification allowed at the step that violates a refinement, for the terminal and the page. A
  * refinement (`refines`) requires each step of the model to match an abstract step of the specification.
  */
+
 import { formatCount } from "../../base/numbers.ts";
 import type { Evidence } from "../../modelling/define/evidence.ts";
 import { isRecord } from "../../modelling/define/views.ts";
 import { formatEachField } from "../../modelling/trace/describe.ts";
 import type { Value } from "../../modelling/values/value.ts";
 import type { PossibleAbstractSteps } from "../page/run-page-data.ts";
-import { flowParts, indentHanging, type TextLayout, toPrintable, wrapIndented, wrapText } from "./layout.ts";
+import { compact, flowParts, indentHanging, type TextLayout, toPrintable, wrapIndented, wrapText } from "./layout.ts";
 
 /** Returns the possible steps that `refines` lists in its evidence, or undefined for any other evidence. */
 export function findAbstractSteps({
@@ -52,7 +53,7 @@ export function renderAbstractSteps(
     ...renderAbstractState(details?.from, step, layout),
     ...wrapIndented([formatHeading(possible.count)], width),
     ...steps,
-    ...(omitted > 0 ? [`      … ${formatCount(omitted)} more${hint}`] : []),
+    ...compact(omitted > 0 && `      … ${formatCount(omitted)} more${hint}`),
   ];
 }
 

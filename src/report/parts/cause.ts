@@ -2,8 +2,10 @@
  * Describes the cause of a failure as text. The cause is a step that has another outcome without the planted bug, or at
  * a git revision (see ../explanation.ts). The text shows the two outcomes one above the other.
  */
+
 import { formatRevisionFailure } from "../../job/result/code.ts";
 import type { FailureCause } from "../../job/result/explanation.ts";
+import { formatStepNumber } from "../page/run-page-data.ts";
 import { compact, type TextLayout, toPrintable, wrapText } from "./layout.ts";
 import { shortenAroundDifference } from "./text-difference.ts";
 
@@ -17,9 +19,9 @@ type CauseLayout = Pick<TextLayout, "width" | "verbose">;
 /** Returns a heading, the two outcomes, and a caveat if the revision fails too. A verbose layout shortens nothing. */
 export function describeCause(cause: FailureCause, layout: CauseLayout = { width: 80 }): readonly string[] {
   const { step, isNext, isSufficient, revision, shortRevision = revision, failsInRevision } = cause;
-  const placeInRun = step === 0 ? "the initial state" : `step ${step}`;
+
   // `isNext` means that no step of the run differs, but one that could follow it does.
-  const place = isNext ? `a step after step ${step}` : placeInRun;
+  const place = isNext ? `a step after step ${step}` : formatStepNumber(step);
   const verdict = `${place} ${isSufficient ? "is the cause" : "differs"}`;
   const heading = `${compact(verdict, revision && `compared with ${revision}`).join("; ")}:`;
   const caveat = shortRevision && failsInRevision && formatRevisionFailure(shortRevision, toPrintable(failsInRevision));

@@ -11,7 +11,6 @@ import {
   type FunctionPlace,
   formatChangePlace,
   formatMoment,
-  formatPropertyPlace,
   hasCondition,
 } from "../../job/result/code.ts";
 import type { FailureExplanation } from "../../job/result/explanation.ts";
@@ -30,11 +29,6 @@ import { shortenAroundDifference } from "./text-difference.ts";
 const INDENT = "    ";
 const MAX_LINES = 7;
 const MAX_LINES_PER_STEP = 4;
-
-/** Returns a phrase such as `each.ts:4, for server 0`, which is empty if nothing is known. */
-export function describePropertyPlace(explanation: FailureExplanation | undefined): string {
-  return toPrintable(formatPropertyPlace(explanation?.place, explanation?.member));
-}
 
 /** Returns the functions that the decisive steps ran, followed by frames of the changed lines and any omissions. */
 export function renderExecutedCode(explanation: FailureExplanation | undefined, layout: TextLayout): string[] {

@@ -8,20 +8,13 @@
 
 import { findByName } from "../../base/lists.ts";
 import { formatCount, formatSeconds, pluralise } from "../../base/numbers.ts";
-import type { FailureExplanation } from "../../job/result/explanation.ts";
 import type { FoundFailure } from "../../job/result/failures.ts";
-import type {
-  CompletedOutcome,
-  ConfigurationResult,
-  ReportedException,
-  ShrunkFailure,
-} from "../../job/result/outcome.ts";
-import type { ReplayOutcome } from "../../job/saved/outcome.ts";
+import type { CompletedOutcome, ReportedException, ShrunkFailure } from "../../job/result/outcome.ts";
+import type { ReplayOutcome, Unreplayed } from "../../job/saved/outcome.ts";
 import type { Evidence } from "../../modelling/define/evidence.ts";
 import type { ParameterAssignment, ParameterValues } from "../../modelling/define/parameters.ts";
 import { NOTHING_THROWS } from "../../modelling/trace/catching-system.ts";
 import type { ExceptionRun, RandomRunOrigin } from "../../modelling/trace/exception.ts";
-import type { Replay } from "../../modelling/trace/replay.ts";
 import type { Trace } from "../../modelling/trace/trace-file.ts";
 import type { SimulationResult } from "../../random/simulate/results/result.ts";
 import { type CheckResult, isFromDiagrams } from "../../search/analysis/result.ts";
@@ -94,7 +87,9 @@ export function renderFailure(
     ).join(", "),
     explanation,
     context: [
-      ...describeDiscovery(result, failure, options),
+      ...(result.method === "runs"
+        ? describeDiscoveryBySimulation(result, failure, options)
+        : describeDiscoveryBySearch(result, original)),
       lowered,
       formatBriefParameters({ parameters, changed, needs }),
     ],
@@ -116,9 +111,16 @@ export function describeLoweredParameters(before: ParameterValues, after: Parame
 
 /** Renders a run that is still being shrunk, and so has neither files nor an explanation. */
 export function renderDraftFailure(model: string, draft: Counterexample, options: TextLayout): string {
-  const { parameters = {}, changed, needs } = draft;
-  const context = [formatBriefParameters({ parameters, changed, needs })];
-  return renderTrace({ ...draft, mark: "✗", model, ending: `violated ${formatRunLength(draft)}`, context }, options);
+  return renderTrace(
+    {
+      ...draft,
+      mark: "✗",
+      model,
+      ending: `violated ${formatRunLength(draft)}`,
+      context: [formatBriefParameters(draft)],
+    },
+    options,
+  );
 }
 
 /** Renders a run after which a `recovers` property is undecided, because its fault-free run was cut off. */
@@ -127,10 +129,8 @@ export function renderUndecidedRun(
   run: Counterexample,
   options: TextLayout,
 ): string {
-  const { property, parameters, changed, needs } = run;
-  const context = parameters === undefined ? [] : [formatBriefParameters({ parameters, changed, needs })];
-  const commands = { replay: replays.get(property) };
-  return renderUndecidedTrace({ ...run, model: result.name, context, commands }, options);
+  const commands = { replay: replays.get(run.property) };
+  return renderUndecidedTrace({ ...run, model: result.name, context: [formatBriefParameters(run)], commands }, options);
 }
 
 export const renderUndecidedTrace = (view: Omit<TraceView, "mark" | "ending">, options: TextLayout): string =>
@@ -156,11 +156,6 @@ export const formatShrinkingError = (error: string | undefined): string =>
   error === undefined ? "" : `error while shrinking: ${error}`;
 
 /** Returns remarks on how a failure was found, with what effort, and whether a shorter trace may exist. */
-function describeDiscovery(result: ConfigurationResult, failure: FoundFailure, layout: TextLayout): string[] {
-  return result.method === "runs"
-    ? describeDiscoveryBySimulation(result, failure, layout)
-    : describeDiscoveryBySearch(result, failure.counterexample);
-}
 
 function describeDiscoveryBySimulation(
   result: SimulationResult,
@@ -226,21 +221,18 @@ export const renderFixConfirmation = ({ again, near }: FixConfirmation, width: n
   ...renderCommand("then try similar runs", near, width),
 ];
 
-export interface ReplayedTraceView extends ParameterAssignment, Pick<Replay, "start" | "steps" | "loop" | "retimed"> {
-  readonly model: string;
-  readonly property: string;
+export interface ReplayedTraceView
+  extends ParameterAssignment,
+    Pick<TraceView, "model" | "property" | "start" | "steps" | "loop" | "retimed" | "explanation" | "notes"> {
   readonly evidence: Evidence | undefined;
-  readonly explanation?: FailureExplanation | undefined;
   /** Whether the run had no failure when it was saved. */
   readonly wasFine?: boolean | undefined;
-  /** How the run differs from the saved one. */
-  readonly notes?: readonly string[] | undefined;
 }
 
 /** Renders the result of replaying a trace. `confirmation` is shown if the trace no longer fails. */
 export function renderReplay(replayed: ReplayedTraceView, options: TextLayout, confirmation?: FixConfirmation): string {
   const { evidence, steps, wasFine = false } = replayed;
-  const view = { ...replayed, notes: replayed.notes ?? [], context: [formatBriefParameters(replayed)] };
+  const view = { ...replayed, context: [formatBriefParameters(replayed)] };
   if (evidence !== undefined)
     return renderTrace({ ...view, mark: "✗", ending: `violated ${formatRunLength(replayed)}` }, options);
   const ending = `holds after ${pluralise(steps.length, "step")}${wasFine ? "" : ": this trace no longer fails"}`;
@@ -305,20 +297,20 @@ export function renderGoneFailures(
   const { style, width } = layout;
   const lines = gone.flatMap((each) => {
     const file = toPrintable(each.path);
-    const near = each.outcome === "fixed" ? each.near : undefined;
-    if (each.outcome === "lost" && each.undecided !== undefined)
-      return wrapText(`? ${file} may still fail, since ${toPrintable(each.reason)}`, width).map(style.yellow);
-    if (each.outcome === "lost" && each.isUntried)
-      return wrapText(`? ${file} is not settled here: ${toPrintable(each.reason)}`, width).map(style.yellow);
-    const isLost = each.outcome === "lost";
-    const sentence = isLost
-      ? `? ${file} can no longer be replayed to the end: ${toPrintable(each.reason)}`
-      : `✓ ${file} no longer violates ${toPrintable(each.property)}`;
-    const heading = wrapText(sentence, width).map(isLost ? style.yellow : style.green);
-    if (near === undefined) return heading;
+    if (each.outcome === "lost")
+      return wrapText(`? ${file} ${describeLoss(each)} ${toPrintable(each.reason)}`, width).map(style.yellow);
+    const heading = wrapText(`✓ ${file} no longer violates ${toPrintable(each.property)}`, width).map(style.green);
+    const near = each.outcome === "fixed" && each.near;
+    if (!near) return heading;
     const runs = `${describeMatch(near)}; no failure in ${pluralise(near.runs, "random run")} near it, which is no proof`;
     const command = renderCommand("for more runs", formatNearCommand(each.path), width);
     return [...heading, ...wrapIndented([runs], width, style.dim), ...command];
   });
   return lines.join("\n");
+}
+
+/** Says what became of a saved failure whose replay has no verdict, in words that its reason follows. */
+function describeLoss({ undecided, isUntried }: Unreplayed): string {
+  if (undecided !== undefined) return "may still fail, since";
+  return isUntried ? "is not settled here:" : "can no longer be replayed to the end:";
 }

@@ -87,7 +87,7 @@ function renderRow(row: FullStepRow, column: number | undefined, { style, width 
   const event = wrapAfter(start, what, width);
   const room = column === undefined ? width - below : width - measureShortSource(source) - column;
   const margin = " ".repeat(column ?? below);
-  const changeLines = flowParts(changes, ";", room).map((line) => style.cyan(line));
+  const changeLines = flowParts(changes, ";", room).map(style.cyan);
   const comments = flowParts(abstract, ";", room - COMMENT.length).map((line) => margin + style.yellow(COMMENT + line));
   const [first, ...rest] = changeLines;
   if (column === undefined || first === undefined)

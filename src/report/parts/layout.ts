@@ -35,6 +35,10 @@ export const TEST_LAYOUT: TextLayout = { ...FILE_LAYOUT, isOfTest: true };
 export const compact = (...texts: readonly (string | false | undefined)[]): string[] =>
   texts.flatMap((text) => text || []);
 
+/** Formats `label: a, b`. Returns an empty string if there are no names. */
+export const formatLabelledNames = (label: string, names: readonly string[], limit?: number): string =>
+  names.length === 0 ? "" : `${label}: ${toPrintable(names.join(", "), limit)}`;
+
 const EMOJI = /\p{Emoji_Presentation}/u;
 const ZERO_WIDTH = /\p{M}/u;
 
@@ -131,14 +135,11 @@ export function renderBesideName(
   column: number,
   { style, width }: TextLayout,
 ): string[] {
-  const isShort = measureWidth(name) <= column;
-  const above = isShort ? [] : wrapText(name, width - 4).map((line) => `    ${line}`);
-  const first = isShort ? name : "";
-  const beside = lines.length === 0 && isShort ? [""] : lines;
-  return [
-    ...above,
-    ...beside.map((line, at) => `    ${padToWidth(at === 0 ? first : "", column)}  ${style.dim(line)}`.trimEnd()),
-  ];
+  const renderLine = (label: string, line: string) => `    ${padToWidth(label, column)}  ${style.dim(line)}`.trimEnd();
+  if (measureWidth(name) > column)
+    return [...wrapIndented([name], width), ...lines.map((line) => renderLine("", line))];
+  const [first = "", ...rest] = lines;
+  return [renderLine(name, first), ...rest.map((line) => renderLine("", line))];
 }
 
 /** Wraps a text next to a label, or below it if the label exceeds its column or leaves too little room. */

@@ -5,6 +5,7 @@
  * node's name. A scenario is a test that lists steps in this same format, and ignores lines that start with `#`.
  */
 
+import { groupBy } from "../../base/group-by.ts";
 import { actsOn } from "../../modelling/define/event-kinds.ts";
 import type { NodeLane } from "../../modelling/define/requests.ts";
 import { formatStepTime, toEventColumns } from "../../modelling/trace/describe.ts";
@@ -110,15 +111,12 @@ export function renderStepHeading(rows: readonly LabelledStep[], { style, width 
 
 /** Names the request in each lane, with one entry per node. The lines are comments, so a scenario may include them. */
 export function renderLaneLegend(steps: readonly ReplayedStep[], { style, width }: TextLayout): string[] {
-  const lanes = listUsedLanes(steps);
   const start = `${"#".padStart(NUMBER_WIDTH)}${GAP}`;
-  return [...new Set(lanes.map(({ node }) => node))].flatMap((node) => {
-    const entries = lanes
-      .filter((lane) => lane.node === node)
-      .map(
-        ({ name, requests }) =>
-          `${toPrintable(name, MAX_NAME_LENGTH)} = ${toPrintable(requests.join(", "), MAX_NAME_LENGTH)}`,
-      );
+  return groupBy(listUsedLanes(steps), ({ node }) => node).flatMap((lanes) => {
+    const entries = lanes.map(
+      ({ name, requests }) =>
+        `${toPrintable(name, MAX_NAME_LENGTH)} = ${toPrintable(requests.join(", "), MAX_NAME_LENGTH)}`,
+    );
     return flowParts(entries, ";", width - start.length).map((line) => style.dim(start + line));
   });
 }

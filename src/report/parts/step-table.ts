@@ -38,9 +38,8 @@ interface StepTableOptions {
 export function renderStepTable(
   steps: readonly ReplayedStep[],
   layout: TextLayout,
-  options: StepTableOptions = {},
+  { focus, hasHeading }: StepTableOptions = {},
 ): string[] {
-  const { focus, hasHeading = false } = options;
   const entries = focus === undefined ? [...steps.keys()] : listTableEntries(steps, focus);
   const indices = entries.filter((entry) => typeof entry === "number");
   const labelRows = (form: "whole" | "narrow") => {

@@ -6,6 +6,7 @@
 
 import { pluralise } from "../../base/numbers.ts";
 import { quoteForShell } from "../../base/shell.ts";
+import { formatPropertyPlace } from "../../job/result/code.ts";
 import type { FailureCause, FailureExplanation } from "../../job/result/explanation.ts";
 import { type Evidence, listFollowUpSections } from "../../modelling/define/evidence.ts";
 import type { ParameterValue } from "../../modelling/define/parameters.ts";
@@ -16,7 +17,7 @@ import { formatViolations } from "../explanation.ts";
 import { renderAbstractSteps } from "./abstract-steps.ts";
 import { ABRIDGEMENTS, type Abridgement, renderAfterwards } from "./afterwards.ts";
 import { describeCause } from "./cause.ts";
-import { describePropertyPlace, renderExecutedCode } from "./code.ts";
+import { renderExecutedCode } from "./code.ts";
 import { type ParameterChoices, selectEffectiveParameters } from "./effective-parameters.ts";
 import { SCREEN_LINES } from "./key-steps.ts";
 import {
@@ -69,7 +70,7 @@ export interface TraceView extends Pick<Replay, "start" | "steps" | "loop" | "re
   /** How the run was found, and with which parameters. */
   readonly context?: readonly string[];
   /** Remarks that follow the explanation, each on a line of its own. */
-  readonly notes?: readonly string[];
+  readonly notes?: readonly string[] | undefined;
   /** Commands and file paths, keyed by label, such as `replay`. */
   readonly commands?: Readonly<Record<string, string | undefined>>;
 }
@@ -133,7 +134,7 @@ function renderClosing(view: TraceView, layout: TextLayout): string[] {
   const { style, width, verbose } = layout;
   const { explanation, thrownAt, thrownInPackage, details = [], retimed, notes = [], commands = {} } = view;
   const { cause, inRevision = "" } = explanation ?? {};
-  const place = describePropertyPlace(explanation);
+  const place = toPrintable(formatPropertyPlace(explanation?.place, explanation?.member));
   // The last violation is the reported one, whose message is already shown.
   const earlier = formatViolations(listShownViolations(view, layout))
     .slice(0, -1)
@@ -148,7 +149,7 @@ function renderClosing(view: TraceView, layout: TextLayout): string[] {
     ...compact(thrownInPackage, thrownAt).map(
       (site, at) => `    ${at === 0 ? "thrown at" : "called from"} ${toPrintable(site)}`,
     ),
-    ...(place === "" ? [] : [style.dim(`    property: ${place}`)]),
+    ...compact(place && style.dim(`    property: ${place}`)),
     ...earlier.flatMap((text) => wrapHanging(verbose ? text : truncateToWidth(text, 2 * (width - 12)), width)),
     ...(cause === undefined ? [] : renderCause(cause, layout)),
     ...wrapHanging(inRevision, width),
@@ -218,13 +219,12 @@ const MAX_PARAMETERS_LENGTH = 160;
  * Formats parameters in the syntax of `--set`. If there are many, only those that differ from their defaults are
  * listed.
  */
-export function formatBriefParameters(choices: ParameterChoices): string {
-  const { parameters, changed } = selectEffectiveParameters(choices);
+export function formatBriefParameters({ parameters: given = {}, ...choices }: Partial<ParameterChoices>): string {
+  const { parameters, changed } = selectEffectiveParameters({ ...choices, parameters: given });
   const all = formatParameters(parameters);
   if (all === "") return "";
   // The omitted parameters count too, so that omitting one never makes the list longer.
-  if (changed === undefined || formatParameters(choices.parameters).length <= MAX_PARAMETERS_LENGTH)
-    return `with ${all}`;
+  if (changed === undefined || formatParameters(given).length <= MAX_PARAMETERS_LENGTH) return `with ${all}`;
   return `with ${formatParameters(changed) || "the default parameters"}`;
 }
 

@@ -45,7 +45,7 @@ export function toMermaid({ start, steps, loop = steps.length, ending }: Mermaid
     ...[...lanes].map(
       ([name, lane]) => `  participant ${lane} as ${escapeLabel(titles.get(name) ?? name, MAX_NAME_LENGTH)}`,
     ),
-    ...(start === undefined ? [] : [formatNote(`begins with ${start}`)]),
+    ...compact(start !== undefined && formatNote(`begins with ${start}`)),
   ];
   const hasLoop = loop < steps.length;
   const loopStart = compact(hasLoop && `  loop forever, from step ${loop + 1}`);

@@ -47,7 +47,7 @@ export function toShiviz({ components, states, steps }: Replay & Pick<System<unk
     const caller = call ? formatLaneName(call.from, lanes?.from) : "";
     const clockOfSend = copy && (copy.sentIn === 0 ? initial.get(copy.from) : clockOfStep[copy.sentIn - 1]);
     // A request's call also follows the steps of its node as a whole, such as the restart that started the request.
-    const predecessors = call ? [log.getClock(caller), log.getClock(call.from)] : [clockOfSend];
+    const predecessors = call ? [log.clocks.get(caller), log.clocks.get(call.from)] : [clockOfSend];
     // `shown` names the lane of a request where `event` names its node.
     const host = getHost(event);
     const shown = applyLaneNames(event, lanes);
@@ -72,7 +72,8 @@ class ShivizLog {
   readonly lines: string[] = [];
   /** Maps each name to one that ShiViz accepts. */
   private readonly hosts: ReadonlyMap<string, string>;
-  private readonly clocks = new Map<string, ShivizClock>();
+  /** The clock of each host's latest event. */
+  readonly clocks = new Map<string, ShivizClock>();
 
   constructor(names: readonly string[]) {
     const labels = makeNamesUnique(
@@ -81,18 +82,13 @@ class ShivizLog {
     this.hosts = new Map(names.map((name, index) => [name, labels[index] ?? name]));
   }
 
-  /** Returns the clock of a host's latest event. */
-  getClock(name: string): ShivizClock | undefined {
-    return this.clocks.get(name);
-  }
-
   /** Adds an event that follows the events with the given clocks, and returns its own clock. */
   add(name: string, what: string, after: readonly (ShivizClock | undefined)[] = []): ShivizClock {
     const host = this.hosts.get(name) ?? name;
-    const clock = new Map(this.getClock(name));
+    const clock = new Map(this.clocks.get(name));
     for (const known of after)
       for (const [other, count] of known ?? []) clock.set(other, Math.max(count, clock.get(other) ?? 0));
-    clock.set(host, (this.getClock(name)?.get(host) ?? 0) + 1);
+    clock.set(host, (this.clocks.get(name)?.get(host) ?? 0) + 1);
     this.clocks.set(name, clock);
     this.lines.push(toPrintable(what, MAX_EVENT_LENGTH), `${host} ${JSON.stringify(Object.fromEntries(clock))}`);
     return clock;

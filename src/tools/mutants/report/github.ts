@@ -3,7 +3,7 @@
 import { pluralise } from "../../../base/numbers.ts";
 import { toPrintable } from "../../../base/printable.ts";
 import { findAnnotationRange } from "../../../report/annotated-lines.ts";
-import { formatAnnotations, formatWorkflowCommand } from "../../../report/annotations.ts";
+import { formatAnnotations, formatWorkflowCommand, placeJobSummary } from "../../../report/annotations.ts";
 import { compact } from "../../../report/parts/layout.ts";
 import { escapeMarkdown } from "../../../report/parts/markup.ts";
 import type { Report, Setting } from "../../../report/run.ts";
@@ -53,9 +53,7 @@ export function renderMutationAnnotations(run: SourceMutationRun, isFailing: boo
       ? `- and ${pluralise(findings.length - MAX_SUMMARY_ROWS, "more finding")}\n`
       : "";
   const text = `## ${formatStatusCounts(results)}\n\n${notes.join("")}${items.join("")}${omitted}\n`;
-  const { GITHUB_STEP_SUMMARY: path = "" } = setting.env;
-  const summary = path === "" ? { files: { "mutants.summary.md": text } } : { append: { [path]: text } };
-  return { commands: annotations + warnings.join(""), ...summary };
+  return { commands: annotations + warnings.join(""), ...placeJobSummary("mutants", text, setting) };
 }
 
 function describeFinding([first]: MutantFinding): string[] {

@@ -7,13 +7,14 @@ import { formatCount, pluralise } from "../../../base/numbers.ts";
 import {
   compact,
   flowParts,
+  formatLabelledNames,
   measureWidest,
   type Paint,
   padToWidth,
   type TextLayout,
   toPrintable,
   wrapIndented,
-  wrapText,
+  wrapUnindented,
 } from "../../../report/parts/layout.ts";
 import { formatMarkdownTable } from "../../../report/parts/markup.ts";
 import type { Kill } from "../planted/added-properties.ts";
@@ -80,7 +81,7 @@ export function formatMatrixSummary({ rows, catches }: KillMatrix, { style, widt
   const listNames = (verdict: MatrixRow["verdict"]) =>
     rows.filter((row) => row.verdict === verdict).map(({ name }) => name);
   const formatGroup = (label: string, names: readonly string[], paint: Paint) =>
-    names.length === 0 ? [] : wrapText(`${label}: ${toPrintable(names.join(", "), 2000)}`, width).map(paint);
+    wrapUnindented([formatLabelledNames(label, names, 2000)], width, paint);
   const useless = catches.flatMap(({ property, caught }) => (caught.length === 0 ? property : []));
   const redundant = catches.flatMap(({ property, caught, alone }) =>
     caught.length > 0 && alone.length === 0 ? property : [],

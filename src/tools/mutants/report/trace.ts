@@ -32,8 +32,7 @@ function formatRun(result: MutantResult, run: MutantTrace, layout: TextLayout): 
   if (run instanceof ModelError)
     return failure?.kind === "error" ? renderException(run.run, run.message, layout) : undefined;
   if (failure?.kind !== "violated") return undefined;
-  const { parameters, changed, needs } = run;
-  const context = compact(parameters && formatBriefParameters({ parameters, changed, needs }));
+  const context = [formatBriefParameters(run)];
   return renderTrace(
     { ...run, context, mark: "✗", model: failure.configuration, ending: `violated ${formatRunLength(run)}` },
     layout,
