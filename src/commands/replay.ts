@@ -41,10 +41,10 @@ import { describeMatch } from "../report/near.ts";
 import {
   type FixConfirmation,
   type ReplayedTraceView,
+  renderImpossibleRun,
   renderReplay,
   renderUndecidedTrace,
 } from "../report/parts/failure.ts";
-import { renderImpossibleRun } from "../report/parts/impossible-run.ts";
 import { compact, toPrintable } from "../report/parts/layout.ts";
 import { formatBriefParameters } from "../report/parts/trace-text.ts";
 import { toErrorData } from "../report/run.ts";

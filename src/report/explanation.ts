@@ -308,13 +308,15 @@ function findInitialTimerCause<State>(
   computeEffect: (correction: StepCorrection) => CorrectionEffect,
 ): FailureCause | undefined {
   // In each version, find the initial state that equals the start of the run, apart from its clocks.
-  const [actualIndex, correctIndex] = [system, sound].map(({ initial }) =>
-    initial.findIndex((values) => differsOnlyInTime(system, values, start)),
-  ) as [number, number];
-  const expected = sound.initial[correctIndex];
+  const findStart = ({ initial }: System<unknown>) =>
+    initial.findIndex((values) => differsOnlyInTime(system, values, start));
+  const expected = sound.initial[findStart(sound)];
   if (expected === undefined || sameValue(expected, start)) return undefined;
   if (computeEffect({ states: [expected], rest: steps }) !== "prevents") return undefined;
-  const [actual, correct] = [describeInitialTimers(system, actualIndex), describeInitialTimers(sound, correctIndex)];
+  const [actual, correct] = [
+    describeInitialTimers(system, findStart(system)),
+    describeInitialTimers(sound, findStart(sound)),
+  ];
   return {
     step: 0,
     event: "the timers that run from the start",

@@ -3,7 +3,7 @@
 import { parseWarning } from "../base/warning.ts";
 import { summariseError } from "../errors.ts";
 import type { ReportedSimulation, ShrunkFailure } from "../job/result/outcome.ts";
-import type { ReplayOutcome, Unreplayed } from "../job/saved/outcome.ts";
+import type { ReplayOutcome } from "../job/saved/outcome.ts";
 import type { Evidence } from "../modelling/define/evidence.ts";
 import type { PropertySkip } from "../modelling/define/unchecked.ts";
 import { decodeJson, replaceForJson, replaceWithTags } from "../modelling/trace/encoding.ts";
@@ -132,9 +132,8 @@ function toPropertyJson(property: PropertyResult, traces: TracePaths): object {
 /** Converts the result of replaying a saved failure, without the fields that only the verdict needs. */
 function toReplayOutcomeJson(replayed: ReplayOutcome): object {
   const { path, property, outcome } = replayed;
-  const { reason, missing, undecided }: Partial<Unreplayed> = outcome === "lost" ? replayed : {};
-  const near = outcome === "fixed" ? replayed.near : undefined;
-  return { path, property, outcome, reason, undecided, missing, near };
+  const lost = outcome === "lost" && pickFields(replayed, ["reason", "undecided", "missing"]);
+  return { path, property, outcome, ...lost, near: outcome === "fixed" ? replayed.near : undefined };
 }
 
 /** Converts a ledger entry, which records how thoroughly one property or witness was checked. */

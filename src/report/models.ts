@@ -1,5 +1,6 @@
 /** Describes models for `synod list`: as a table with a line per model, in full detail, or as JSON. */
 
+import { dedupeBy } from "../base/lists.ts";
 import { formatCount, pluralise } from "../base/numbers.ts";
 import { SynodError } from "../errors.ts";
 import { formatConfigurationName } from "../modelling/define/configuration.ts";
@@ -45,12 +46,10 @@ export function toModelListing(model: Model) {
 
 /** Returns the properties of all configurations, in the order in which they first appear. */
 function collectProperties(model: Model) {
-  const byName = new Map<string, Pick<Checkable["properties"][number], "name" | "kind" | "about" | "source">>();
-  for (const configuration of model.configurations)
-    for (const { properties } of buildInstances(model, configuration.name))
-      for (const { name, kind, about, source } of properties)
-        byName.getOrInsertComputed(name, () => ({ name, kind, about, source }));
-  return [...byName.values()];
+  const all = model.configurations.flatMap(({ name }) =>
+    [...buildInstances(model, name)].flatMap(({ properties }) => properties),
+  );
+  return dedupeBy(all, ({ name }) => name).map(({ name, kind, about, source }) => ({ name, kind, about, source }));
 }
 
 /** Yields the model as built for a configuration, and for a sample of the parameter values that it draws at random. */

@@ -93,29 +93,28 @@ function summariseEntries(entries: readonly VerdictEntry[], { properties }: Conf
     return { ...entry, remark: entry.remark || (site ? `defined in ${toPrintable(basename(site.file))}` : "") };
   };
   const mergePassed = (
-    all: readonly VerdictEntry[],
+    role: string,
     maxListed: number,
     formatName: (names: readonly string[]) => string,
   ): VerdictEntry[] => {
+    const all = filterByRole(role);
     const passed = all.filter(({ mark, remark }) => mark === "✓" && remark === "");
-    if (passed.length <= maxListed) return [...all];
-    const name = formatName(listNames(passed));
-    return [{ mark: "✓", name, about: "", remark: "" }, ...exclude(all, passed)];
+    if (passed.length <= maxListed) return all;
+    return [{ mark: "✓", name: formatName(listNames(passed)), about: "", remark: "" }, ...exclude(all, passed)];
   };
   return collapseUndecided([
     ...filterByRole(undefined).map(addFileRemark),
-    ...mergePassed(filterByRole("guarantee"), 1, (names) => names.join(", ")),
-    ...mergePassed(filterByRole("auxiliary"), MAX_LISTED_LEMMAS, ({ length }) => formatLemmaCount(length)),
+    ...mergePassed("guarantee", 1, (names) => names.join(", ")),
+    ...mergePassed("auxiliary", MAX_LISTED_LEMMAS, ({ length }) => formatLemmaCount(length)),
   ]);
 }
 
 /** Collapses the properties that an incomplete check left undecided into one entry, if there are many. */
 function collapseUndecided(entries: VerdictEntry[]): VerdictEntry[] {
   const open = entries.find(({ mark }) => mark === "?");
-  const isAlike = ({ mark, remark }: VerdictEntry) => mark === open?.mark && remark === open?.remark;
-  const alike = entries.filter(isAlike);
+  const alike = entries.filter(({ mark, remark }) => mark === "?" && remark === open?.remark);
   if (open === undefined || alike.length <= MAX_LISTED_UNDECIDED) return entries;
-  return [{ ...open, name: `${formatCount(alike.length)} properties` }, ...entries.filter((entry) => !isAlike(entry))];
+  return [{ ...open, name: `${formatCount(alike.length)} properties` }, ...exclude(entries, alike)];
 }
 
 function renderEntries(entries: readonly VerdictEntry[], { style, width, verbose }: TextLayout): string[] {

@@ -73,9 +73,12 @@ export function computeBands(
       const place = parts.findIndex(({ name }) => name === lanes[lane]);
       const texts = states.map((state) => formatValue(values.getAtPath(state[place], path)));
       const starts = [...texts.keys()].filter((at) => at === 0 || texts[at] !== texts[at - 1]);
-      return starts.map((first, at) => {
-        return { lane, first, last: (starts[at + 1] ?? states.length) - 1, text: texts[first] as string };
-      });
+      return starts.map((first, at) => ({
+        lane,
+        first,
+        last: (starts[at + 1] ?? states.length) - 1,
+        text: texts[first] as string,
+      }));
     });
     const getTint = assignTints(bands);
     const colour = getRoleColour({ lanes }, role);

@@ -87,7 +87,7 @@ export function ExplorePage({ exploration: { start, replay } }: { readonly explo
           beside={(selected, complete) => (
             <ExplorePanel
               path={loadedRun.path.slice(0, selected + 1)}
-              fullPath={loadedRun.path}
+              taken={loadedRun.path[selected + 1]}
               replay={replay}
               go={go}
               wanted={wanted}
@@ -104,7 +104,8 @@ export function ExplorePage({ exploration: { start, replay } }: { readonly explo
 interface ExplorePanelProps extends Pick<PathFormProps, "wanted" | "setWanted" | "complete"> {
   /** The run up to the selected step. */
   readonly path: ExploredPath;
-  readonly fullPath: ExploredPath;
+  /** The choice that the run takes next, or undefined at its end. */
+  readonly taken: number | undefined;
   readonly replay: string;
   readonly go: (path: ExploredPath) => void;
 }
@@ -115,7 +116,7 @@ const POLL_INTERVAL_MS = 700;
 /**
  * Shows the enabled steps and the forms for the selected state. It polls the server until the lookahead has a result.
  */
-function ExplorePanel({ path, fullPath, replay, go, ...formProps }: ExplorePanelProps) {
+function ExplorePanel({ path, taken, replay, go, ...formProps }: ExplorePanelProps) {
   const key = path.join(".");
   const [found, setFound] = useState<{ readonly key: string; readonly state: ExploredState }>();
   const [problem, setProblem] = useState("");
@@ -146,7 +147,7 @@ function ExplorePanel({ path, fullPath, replay, go, ...formProps }: ExplorePanel
   // Each step replaces the page, and with it the element that had the focus.
   const panel = useRef<HTMLElement>(null);
   useLayoutEffect(() => panel.current?.focus({ preventScroll: true }), []);
-  const taken = fullPath[path.length];
+
   const navigateTo = async (wanted: string) => {
     const targetPath = await queryServer<ExploredPath>("way", path, { to: wanted });
     // The response may take seconds. Discard it if the user has navigated away in the meantime.

@@ -43,9 +43,9 @@ function expandFields(values: PageValuePool, columns: ColumnValues, path: readon
 /** Returns the field names of all the objects, or undefined if any value is not an object or there are no fields. */
 function collectFieldNames(values: PageValuePool, columns: ColumnValues): string[] | undefined {
   const names = new Set<string>();
-  for (const value of new Set(columns.flatMap((column) => [...column]))) {
-    const decoded = value === undefined ? undefined : values.decode(value);
-    if (decoded === undefined) continue;
+  for (const value of columns.flatMap((column) => [...column])) {
+    if (value === undefined) continue;
+    const decoded = values.decode(value);
     if (decoded.kind !== "record") return undefined;
     for (const { key } of decoded.items) names.add(key);
   }

@@ -22,8 +22,7 @@ export function hasInternals({ timers, unsynced }: RunPageData, lanes: readonly 
 /** Renders both rows. A row is present either at every step of a run or at none, so that the layout does not shift. */
 export function InternalRows({ at, lanes }: InternalRowsProps) {
   const { timers, unsynced } = useRunView().run;
-  const running = timers.filter((timer) => lastsAfter(timer, at));
-  const pending = unsynced.filter((writes) => lastsAfter(writes, at));
+
   return (
     <>
       {isAnyIn(timers, lanes) && (
@@ -31,8 +30,8 @@ export function InternalRows({ at, lanes }: InternalRowsProps) {
           <th scope="row">timers</th>
           {lanes.map((lane) => (
             <td key={lane}>
-              {running
-                .filter((timer) => timer.lane === lane)
+              {timers
+                .filter((timer) => timer.lane === lane && lastsAfter(timer, at))
                 .map(({ name, due, since }) => (
                   <div key={name}>
                     <BoldText text={name} limit={40} /> {since > 0 && <small>(step&nbsp;{since})</small>}
@@ -48,7 +47,12 @@ export function InternalRows({ at, lanes }: InternalRowsProps) {
           <th scope="row">not synced</th>
           {lanes.map((lane) => (
             <td key={lane}>
-              <ShortText text={pending.find((writes) => writes.lane === lane)?.fields.join(", ") ?? ""} limit={200} />
+              <ShortText
+                text={
+                  unsynced.find((writes) => writes.lane === lane && lastsAfter(writes, at))?.fields.join(", ") ?? ""
+                }
+                limit={200}
+              />
             </td>
           ))}
         </tr>

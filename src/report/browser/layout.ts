@@ -165,7 +165,7 @@ export class LaneGeometry {
           : this.getMidpoint(flight, row);
       return [{ from: this.getArrowStart(flight), to, kind, first: flight.sentIn, last: row, flight: step.flight }];
     });
-    return [...ended, ...this.computeDroppedArrows(), ...this.computeInFlightArrows()];
+    return [...ended, ...flights.flatMap((flight, number) => this.computeUndeliveredArrow(flight, number) ?? [])];
   }
 
   /** Returns the start of an arrow: the sender or, for a duplicate, the point where it was duplicated. */
@@ -175,30 +175,23 @@ export class LaneGeometry {
     return { x: this.getLaneX(flight.from), y: this.getRowY(flight.sentIn) };
   }
 
-  /** Returns the arrows of the messages that a cut link or the end of a connection drops. */
-  private computeDroppedArrows(): LaneArrow[] {
-    return this.run.flights.flatMap((flight, number): LaneArrow[] => {
-      const { sentIn: first, goneIn: last, isDropped } = flight;
-      if (!isDropped || last === undefined) return [];
+  /** Returns the arrow of a message that a cut link or a closed connection drops, or that is in flight at the end. */
+  private computeUndeliveredArrow(flight: MessageFlight, number: number): LaneArrow | undefined {
+    const { sentIn: first, goneIn: last, isDropped } = flight;
+    const from = this.getArrowStart(flight);
+    if (isDropped && last !== undefined) {
       // The arrow ends at the edge of the receiver's lane, and clear of the symbol of the step.
       const towardsSender = flight.from < flight.to ? -1 : 1;
       const x = this.getLaneX(flight.to) + (towardsSender * this.getLaneWidth(flight.to)) / 2;
       const to = { x, y: this.getRowY(last) + (first === last ? UNDELIVERED_HEIGHT : -UNDELIVERED_HEIGHT) };
-      return [{ from: this.getArrowStart(flight), to, kind: "dropped", first, last, flight: number }];
-    });
-  }
-
-  /** Returns short arrows for the messages that are still in flight when the run ends. */
-  private computeInFlightArrows(): LaneArrow[] {
-    return this.run.flights.flatMap((flight, number): LaneArrow[] => {
-      if (!isStillInFlight(flight)) return [];
-      const from = this.getArrowStart(flight);
-      const distance = flight.to === flight.from ? this.widths.lane : this.getLaneX(flight.to) - from.x;
-      const to = {
-        x: from.x + Math.sign(distance) * Math.min(Math.abs(distance) / 3, 30),
-        y: from.y + UNDELIVERED_HEIGHT,
-      };
-      return [{ from, to, kind: "travels", first: flight.sentIn, last: flight.sentIn + 1, flight: number }];
-    });
+      return { from, to, kind: "dropped", first, last, flight: number };
+    }
+    if (!isStillInFlight(flight)) return undefined;
+    const distance = flight.to === flight.from ? this.widths.lane : this.getLaneX(flight.to) - from.x;
+    const to = {
+      x: from.x + Math.sign(distance) * Math.min(Math.abs(distance) / 3, 30),
+      y: from.y + UNDELIVERED_HEIGHT,
+    };
+    return { from, to, kind: "travels", first, last: first + 1, flight: number };
   }
 }

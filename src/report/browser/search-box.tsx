@@ -42,7 +42,13 @@ export function SearchBox({ input, complete, text, setQuery, found, selected }: 
       />
       <Completions id="completions" texts={text === "" ? [] : complete(text)} />
       <output>
-        {text.trim() === "" ? <KeyHints /> : (problem ?? `${place < 0 ? "" : `${place + 1} of `}${rows.length} found`)}
+        {text.trim() === "" ? (
+          <span class="keys">
+            <kbd>↑</kbd> <kbd>↓</kbd> step <kbd>/</kbd> find
+          </span>
+        ) : (
+          (problem ?? `${place < 0 ? "" : `${place + 1} of `}${rows.length} found`)
+        )}
       </output>
     </div>
   );
@@ -55,13 +61,5 @@ export function Completions({ id, texts }: { readonly id: string; readonly texts
         <option key={text} value={text} />
       ))}
     </datalist>
-  );
-}
-
-function KeyHints() {
-  return (
-    <span class="keys">
-      <kbd>↑</kbd> <kbd>↓</kbd> step <kbd>/</kbd> find
-    </span>
   );
 }

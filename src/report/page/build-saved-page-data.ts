@@ -13,7 +13,7 @@ import { findAbstractSteps } from "../parts/abstract-steps.ts";
 import { TOOL } from "../run.ts";
 import { listLaneNames } from "../trace/mermaid.ts";
 import { toRequestLane } from "./build-run-page-data.ts";
-import { collectOutages } from "./outages.ts";
+import { collectOutages } from "./periods.ts";
 import type { MessageFlight, RunPageData, RunPageStep } from "./run-page-data.ts";
 
 interface SavedPageInput {

@@ -135,9 +135,9 @@ export function describeOutages({ lanes, pauses, cuts }: RunPageData, step: numb
     return isMutual && from > to ? [] : `${lanes[from]} ${isMutual ? "↮" : "↛"} ${lanes[to]}`;
   });
   return [
-    ...(paused.length === 0 ? [] : [`paused: ${paused.join(", ")}`]),
-    ...(links.length === 0 ? [] : [`cut links: ${links.join(", ")}`]),
-  ];
+    paused.length > 0 && `paused: ${paused.join(", ")}`,
+    links.length > 0 && `cut links: ${links.join(", ")}`,
+  ].filter((text) => text !== false);
 }
 
 /** A fragment of a sentence, and the step it refers to. */

@@ -8,6 +8,7 @@
 
 import { findByName } from "../../base/lists.ts";
 import { formatCount, formatSeconds, pluralise } from "../../base/numbers.ts";
+import type { SynodError } from "../../errors.ts";
 import type { FoundFailure } from "../../job/result/failures.ts";
 import type { CompletedOutcome, ReportedException, ShrunkFailure } from "../../job/result/outcome.ts";
 import type { ReplayOutcome, Unreplayed } from "../../job/saved/outcome.ts";
@@ -17,6 +18,7 @@ import { NOTHING_THROWS } from "../../modelling/trace/catching-system.ts";
 import type { ExceptionRun, RandomRunOrigin } from "../../modelling/trace/exception.ts";
 import type { Trace } from "../../modelling/trace/trace-file.ts";
 import type { SimulationResult } from "../../random/simulate/results/result.ts";
+import type { TraceMatch } from "../../random/walk/trace-matcher.ts";
 import { type CheckResult, isFromDiagrams } from "../../search/analysis/result.ts";
 import { hasUnrelatedViolation } from "../../verdict/doubts.ts";
 import type { Counterexample } from "../../verdict/result.ts";
@@ -216,7 +218,7 @@ export interface FixConfirmation {
   readonly near: string | undefined;
 }
 
-export const renderFixConfirmation = ({ again, near }: FixConfirmation, width: number): string[] => [
+const renderFixConfirmation = ({ again, near }: FixConfirmation, width: number): string[] => [
   ...renderCommand("to confirm the fix", again, width),
   ...renderCommand("then try similar runs", near, width),
 ];
@@ -313,4 +315,37 @@ export function renderGoneFailures(
 function describeLoss({ undecided, isUntried }: Unreplayed): string {
   if (undecided !== undefined) return "may still fail, since";
   return isUntried ? "is not settled here:" : "can no longer be replayed to the end:";
+}
+
+interface ImpossibleRun {
+  readonly trace: Trace;
+  readonly thrown: SynodError;
+  readonly match: TraceMatch;
+  /** A node or a fault budget that the trace needs and the model lacks. */
+  readonly missing: string | undefined;
+}
+
+const NO_VERDICT = "The exit code is 2, because the replay has no verdict.";
+
+/** Renders the result of `synod replay` for a saved failure whose steps the current model cannot take. */
+export function renderImpossibleRun(
+  { trace, thrown, match, missing }: ImpossibleRun,
+  { style, width, verbose }: TextLayout,
+  confirmation: FixConfirmation,
+): string {
+  const { subject } = getHeadingWords(trace.verdict, trace.property);
+  const heading = `? ${toPrintable(subject)}  ${toPrintable(trace.model)}  this run is no longer possible`;
+  const meaning =
+    missing === undefined
+      ? "A fix often has this effect, but the bug may survive in a similar run."
+      : `The model lacks ${missing}, so the bug may well be there still.`;
+  const rest = match.matched > 0 && `${describeMatch(match)}, and they violate no safety property.`;
+  const sentences = compact(thrown.message, verbose && thrown.hint, rest, meaning, NO_VERDICT).map((text) =>
+    toPrintable(text, 800),
+  );
+  return [
+    ...wrapText(heading, width).map(style.yellow),
+    ...wrapIndented(sentences, width),
+    ...renderFixConfirmation(confirmation, width),
+  ].join("\n");
 }

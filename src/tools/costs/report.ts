@@ -14,7 +14,7 @@ import {
   wrapText,
 } from "../../report/parts/layout.ts";
 import { escapeMarkdown, formatMarkdownTable } from "../../report/parts/markup.ts";
-import type { Cost, CostRow, CostSheet, WitnessCost } from "./costs.ts";
+import type { CostRow, CostSheet, WitnessCost } from "./costs.ts";
 import { type PlotPanel, type PlotPoint, renderPlotSvg } from "./plot.ts";
 
 /** Returns the Markdown page and its plots, keyed by file name relative to the page. */
@@ -123,7 +123,7 @@ function buildCostLines({ to, costs }: CostRow): CostLine[] {
   const [first = ""] = to;
   const types = [...new Set(costs.flatMap((cost) => Object.keys(cost?.[first]?.messages ?? {})))];
   const formatCells = (format: (spent: WitnessCost) => string, until = first) =>
-    costs.map((cost: Cost | null) => {
+    costs.map((cost) => {
       if (cost === null) return NONE;
       const spent = cost[until];
       return spent ? format(spent) : NEVER;

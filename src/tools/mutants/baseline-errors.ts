@@ -9,15 +9,12 @@ import { type CommandLimits, isOver } from "./budget.ts";
 import { formatTargetName, type MutationTarget } from "./original.ts";
 
 export function createBaselineError(target: MutationTarget, how: string): SynodError {
-  const name = target.file === undefined ? formatTargetName(target) : `${target.file}/${formatTargetName(target)}`;
-  const command = "runs" in target ? `simulate ${name} --seed 1 --runs ${target.runs}` : "check";
-  return new SynodError(
-    "undecided",
-    `${formatTargetName(target)} ${how} without any change, so it cannot assess mutants`,
-    {
-      hint: `Make \`synod ${command}\` pass first.`,
-    },
-  );
+  const name = formatTargetName(target);
+  const selector = target.file === undefined ? name : `${target.file}/${name}`;
+  const command = "runs" in target ? `simulate ${selector} --seed 1 --runs ${target.runs}` : "check";
+  return new SynodError("undecided", `${name} ${how} without any change, so it cannot assess mutants`, {
+    hint: `Make \`synod ${command}\` pass first.`,
+  });
 }
 
 /** Returns a handler for an exception of the unchanged model. */

@@ -7,6 +7,7 @@
 import { roleOf } from "../../modelling/define/event.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import type { Effect, System } from "../../modelling/define/system.ts";
+import { hasNodes } from "../../modelling/define/system.ts";
 import type { Value } from "../../modelling/values/value.ts";
 import { type GroupCall, listSystems, watchModel } from "./recording.ts";
 
@@ -84,10 +85,9 @@ export class LocalStateFacts {
 }
 
 /** Returns the subject of each component. Inboxes, observers and budgets have none. */
-function listSubjects({ components }: System<unknown>): (FactSubject | undefined)[] {
-  const hasNodes = components.some(({ definition }) => definition !== undefined);
-  return components.map(({ name, definition }) => {
-    if (!hasNodes) return { kind: "variable", name };
+function listSubjects(system: System<unknown>): (FactSubject | undefined)[] {
+  return system.components.map(({ name, definition }) => {
+    if (!hasNodes(system)) return { kind: "variable", name };
     return definition && { kind: "role", name: roleOf(name) };
   });
 }
