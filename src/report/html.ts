@@ -5,6 +5,7 @@
  */
 
 import { dedupe, exclude } from "../base/lists.ts";
+import { dropNaN } from "../base/numbers.ts";
 import { formatAcceptedWarnings, listLabelledWarnings } from "../modelling/define/accepted-warnings.ts";
 import type { CheckResult } from "../search/analysis/result.ts";
 import {
@@ -96,7 +97,7 @@ function toCheckPageConfiguration(outcome: AnyOutcome): CheckPageConfiguration {
 }
 
 function getSearchFigures({ distinct, zones, depth, reduction }: CheckResult) {
-  return { states: distinct, zones, depth, isReduced: reduction !== undefined };
+  return { states: distinct, zones, depth: dropNaN(depth), isReduced: reduction !== undefined };
 }
 
 /** Returns the relative URL of a trace's page. Trace pages are stored in a folder next to the overview page. */

@@ -393,6 +393,15 @@ describe.skipIf(executablePath === undefined)("the HTML page of a check", () => 
     expect(await page.locator(".survey").innerText()).toContain(text);
   });
 
+  test("shows a search whose depth is unknown", async () => {
+    const file = join(import.meta.dirname, "../../fixtures/lock.ts");
+    const engine = ["--engine", "diagrams", "--no-statistics"];
+    await run(folder, ["check", file, ...engine, "--reporter", "html", "--out", "no-depth"]);
+    const { page, complaints } = await screen.visit(pathToFileURL(join(folder, "no-depth/check.html")).href);
+    expect(complaints).toEqual([]);
+    expect(await page.locator(".configuration small").first().innerText()).toMatch(/^\d+ states · [\d.]+ s$/);
+  });
+
   test("shows the coverage of the configurations that passed", async () => {
     const { page } = await open();
     await page.getByText("Coverage of passing configurations: 3 kinds of step in 3 phases").click();
