@@ -159,11 +159,19 @@ function createUnexercisedVerdict({ name, about }: Pick<PropertyResult, "name" |
   return { status: "unexercised", name, about, remark: UNEXERCISED };
 }
 
+/** Returns whether a property could not have failed, and so must not be marked as passed. */
+function isVacuous(property: PropertyResult, { inconclusive, asExpected }: ConfigurationResult): boolean {
+  const { name, status, saysNothing, isEmpty } = property;
+  // `witnesses` also names the properties that make a result vacuous.
+  const isNamed = inconclusive && "witnesses" in inconclusive && inconclusive.witnesses.includes(name);
+  // A property without members is normal in a small configuration that passes.
+  return saysNothing !== undefined || (status !== "violated" && (isNamed || (isEmpty === true && !asExpected)));
+}
+
 function createPropertyVerdict(property: PropertyResult, result: ConfigurationResult): PropertyVerdict {
-  const { name, about, saysNothing } = property;
-  // `saysNothing` is set if the property would hold whatever the protocol does, and `isOutOfReach` if the bounds are
-  // too small for it to fail.
-  const status = saysNothing === undefined ? property.status : "unknown";
+  const { name, about } = property;
+  const status = isVacuous(property, result) ? "unknown" : property.status;
+  // `isOutOfReach` is set if the bounds are too small for the property to fail.
   if (property.isOutOfReach && (status === "held" || status === "no-failure"))
     return createUnexercisedVerdict(property);
   const remark = formatRemark(property, result);
@@ -184,6 +192,7 @@ function formatRemark(property: PropertyResult, result: ConfigurationResult): st
   if (replayOf !== undefined) return status === "held" ? "in the saved run" : "unknown";
   if (property.timeStoppedAt !== undefined) return "not violated before time stops";
   if (status !== "unknown" && property.isEmpty) return `vacuous: ${describeEmpty(property)}`;
+  if (status !== "unknown" && isVacuous(property, result)) return "vacuous";
   if (result.method === "runs") return status === "unknown" ? "not violated so far" : formatRunsRemark(property);
   if (property.isSampled) {
     const runs = result.guided?.runs;
