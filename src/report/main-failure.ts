@@ -15,12 +15,17 @@ import {
   listLabelledWarnings,
 } from "../modelling/define/accepted-warnings.ts";
 import type { Counterexample } from "../verdict/result.ts";
-import { type FailureFollowUp, getShownFailure, renderException, renderFailure } from "./parts/failure.ts";
+import {
+  describeSharedChange,
+  type FailureFollowUp,
+  getShownFailure,
+  renderException,
+  renderFailure,
+} from "./parts/failure.ts";
 import { compact, fitsIn, type TextLayout, toPrintable, wrapUnindented } from "./parts/layout.ts";
 import { isCompleted } from "./run.ts";
-import { describeSharedChange } from "./same-change.ts";
 
-/** Returns the failures with their outcomes and the runs to show, the main one first. The earlier outcome wins a tie. */
+/** Returns the failures as they are shown, the main one first. The earlier outcome wins a tie. */
 function rankFailures(outcomes: readonly CompletedOutcome[]) {
   const failures = outcomes.flatMap((outcome) =>
     listFailures(outcome.result).map((failure) => ({

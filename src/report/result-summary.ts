@@ -45,8 +45,8 @@ export const PROPERTY_MARKS = {
 } as const;
 
 /**
- * Returns a result's status and mark, its verdict in `words`, the verdict of each property and witness in `points`, and its
- * failures. `missing` is a message that is set if an expected violation was not found.
+ * Returns a result's status and mark, its verdict in `words`, the verdict of each property and witness in `points`,
+ * and its failures. `missing` is a message that is set if an expected violation was not found.
  */
 export function summariseResult(result: ConfigurationResult) {
   const failures = listFailures(result);

@@ -1,3 +1,7 @@
+/**
+ * Computes the rows of a state table in the trace viewer, one per field, including nested fields. The rows are fixed
+ * for the whole run so that the layout does not shift between steps.
+ */
 import type { PageValuePool } from "../page/value-pool.ts";
 
 export interface StateTableField {

@@ -232,7 +232,7 @@ function StepText({ row, below, tags }: Pick<StepRowProps, "row" | "below" | "ta
 
 const formatStepFields = ({ source, details }: RunPageStep): string => [source, details].filter(Boolean).join(" · ");
 
-/** Returns the tags that appear below the event of a row, one per line. The row first violates the `broken` properties. */
+/** Returns the tags that appear below the event of a row, one per line. `broken` has its new violations. */
 function listRowTags({ steps, loop, explanation, stages }: RunPageData, row: number, broken: readonly string[]) {
   const { cause } = explanation ?? {};
   const reached = stages.filter((stage) => stage.steps === row).map(({ reach }) => reach);

@@ -6,8 +6,7 @@
 import { formatRevisionFailure } from "../../job/result/code.ts";
 import type { FailureCause } from "../../job/result/explanation.ts";
 import { formatStepNumber } from "../page/run-page-data.ts";
-import { compact, type TextLayout, toPrintable, wrapText } from "./layout.ts";
-import { shortenAroundDifference } from "./text-difference.ts";
+import { compact, shortenAroundDifference, type TextLayout, toPrintable, wrapText } from "./layout.ts";
 
 /** The columns that the report's indentation takes. */
 const MARGIN = 6;

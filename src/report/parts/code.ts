@@ -19,12 +19,12 @@ import {
   flowParts,
   indentHanging,
   measureWidth,
+  shortenAroundDifference,
   type TextLayout,
   toPrintable,
   truncateToWidth,
   wrapText,
 } from "./layout.ts";
-import { shortenAroundDifference } from "./text-difference.ts";
 
 const INDENT = "    ";
 const MAX_LINES = 7;

@@ -76,8 +76,7 @@ function chooseChangeColumn(rows: readonly FullStepRow[], layout: TextLayout): n
       measureWidest([...changes, ...abstract.map((text) => COMMENT + text)]) + semicolon <= room
     );
   };
-  const measureHeight = (place: number | undefined) =>
-    changing.reduce((sum, row) => sum + renderRow(row, place, layout).length, 0);
+  const measureHeight = (place: number | undefined) => changing.flatMap((row) => renderRow(row, place, layout)).length;
   // Put the changes beside the events only if that takes no more lines than putting them below.
   return changing.every(fits) && measureHeight(column) <= measureHeight(undefined) ? column : undefined;
 }

@@ -1,8 +1,9 @@
 /** Text layout for the terminal. Synod wraps lines itself, because terminals ignore word boundaries and indentation. */
+
 import { eastAsianWidth } from "get-east-asian-width";
 import picocolors from "picocolors";
-
 import { toPrintable, truncate } from "../../base/printable.ts";
+import { findFirstDifference } from "../../base/shorten.ts";
 
 export { toPrintable };
 
@@ -63,6 +64,28 @@ export function padToWidth(text: string, columns: number): string {
 /** Truncates text to the given width, adding an ellipsis. */
 export function truncateToWidth(text: string, columns: number): string {
   return measureWidth(text) <= columns ? text : truncate(text, splitWord(text, columns - 1)[0]?.length ?? 0);
+}
+
+/** How many characters are kept before the first difference. */
+const DIFFERENCE_CONTEXT = 12;
+
+/**
+ * Fits a string into `columns` by dropping whole words: first from the prefix that it shares with one of `others`, and
+ * then from its end.
+ */
+export function shortenAroundDifference(text: string, others: readonly string[], columns: number): string {
+  const excess = measureWidth(text) - columns;
+  if (excess <= 0) return text;
+  const sharedLength = Math.max(0, ...others.map((other) => findFirstDifference(text, other)));
+  // The cut at the start must leave some context before the difference, and need not drop more than the excess.
+  const latestStart = sharedLength < columns / 3 ? -1 : text.lastIndexOf(" ", sharedLength - DIFFERENCE_CONTEXT);
+  const sufficientStart = text.indexOf(" ", excess + 1);
+  const start = sufficientStart < 0 ? latestStart : Math.min(latestStart, sufficientStart);
+  const rest = start > 0 ? `…${text.slice(start)}` : text;
+  const [words = ""] = wrapText(rest, columns - 2);
+  return measureWidth(rest) <= columns || measureWidth(words) < columns / 2
+    ? truncateToWidth(rest, columns)
+    : `${words} …`;
 }
 
 /** Returns a function that tests whether a string fits into `lines` lines of `columns` columns. */

@@ -103,8 +103,6 @@ export type MutantStatus =
       readonly unconfirmed?: UnconfirmedFailure;
     };
 
-export type MutantStatusName = MutantStatus["status"];
-
 export type MutantResult = Mutation & MutantStatus;
 
 /** The word that starts a comment with which an author dismisses survivors. */

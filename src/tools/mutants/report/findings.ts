@@ -17,7 +17,6 @@ import {
   type MutantFailure,
   type MutantResult,
   type MutantStatus,
-  type MutantStatusName,
   type Mutation,
   type MutationPlan,
   needsAttention,
@@ -33,7 +32,7 @@ export function listMutantResults({ plan, outcomes }: SourceMutationRun): Mutant
 }
 
 /** Counts each mutant once. */
-export function countByStatus(results: readonly MutantResult[]): Record<MutantStatusName | "dismissed", number> {
+export function countByStatus(results: readonly MutantResult[]): Record<MutantStatus["status"] | "dismissed", number> {
   const counts = { caught: 0, proven: 0, unnoticed: 0, unexercised: 0, undecided: 0, dismissed: 0 };
   for (const result of results) counts[isDismissed(result) ? "dismissed" : result.status]++;
   return counts;
