@@ -3,7 +3,7 @@
 import { parseWarning } from "../base/warning.ts";
 import { summariseError } from "../errors.ts";
 import type { ReportedSimulation, ShrunkFailure } from "../job/result/outcome.ts";
-import type { ReplayOutcome, Unreplayed } from "../job/saved/outcome.ts";
+import type { ReplayOutcome } from "../job/saved/outcome.ts";
 import type { Evidence } from "../modelling/define/evidence.ts";
 import type { PropertySkip } from "../modelling/define/unchecked.ts";
 import { decodeJson, replaceForJson, replaceWithTags } from "../modelling/trace/encoding.ts";
@@ -132,9 +132,8 @@ function toPropertyJson(property: PropertyResult, traces: TracePaths): object {
 /** Converts the result of replaying a saved failure, without the fields that only the verdict needs. */
 function toReplayOutcomeJson(replayed: ReplayOutcome): object {
   const { path, property, outcome } = replayed;
-  const { reason, missing, undecided }: Partial<Unreplayed> = outcome === "lost" ? replayed : {};
-  const near = outcome === "fixed" ? replayed.near : undefined;
-  return { path, property, outcome, reason, undecided, missing, near };
+  const lost = outcome === "lost" && pickFields(replayed, ["reason", "undecided", "missing"]);
+  return { path, property, outcome, ...lost, near: outcome === "fixed" ? replayed.near : undefined };
 }
 
 /** Converts a ledger entry, which records how thoroughly one property or witness was checked. */
@@ -160,36 +159,29 @@ function toShrunkJson({ counterexample, trace, isShortest, stoppedBy, error }: S
 export function formatReplayJson(
   command: "replay" | "shrink",
   exitCode: number,
-  { model, parameters, property, start, loop, evidence, steps, retimed }: ReplayedTraceView,
+  replayed: ReplayedTraceView,
   folder: string,
   shrunk?: Shrunk,
   trace?: string,
 ): string {
-  const { before, isShortest, stoppedBy, tries, seconds } = shrunk ?? {};
+  const { evidence, steps } = replayed;
   const failureVerdict = exitCode === 2 ? "error" : "violated";
   return formatJsonDocument({
     command,
     verdict: evidence === undefined ? "held" : failureVerdict,
     exitCode,
-    model,
-    parameters,
-    property,
-    start,
-    loop,
-    retimed,
+    ...pickFields(replayed, ["model", "parameters", "property", "start", "loop", "retimed"]),
     evidence: evidence && toSerialisableEvidence(evidence),
-    steps: steps.map(({ event, at, changes, recorded, throws, request, calledAt }) => {
-      return {
-        event,
-        at,
-        changes,
-        recorded,
-        throws,
-        request,
-        calledAt: calledAt && formatCallSite([calledAt], folder),
-      };
+    steps: steps.map((step) => ({
+      ...pickFields(step, ["event", "at", "changes", "recorded", "throws", "request"]),
+      calledAt: formatCallSite(step.calledAt, folder),
+    })),
+    ...(shrunk && {
+      ...pickFields(shrunk, ["before", "isShortest", "stoppedBy"]),
+      trace,
+      tries: shrunk.tries,
+      timings: { seconds: shrunk.seconds },
     }),
-    ...(shrunk && { before, isShortest, stoppedBy, trace, tries, timings: { seconds } }),
   });
 }
 

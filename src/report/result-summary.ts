@@ -20,10 +20,10 @@ import { isLeftToMerge, UNEXERCISED } from "../verdict/ledger.ts";
 import type { Counterexample, PropertyResult, WitnessResult } from "../verdict/result.ts";
 import { describeCutOff } from "./inconclusive.ts";
 import { formatTraceName } from "./near.ts";
+import { RESULT_MARKS } from "./page/check-page-data.ts";
 import { compact, toPrintable } from "./parts/layout.ts";
-import { formatRunLength, type VerdictMark } from "./parts/trace-text.ts";
+import { formatRunLength } from "./parts/trace-text.ts";
 import { findSearchOrigin, getResultStatus } from "./run.ts";
-import { formatSampledRemark } from "./sampled.ts";
 import { listUnexercised } from "./unchecked.ts";
 
 /** A property or a witness with its result. */
@@ -44,11 +44,9 @@ export const PROPERTY_MARKS = {
   unreached: "◇",
 } as const;
 
-const RESULT_MARKS = { held: "✓", partial: "✓", sampled: "✓", caught: "✓", failed: "✗", open: "?" } as const;
-
 /**
- * Returns a result's mark, its verdict in `words`, the verdict of each property and witness in `points`, and its
- * failures. `missing` is a message that is set if an expected violation was not found.
+ * Returns a result's status and mark, its verdict in `words`, the verdict of each property and witness in `points`,
+ * and its failures. `missing` is a message that is set if an expected violation was not found.
  */
 export function summariseResult(result: ConfigurationResult) {
   const failures = listFailures(result);
@@ -58,15 +56,15 @@ export function summariseResult(result: ConfigurationResult) {
     ...result.properties.map((each) => createPropertyVerdict(each, result)),
     ...result.witnesses.map((each) => createWitnessVerdict(each, result)),
   ].map((verdict) => (unexercised.includes(verdict.name) ? createUnexercisedVerdict(verdict) : verdict));
-  const mark: VerdictMark = RESULT_MARKS[result.verdict === "inconclusive" ? "open" : getResultStatus(result)];
-  return { mark, words: formatVerdict(result, missing), points, failures, missing };
+  // A saved failure that cannot be replayed does not fail the check, but has not held either.
+  const status = result.verdict === "inconclusive" ? "open" : getResultStatus(result);
+  return { status, mark: RESULT_MARKS[status], words: formatVerdict(result, missing), points, failures, missing };
 }
 
 export const listUndecidedRuns = ({ properties }: ConfigurationResult): Counterexample[] =>
   properties.flatMap(({ undecidedRun }) => undecidedRun ?? []);
 
-const formatDownSuffix = ({ down }: Pick<PropertyResult, "down">): string =>
-  down ? `, with ${toPrintable(down, 200)} down` : "";
+const formatDownSuffix = ({ down }: PropertyResult): string => (down ? `, with ${toPrintable(down, 200)} down` : "");
 
 /** Formats the number of states, with all of its digits. */
 export function formatStates({ distinct, exactDistinct }: CheckResult): string {
@@ -74,8 +72,7 @@ export function formatStates({ distinct, exactDistinct }: CheckResult): string {
 }
 
 /** Formats the number of zones (states with a range of clock values). It is empty for a model without time. */
-export const formatZones = ({ zones }: Pick<CheckResult, "zones">): string =>
-  zones === undefined ? "" : pluralise(zones, "zone");
+export const formatZones = ({ zones }: CheckResult): string => (zones === undefined ? "" : pluralise(zones, "zone"));
 
 /** States the timing assumptions under which a model held. Returns an empty string for any other result. */
 export function formatAssumptions(result: ConfigurationResult): string {
@@ -86,21 +83,18 @@ export function formatAssumptions(result: ConfigurationResult): string {
     limit === undefined ? `${what} of any length` : `${what} up to ${limit}`;
   // Rounding removes the error of the multiplication.
   const percent = Number((100 * drift).toPrecision(12));
-  const parts = compact(
+  const parts = [
     drift === 0 ? "no clock drift" : `clock drift up to ${percent} %`,
     formatLimit("message delays", delay),
     pause === 0 ? "no pauses" : formatLimit("pauses", pause),
-  );
-  const until =
-    stoppingBounds.length === 0
-      ? ""
-      : `; covers runs only until time stops at the bound ${stoppingBounds.join(" or ")}`;
+  ];
   const recoveries = listNames(result.properties.filter(({ isRecovery }) => isRecovery));
-  const recoveryCaveat =
-    recoveries.length === 0
-      ? ""
-      : `; but once the faults stop, messages take no time in the check of ${recoveries.join(" and ")}`;
-  return `assumes ${parts.join(", ")}${toPrintable(until + recoveryCaveat)}`;
+  const caveats = compact(
+    stoppingBounds.length > 0 && `; covers runs only until time stops at the bound ${stoppingBounds.join(" or ")}`,
+    recoveries.length > 0 &&
+      `; but once the faults stop, messages take no time in the check of ${recoveries.join(" and ")}`,
+  );
+  return `assumes ${parts.join(", ")}${toPrintable(caveats.join(""))}`;
 }
 
 /** Returns the suffix that limits a claim to the runs that were searched, such as ` from two-leaders-at-once`. */
@@ -165,11 +159,19 @@ function createUnexercisedVerdict({ name, about }: Pick<PropertyResult, "name" |
   return { status: "unexercised", name, about, remark: UNEXERCISED };
 }
 
+/** Returns whether a property could not have failed, and so must not be marked as passed. */
+function isVacuous(property: PropertyResult, { inconclusive, asExpected }: ConfigurationResult): boolean {
+  const { name, status, saysNothing, isEmpty } = property;
+  // `witnesses` also names the properties that make a result vacuous.
+  const isNamed = inconclusive && "witnesses" in inconclusive && inconclusive.witnesses.includes(name);
+  // A property without members is normal in a small configuration that passes.
+  return saysNothing !== undefined || (status !== "violated" && (isNamed || (isEmpty === true && !asExpected)));
+}
+
 function createPropertyVerdict(property: PropertyResult, result: ConfigurationResult): PropertyVerdict {
-  const { name, about, saysNothing } = property;
-  // `saysNothing` is set if the property would hold whatever the protocol does, and `isOutOfReach` if the bounds are
-  // too small for it to fail.
-  const status = saysNothing === undefined ? property.status : "unknown";
+  const { name, about } = property;
+  const status = isVacuous(property, result) ? "unknown" : property.status;
+  // `isOutOfReach` is set if the bounds are too small for the property to fail.
   if (property.isOutOfReach && (status === "held" || status === "no-failure"))
     return createUnexercisedVerdict(property);
   const remark = formatRemark(property, result);
@@ -190,8 +192,12 @@ function formatRemark(property: PropertyResult, result: ConfigurationResult): st
   if (replayOf !== undefined) return status === "held" ? "in the saved run" : "unknown";
   if (property.timeStoppedAt !== undefined) return "not violated before time stops";
   if (status !== "unknown" && property.isEmpty) return `vacuous: ${describeEmpty(property)}`;
+  if (status !== "unknown" && isVacuous(property, result)) return "vacuous";
   if (result.method === "runs") return status === "unknown" ? "not violated so far" : formatRunsRemark(property);
-  if (property.isSampled) return formatSampledRemark(result);
+  if (property.isSampled) {
+    const runs = result.guided?.runs;
+    return `sampled: not violated in the first states${runs ? ` or in ${pluralise(runs, "random run")}` : ""}`;
+  }
   if (status === "held") return formatPassCaveat(property, result.bounds);
   return ["possible", "eventually"].includes(kind) ? "unknown: requires the full state space" : "not violated so far";
 }

@@ -1,7 +1,9 @@
 /** The search box of the trace viewer. Pressing Enter jumps to the next match, and Shift+Enter to the previous one. */
+
 import type { RefObject } from "preact";
 import type { Completer } from "./autocomplete.ts";
 import type { RowMatches } from "./find.ts";
+import { useRunView } from "./run-view.tsx";
 
 interface SearchBoxProps {
   readonly input: RefObject<HTMLInputElement | null>;
@@ -10,10 +12,10 @@ interface SearchBoxProps {
   readonly setQuery: (text: string) => void;
   readonly found: RowMatches;
   readonly selected: number;
-  readonly select: (row: number) => void;
 }
 
-export function SearchBox({ input, complete, text, setQuery, found, selected, select }: SearchBoxProps) {
+export function SearchBox({ input, complete, text, setQuery, found, selected }: SearchBoxProps) {
+  const { select } = useRunView();
   const { rows, problem } = found;
   const handleKey = (event: KeyboardEvent) => {
     if (event.key === "Escape") {
@@ -40,7 +42,13 @@ export function SearchBox({ input, complete, text, setQuery, found, selected, se
       />
       <Completions id="completions" texts={text === "" ? [] : complete(text)} />
       <output>
-        {text.trim() === "" ? <KeyHints /> : (problem ?? `${place < 0 ? "" : `${place + 1} of `}${rows.length} found`)}
+        {text.trim() === "" ? (
+          <span class="keys">
+            <kbd>↑</kbd> <kbd>↓</kbd> step <kbd>/</kbd> find
+          </span>
+        ) : (
+          (problem ?? `${place < 0 ? "" : `${place + 1} of `}${rows.length} found`)
+        )}
       </output>
     </div>
   );
@@ -53,13 +61,5 @@ export function Completions({ id, texts }: { readonly id: string; readonly texts
         <option key={text} value={text} />
       ))}
     </datalist>
-  );
-}
-
-function KeyHints() {
-  return (
-    <span class="keys">
-      <kbd>↑</kbd> <kbd>↓</kbd> step <kbd>/</kbd> find
-    </span>
   );
 }

@@ -5,6 +5,7 @@
  * The history of a step is what it records and what it changes in the observers that the violated property reads.
  */
 
+import { findByName, listNames } from "../../base/lists.ts";
 import { actsOn } from "../../modelling/define/event-kinds.ts";
 import { type Evidence, listFollowUpSections } from "../../modelling/define/evidence.ts";
 import { pickParameterFields } from "../../modelling/define/instances.ts";
@@ -27,8 +28,7 @@ import { selectEffectiveParameters } from "../parts/effective-parameters.ts";
 import { formatSourceSites } from "../parts/source-lines.ts";
 import { TOOL } from "../run.ts";
 import { encodeForPage, evaluateAlongRun, isCheap, type RunEvaluation } from "./evaluations.ts";
-import { collectTimers, collectUnsyncedWrites } from "./internals.ts";
-import { collectOutages } from "./outages.ts";
+import { collectOutages, collectTimers, collectUnsyncedWrites } from "./periods.ts";
 import { linkEvidencePhrases } from "./references.ts";
 import { isLane, type PooledValue, type RequestLane, type RunPageData, type StatePart } from "./run-page-data.ts";
 import { buildObserverTables } from "./tables.ts";
@@ -49,7 +49,7 @@ export interface RunPageInput<State> extends Partial<Pick<RunPageData, "notes" |
 export function buildRunPageData<State>(input: RunPageInput<State>): RunPageData {
   const { model, property, verdict, evidence, notes = [], stages = [], replay } = input;
   const { system, properties, name } = model;
-  const violatedProperty = properties.find((each) => each.name === property.name);
+  const violatedProperty = findByName(properties, property.name);
   const run = input.hasHistory ? input.run : addStepHistories(system, violatedProperty, input.run);
   const history = new HistoryDescriber(system, violatedProperty, run.states);
   const parts = listStateParts(system.components).map((part) =>
@@ -62,7 +62,7 @@ export function buildRunPageData<State>(input: RunPageInput<State>): RunPageData
   const requests = listUsedLanes(run.steps);
   const lanes = parts
     .filter(isLane)
-    .flatMap((part) => [part.name, ...requests.filter(({ node }) => node === part.name).map((lane) => lane.name)]);
+    .flatMap(({ name }) => [name, ...listNames(requests.filter(({ node }) => node === name))]);
   // An explored run may continue after its violation, whose message is not about those later steps.
   const end = input.explanation?.breaks.at(-1)?.step;
   const failing = input.isExplored && end !== undefined ? truncateRun(run, end) : run;
@@ -230,10 +230,10 @@ function markWholeRunViolation(
 
 /** Encodes a value with its children replaced by their indices in the pool. */
 export function toPooledValue(value: Value, intern: (part: Value) => number): PooledValue {
-  if (typeof value === "bigint") return { big: String(value) };
+  if (typeof value === "bigint") return { text: String(value) };
   if (typeof value !== "object" || value === null) return (value ?? null) as PooledValue;
   if (Array.isArray(value)) return { list: value.map(intern) };
-  if (isBytes(value)) return { bytes: formatBytes(value) };
+  if (isBytes(value)) return { text: formatBytes(value) };
   if (value instanceof Set) return { set: [...value].map(intern) };
   if (value instanceof Map) return { map: [...value].flat().map(intern) };
   const record = value as Readonly<Record<string, Value>>;

@@ -70,6 +70,15 @@ export interface RunPageData {
   readonly loop?: number | undefined;
 }
 
+export const formatStepNumber = (step: number): string => (step === 0 ? "the initial state" : `step ${step}`);
+
+/** Formats parameters as `name=value`, without quotes. */
+export function formatSettings(parameters: RunPageData["parameters"]): string {
+  return Object.entries(parameters)
+    .map(([name, value]) => `${name}=${value}`)
+    .join(" ");
+}
+
 /** A column that belongs to requests of a node, and not to the node as a whole. */
 export interface RequestLane {
   /** Its index in `lanes`. */
@@ -126,9 +135,9 @@ export function describeOutages({ lanes, pauses, cuts }: RunPageData, step: numb
     return isMutual && from > to ? [] : `${lanes[from]} ${isMutual ? "↮" : "↛"} ${lanes[to]}`;
   });
   return [
-    ...(paused.length === 0 ? [] : [`paused: ${paused.join(", ")}`]),
-    ...(links.length === 0 ? [] : [`cut links: ${links.join(", ")}`]),
-  ];
+    paused.length > 0 && `paused: ${paused.join(", ")}`,
+    links.length > 0 && `cut links: ${links.join(", ")}`,
+  ].filter((text) => text !== false);
 }
 
 /** A fragment of a sentence, and the step it refers to. */
@@ -212,6 +221,8 @@ export interface MessageFlight {
   readonly isDropped?: true | undefined;
 }
 
+export const isStillInFlight = ({ isReceived, goneIn }: MessageFlight): boolean => !isReceived && goneIn === undefined;
+
 /** The status of a property over the course of a run. */
 export interface PageEvaluation {
   readonly name: string;
@@ -235,9 +246,8 @@ export type PooledValue =
   | number
   | boolean
   | null
-  | { readonly big: string }
-  /** Bytes, already formatted. */
-  | { readonly bytes: string }
+  /** A bigint or bytes, already formatted. */
+  | { readonly text: string }
   | { readonly list: readonly number[] }
   | { readonly set: readonly number[] }
   /** Alternating keys and values. */

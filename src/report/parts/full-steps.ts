@@ -76,8 +76,7 @@ function chooseChangeColumn(rows: readonly FullStepRow[], layout: TextLayout): n
       measureWidest([...changes, ...abstract.map((text) => COMMENT + text)]) + semicolon <= room
     );
   };
-  const measureHeight = (place: number | undefined) =>
-    changing.reduce((sum, row) => sum + renderRow(row, place, layout).length, 0);
+  const measureHeight = (place: number | undefined) => changing.flatMap((row) => renderRow(row, place, layout)).length;
   // Put the changes beside the events only if that takes no more lines than putting them below.
   return changing.every(fits) && measureHeight(column) <= measureHeight(undefined) ? column : undefined;
 }
@@ -87,7 +86,7 @@ function renderRow(row: FullStepRow, column: number | undefined, { style, width 
   const event = wrapAfter(start, what, width);
   const room = column === undefined ? width - below : width - measureShortSource(source) - column;
   const margin = " ".repeat(column ?? below);
-  const changeLines = flowParts(changes, ";", room).map((line) => style.cyan(line));
+  const changeLines = flowParts(changes, ";", room).map(style.cyan);
   const comments = flowParts(abstract, ";", room - COMMENT.length).map((line) => margin + style.yellow(COMMENT + line));
   const [first, ...rest] = changeLines;
   if (column === undefined || first === undefined)

@@ -4,21 +4,17 @@
  */
 
 import { isErrorOfKind, SynodError, summariseError } from "../../errors.ts";
-import type { SimulationResult } from "../../random/simulate/results/result.ts";
-import type { CheckResult } from "../../search/analysis/result.ts";
+import type { CommonResult } from "../../verdict/result.ts";
 import { type CommandLimits, isOver } from "./budget.ts";
 import { formatTargetName, type MutationTarget } from "./original.ts";
 
 export function createBaselineError(target: MutationTarget, how: string): SynodError {
-  const name = target.file === undefined ? formatTargetName(target) : `${target.file}/${formatTargetName(target)}`;
-  const command = "runs" in target ? `simulate ${name} --seed 1 --runs ${target.runs}` : "check";
-  return new SynodError(
-    "undecided",
-    `${formatTargetName(target)} ${how} without any change, so it cannot assess mutants`,
-    {
-      hint: `Make \`synod ${command}\` pass first.`,
-    },
-  );
+  const name = formatTargetName(target);
+  const selector = target.file === undefined ? name : `${target.file}/${name}`;
+  const command = "runs" in target ? `simulate ${selector} --seed 1 --runs ${target.runs}` : "check";
+  return new SynodError("undecided", `${name} ${how} without any change, so it cannot assess mutants`, {
+    hint: `Make \`synod ${command}\` pass first.`,
+  });
 }
 
 /** Returns a handler for an exception of the unchanged model. */
@@ -37,11 +33,7 @@ export function createBaselineLimitError(target: MutationTarget, limits: Command
   });
 }
 
-export function requirePass(
-  target: MutationTarget,
-  result: CheckResult | SimulationResult,
-  limits: CommandLimits,
-): void {
+export function requirePass(target: MutationTarget, result: CommonResult, limits: CommandLimits): void {
   if (result.asExpected) return;
   if (result.inconclusive?.kind === "limit") throw createBaselineLimitError(target, limits);
   throw createBaselineError(target, result.verdict === "inconclusive" ? "is inconclusive" : "fails");

@@ -13,15 +13,14 @@ import {
   DISMISSALS_FILE,
   type DismissalComment,
   getProof,
-  type HoleProof,
   isDismissed,
   type MutantFailure,
   type MutantResult,
   type MutantStatus,
-  type MutantStatusName,
   type Mutation,
   type MutationPlan,
   needsAttention,
+  type UnconfirmedFailure,
 } from "../result.ts";
 import type { SourceMutationRun } from "./run.ts";
 
@@ -33,7 +32,7 @@ export function listMutantResults({ plan, outcomes }: SourceMutationRun): Mutant
 }
 
 /** Counts each mutant once. */
-export function countByStatus(results: readonly MutantResult[]): Record<MutantStatusName | "dismissed", number> {
+export function countByStatus(results: readonly MutantResult[]): Record<MutantStatus["status"] | "dismissed", number> {
   const counts = { caught: 0, proven: 0, unnoticed: 0, unexercised: 0, undecided: 0, dismissed: 0 };
   for (const result of results) counts[isDismissed(result) ? "dismissed" : result.status]++;
   return counts;
@@ -140,7 +139,7 @@ export function formatProofCommand(outcome: MutantStatus): string | undefined {
   return `synod ${random === undefined ? "check" : "simulate"} ${quoteForShell(selector)}${options}`;
 }
 
-function describeUnconfirmed(failure: MutantFailure & Pick<HoleProof, "set">): string {
+function describeUnconfirmed(failure: UnconfirmedFailure): string {
   const settings = Object.entries(failure.set).map(([name, value]) => formatParameter(name, value));
   const where = settings.length === 0 ? "" : ` with ${settings.join(", ")}`;
   return `${describeFailure(failure)}${where}, but no command was found there that the unchanged model passes`;
