@@ -8,7 +8,6 @@ import { isUserCode } from "../../../base/site.ts";
 import { loadTracked } from "../../../base/thread-status.ts";
 import { SynodError, summariseError } from "../../../errors.ts";
 import { isObject } from "../../../modelling/values/value.ts";
-import { shareThisCopy } from "./running-copy.ts";
 import { installLoader } from "./typescript-loader.ts";
 
 /** Returns a module's exported values. Throws SYN005, with `name` and `origin` in the message. */
@@ -35,7 +34,6 @@ async function importModule(path: string): Promise<Record<string, unknown>> {
   // When Synod runs from source, a loader is already registered. A bundled model needs none.
   const needsLoader = !import.meta.url.endsWith(".ts") && (needsCompiler(path) || isUserCode(path));
   if (needsLoader) {
-    await shareThisCopy();
     installLoader();
     // Only Node has the maps of what the loader compiles. site.ts maps a model that is compiled already, and does so
     // better: Node puts no slash after a `sourceRoot`.
