@@ -1,7 +1,9 @@
 /** Works out how a project can depend on this copy of Synod, which is not in a registry. */
+
 import { existsSync, realpathSync } from "node:fs";
-import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import type { PackageManager } from "../../base/package-manager.ts";
+import { isWithin, toProjectPath } from "../../base/paths.ts";
 import { readTextFile } from "../../base/read-text.ts";
 import { PACKAGE_ROOT } from "../../base/site.ts";
 import { TOOL } from "../../report/run.ts";
@@ -16,7 +18,7 @@ const FROM_REGISTRY = /^https?:.*\/-\/[^/]+\.tgz$/;
  * location it was installed from.
  */
 export function findSynodSpecifier({ folder, manifest, workspace, manager }: InitProject): string {
-  const toFileRange = (path: string) => `file:${relative(realpathSync(folder), path).split(sep).join("/")}`;
+  const toFileRange = (path: string) => `file:${toProjectPath(realpathSync(folder), path)}`;
   /** Makes a `file:` range that is relative to `base` relative to the project. Other ranges are unchanged. */
   const rebaseRange = (range: string | undefined, base: string) => {
     const [, path] = /^(?:file:|(?=[./]))(.*)$/.exec(range ?? "") ?? [];
@@ -48,9 +50,8 @@ const ADD_COMMANDS: Record<PackageManager["name"], string> = {
 export function formatTarballAdvice(range: string, { folder, repositoryRoot, manager }: InitProject): string[] {
   const [, tarball] = /^file:(.*\.tgz)$/.exec(range) ?? [];
   if (tarball === undefined) return [];
-  const fromTop = relative(repositoryRoot, resolve(folder, tarball));
-  const isInside = fromTop.split(sep)[0] !== ".." && !isAbsolute(fromTop);
-  if (isInside) return [`CI installs Synod from a file, so commit it: git add --force ${tarball}`];
+  if (isWithin(resolve(folder, tarball), repositoryRoot))
+    return [`CI installs Synod from a file, so commit it: git add --force ${tarball}`];
   const name = basename(tarball);
   return [
     `CI cannot install Synod from ${tarball}, which is outside the project.`,

@@ -2,9 +2,11 @@
  * Generates the GitHub workflow of `synod init`. The template in `starter/` is written for npm and Vitest at the root
  * of a repository. A list of text edits adapts it to the project's package manager, directory and test command.
  */
+
 import { existsSync } from "node:fs";
-import { join, posix, relative, sep } from "node:path";
+import { join, posix } from "node:path";
 import type { PackageManager } from "../../base/package-manager.ts";
+import { toProjectPath } from "../../base/paths.ts";
 import { readTextIfExists } from "../../base/read-text.ts";
 import { findPnpmVersion } from "./pnpm.ts";
 import { readStarterFile } from "./starters.ts";
@@ -21,10 +23,9 @@ export function renderWorkflow(
   manager: PackageManager,
   test: string | undefined,
 ): string {
-  const toRelativePath = (to: string, from = repositoryRoot) => relative(from, to).replaceAll(sep, "/");
   // The directories of the project and of its lock file, within the repository. Each is empty at the top level.
-  const project = toRelativePath(folder);
-  const root = toRelativePath(manager.root);
+  const project = toProjectPath(repositoryRoot, folder);
+  const root = toProjectPath(repositoryRoot, manager.root);
   const isModern = isModernYarn(manager);
   const install = {
     npm: "npm ci",
@@ -37,7 +38,7 @@ export function renderWorkflow(
   // that step, through corepack, so it gets no cache.
   const cache = isModern ? "      - run: corepack enable\n" : `          cache: ${manager.name}\n${lockFile}`;
   // npm links a workspace's executables only at its root, and modern Yarn may have no node_modules at all.
-  const bin = posix.join(manager.name === "npm" ? toRelativePath(manager.root, folder) : "", "node_modules/.bin/synod");
+  const bin = posix.join(manager.name === "npm" ? toProjectPath(folder, manager.root) : "", "node_modules/.bin/synod");
   const inRoot = root === project ? "" : `\n        working-directory: ${toYamlScalar(root || ".")}`;
   const defaults =
     project === "" ? "" : `    defaults:\n      run:\n        working-directory: ${toYamlScalar(project)}\n`;

@@ -2,10 +2,13 @@
  * Finds the `traces/` folders, which hold a project's saved failures. They belong to the project, so a check finds the
  * same ones from any working folder: a subfolder, or the root of a monorepo.
  */
+
 import { existsSync } from "node:fs";
-import { basename, dirname, join, relative, resolve, sep } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { findFilesAbove } from "../../base/files-above.ts";
+import { isWithin, toProjectPath } from "../../base/paths.ts";
 import { readJsonFile } from "../../base/read-text.ts";
+import { isInstalled } from "../../base/rewrite/tsconfig.ts";
 import type { Trace } from "../../modelling/trace/trace-file.ts";
 
 /** The name of the folder for failures that are kept as regression tests. */
@@ -75,8 +78,6 @@ export function findTraceHomes(workingFolder: string, files: readonly string[]):
   return homes.map((folder) => ({ folder, isExpected: isExpected(folder) }));
 }
 
-const isInstalled = (file: string): boolean => /[\\/]node_modules[\\/]/.test(file);
-
 /**
  * Returns the folder in whose `traces/` to save a failure, so that later checks of its model find it from elsewhere
  * too. A model from an unrelated project is left alone.
@@ -93,13 +94,12 @@ export function findFolderForSaving(workingFolder: string, modelFile: string | u
   return isAlwaysSearched ? here : project;
 }
 
-const isWithin = (path: string, folder: string): boolean => join(path, sep).startsWith(join(folder, sep));
 const hasManifest = (folder: string): boolean => existsSync(join(folder, "package.json"));
 
 /** Makes the paths in a trace, which are relative to the folder `from` that contains `traces/`, relative to `to`. */
 export function rebaseTrace(trace: Trace, from: string, to: string): Trace {
   if (resolve(from) === resolve(to)) return trace;
-  const rebase = (file: string) => relative(to, resolve(from, file)).replaceAll("\\", "/");
+  const rebase = (file: string) => toProjectPath(to, resolve(from, file));
   const { file, definedIn } = trace;
   return {
     ...trace,

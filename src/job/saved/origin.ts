@@ -6,8 +6,9 @@
  */
 
 import { existsSync, realpathSync } from "node:fs";
-import { relative, resolve } from "node:path";
+import { resolve } from "node:path";
 import { exclude, includesName, listNames } from "../../base/lists.ts";
+import { toProjectPath } from "../../base/paths.ts";
 import { collectWithImports, DEFINES_MODEL, readSourceText } from "../../base/rewrite/source-files.ts";
 import { findBundledModelFile, isProjectFile, listDefiningSites } from "../../base/site.ts";
 import { tryOrUndefined } from "../../base/try-or-undefined.ts";
@@ -48,7 +49,7 @@ export function findModelFiles(name: string, build: () => ModelSites, exporting:
 /** Returns what a trace of the model records as `definedIn`. */
 export function findDefiningFile(model: ModelSites, folder: string): string | undefined {
   const file = listDefiningFiles(model).at(-1);
-  return file && relative(resolveRealPath(folder, "."), file).replaceAll("\\", "/");
+  return file && toProjectPath(resolveRealPath(folder, "."), file);
 }
 
 /**

@@ -3,7 +3,8 @@
  * `synod simulate` replays for the selected configurations.
  */
 
-import { dirname, join, sep } from "node:path";
+import { dirname } from "node:path";
+import { isWithin } from "../../../base/paths.ts";
 import { isProjectFile, listStackFiles } from "../../../base/site.ts";
 import type { ModelJob } from "../../../job/job.ts";
 import type { JobItem } from "../../../job/job-item.ts";
@@ -50,8 +51,8 @@ export function loadReplays(
  * because a check that is run in a model's own directory saves there.
  */
 function listFilesNearTraces(items: readonly JobItem[], folder: string): string[] {
-  const project = join(dirname(loadManifest(folder).path), sep);
+  const project = dirname(loadManifest(folder).path);
   const defining = items.flatMap(({ file, outline }) => (file === undefined ? listStackFiles(outline?.definedAt) : []));
-  const projectFiles = [...new Set(defining)].filter((file) => isProjectFile(file) && file.startsWith(project));
+  const projectFiles = [...new Set(defining)].filter((file) => isProjectFile(file) && isWithin(file, project));
   return [...listProjectFiles(items, folder), ...projectFiles];
 }

@@ -9,6 +9,7 @@
 
 import { resolve } from "node:path";
 import { dedupe, dedupeWith, listNames } from "../../../base/lists.ts";
+import { toProjectPath } from "../../../base/paths.ts";
 import { filterKeys } from "../../../base/records.ts";
 import { formatWithOptions } from "../../../base/shell.ts";
 import { SynodError } from "../../../errors.ts";
@@ -22,7 +23,6 @@ import {
   getUniqueName,
   type JobItem,
   type ModelEntry,
-  toProjectPath,
   UNCOUNTED_RUNS,
 } from "../../../job/job-item.ts";
 import { findSkipHint, listAllProperties, narrowJobItems } from "../../../job/only-properties.ts";

@@ -3,8 +3,9 @@
  * model's file, but Synod never loads a file because a trace names it. The user has to pass that file.
  */
 
+import { toProjectPath } from "../../../base/paths.ts";
 import { SynodError } from "../../../errors.ts";
-import { type ModelEntry, toProjectPath } from "../../../job/job-item.ts";
+import type { ModelEntry } from "../../../job/job-item.ts";
 import { findModelFiles, isOfOtherFile } from "../../../job/saved/origin.ts";
 import { stripConfiguration } from "../../../modelling/define/configuration.ts";
 import type { Model } from "../../../modelling/define/model.ts";

@@ -2,8 +2,11 @@
  * Warns about model files that a command on the whole project leaves out, because `synod.models` in package.json does
  * not list them. It looks in the directories of the listed models, and parses the files there without running them.
  */
+
 import { readdirSync, realpathSync } from "node:fs";
-import { dirname, join, parse, relative, resolve, sep } from "node:path";
+import { dirname, join, parse, relative, resolve } from "node:path";
+import { dedupe } from "../../../base/lists.ts";
+import { isWithin, toProjectPath } from "../../../base/paths.ts";
 import { readJsonFile } from "../../../base/read-text.ts";
 import { type AstPath, findAstPaths, isCall, isFunction, listChainNames } from "../../../base/rewrite/ast-path.ts";
 import {
@@ -18,7 +21,6 @@ import {
 import { isProjectFile, listStackFiles } from "../../../base/site.ts";
 import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
 import { createWarning } from "../../../base/warning.ts";
-import { toProjectPath } from "../../../job/job-item.ts";
 import { loadedDefinitions } from "../../../modelling/define/created-properties.ts";
 import type { CommandOptions } from "../cli/options.ts";
 import { hasModels, loadManifest } from "./manifest.ts";
@@ -41,14 +43,14 @@ export function findUnlistedModels(folder: string, options: Pick<CommandOptions,
     ...listFilesInScripts(manifest),
   ].map(stripExtension);
   // The other models in a folder outside the project are not its concern.
-  const isInProject = (file: string) => file.startsWith(join(dirname(manifest), sep));
-  const modelFolders = [...new Set(modelFiles.filter(isInProject).map((file) => dirname(file)))];
+  const project = dirname(manifest);
+  const modelFolders = dedupe(modelFiles.filter((file) => isWithin(file, project)).map(dirname));
   return modelFolders
     .flatMap((each) => (tryOrUndefined(() => readdirSync(each).sort()) ?? []).map((name) => join(each, name)))
     .filter((file) => isScript(file) && !isTestFile(file) && !used.includes(stripExtension(file)))
     .filter((file) => definesModel(file) && !isLoaded(file) && !isImported(file))
     .map((file) => {
-      const name = toProjectPath(dirname(manifest), file);
+      const name = toProjectPath(project, file);
       const list = relative(realpathSync(folder), manifest);
       const howToList = `add "./${name}" to the array "synod.models" in ${list}`;
       const advice = `${howToList}, or move it to a folder without listed models`;

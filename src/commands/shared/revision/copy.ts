@@ -6,8 +6,11 @@
  *
  * For example, `/home/me/app/lock.ts` is copied to `COPY/home/me/app/lock.ts`.
  */
+
 import { constants, cpSync, existsSync, mkdirSync, readdirSync, realpathSync, symlinkSync } from "node:fs";
-import { basename, dirname, join, parse, sep } from "node:path";
+import { basename, dirname, join, parse } from "node:path";
+import { isWithin } from "../../../base/paths.ts";
+import { isInstalled } from "../../../base/rewrite/tsconfig.ts";
 import { PACKAGE_ROOT } from "../../../base/site.ts";
 import { checkOut, isPresent, listUntrackedFiles, type Repository, type StoredFile } from "./repository.ts";
 
@@ -54,7 +57,7 @@ export async function copyRevision(repositories: readonly Repository[], folders:
   const ignored = (await Promise.all(repositories.map((each) => listUntrackedFiles(each, "ignored")))).flat();
   // Node and the loader also read the configuration files in the directories above the repository.
   const outerConfigFiles = revisionFolders
-    .filter((folder) => !(folder + sep).startsWith(root + sep))
+    .filter((folder) => !isWithin(folder, root))
     .flatMap((folder) => [join(folder, "package.json"), join(folder, "tsconfig.json")]);
   // Links are made only in the copied directories, so that nothing is written through one. The list includes
   // the copied directories themselves. They exist already, so `tryLink` fails on them, and ignores the failure.
@@ -89,7 +92,7 @@ function linkPackages(installed: string, copy: string): void {
     if (name.startsWith("@")) linkPackages(path, copy);
     else {
       const real = realpathSync(path);
-      const isWorkspace = !real.split(sep).includes("node_modules") && existsSync(toPathInCopy(copy, real));
+      const isWorkspace = !isInstalled(real) && existsSync(toPathInCopy(copy, real));
       tryLink(isWorkspace ? toPathInCopy(copy, real) : real, toPathInCopy(copy, path));
     }
   }

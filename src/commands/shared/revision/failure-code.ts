@@ -5,7 +5,9 @@
  *
  * The cause is the step that a planted bug, or an edit since a git revision, has changed.
  */
-import { dirname, join, resolve } from "node:path";
+
+import { dirname, resolve } from "node:path";
+import { isWithin } from "../../../base/paths.ts";
 import { summariseError } from "../../../errors.ts";
 import {
   addOmission,
@@ -70,7 +72,7 @@ export async function addExecutedCode(
   // A page may be shared, so code from elsewhere, such as a linked package, is only named.
   const projectFolders = [folder, ...sources.map((file) => dirname(file))];
   const projectFiles = files.filter((file) =>
-    projectFolders.some((projectFolder) => resolve(folder, file).startsWith(join(projectFolder, "/"))),
+    projectFolders.some((projectFolder) => isWithin(resolve(folder, file), projectFolder)),
   );
   return {
     explanation: addOmission({ ...explanation, ran, ...found }, omission),

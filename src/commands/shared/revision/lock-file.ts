@@ -1,5 +1,7 @@
 /** Finds out whether the model's dependencies have changed since a revision. */
-import { basename, dirname, join, relative } from "node:path";
+
+import { basename, dirname, relative } from "node:path";
+import { isWithin } from "../../../base/paths.ts";
 import { queryGit } from "./git.ts";
 import type { Repository } from "./repository.ts";
 
@@ -9,7 +11,7 @@ export const isLockFile = (path: string): boolean => LOCK_FILES.includes(basenam
 
 /** Returns the path within its repository of a changed lock file beside or above `entry`, the model's file. */
 export async function findChangedLockFile(repositories: readonly Repository[], entry: string) {
-  const isOfModel = (path: string) => isLockFile(path) && entry.startsWith(join(dirname(path), "/"));
+  const isOfModel = (path: string) => isLockFile(path) && isWithin(entry, dirname(path));
   for (const { root, changed, files } of repositories)
     for (const path of changed.filter(isOfModel)) {
       // An installation touches the file even if it changes nothing.

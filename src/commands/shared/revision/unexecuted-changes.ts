@@ -1,7 +1,9 @@
 /** Finds the lines that have changed since the base revision, and that no search or random run has executed. */
+
 import { subscribe } from "node:diagnostics_channel";
 import { realpathSync } from "node:fs";
-import { dirname, relative, resolve, sep } from "node:path";
+import { dirname, resolve } from "node:path";
+import { toProjectPath } from "../../../base/paths.ts";
 import type { JobItem } from "../../../job/job-item.ts";
 import type { UnexecutedChange } from "../../../report/run.ts";
 import { parseModelArgument } from "../cli/model-argument.ts";
@@ -34,7 +36,7 @@ export async function loadTrackingChanges<Job extends { readonly items: readonly
       const users = job.items.filter((item) => collectSourceFiles(folder, item, getImports())?.has(file));
       // The result of an earlier round of `--watch` does not say what ran.
       if (users.length === 0 || users.some(({ name }) => previous?.found.has(name))) return [];
-      return groupIntoRanges(relative(realpathSync(folder), file).replaceAll(sep, "/"), listUnexecutedLines(file));
+      return groupIntoRanges(toProjectPath(realpathSync(folder), file), listUnexecutedLines(file));
     });
   };
   return { job, listUnexecuted };

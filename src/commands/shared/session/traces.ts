@@ -2,9 +2,10 @@
 
 import { rmSync, statSync } from "node:fs";
 import { resolve } from "node:path";
+import { toProjectPath } from "../../../base/paths.ts";
 import { toPrintable } from "../../../base/printable.ts";
 import { summariseError } from "../../../errors.ts";
-import { type JobItem, toProjectPath } from "../../../job/job-item.ts";
+import type { JobItem } from "../../../job/job-item.ts";
 import { findDefiningFile } from "../../../job/saved/origin.ts";
 import { instantiateDraw } from "../../../modelling/define/instances.ts";
 import type { Checkable } from "../../../modelling/define/model.ts";
