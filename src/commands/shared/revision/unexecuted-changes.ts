@@ -27,13 +27,13 @@ export async function loadTrackingChanges<Job extends { readonly items: readonly
   const changed = await findChangedLines(terminal, options).catch(() => undefined);
   // A bundler's copy of a file has no probes.
   subscribe("synod:loaded files", (files) => (files as string[]).map((file) => changed?.delete(file)));
-  const getImports = changed?.size ? recordImports() : () => new Map();
+  const imports = changed?.size ? recordImports() : new Map();
   const job = await loadWithProbes(changed, load);
   const listUnexecuted = (): UnexecutedChange[] => {
     const files = [...(changed?.keys() ?? [])].filter((file) => listUnexecutedLines(file).length > 0).sort();
     return files.flatMap((file) => {
       const { folder, previous } = terminal;
-      const users = job.items.filter((item) => collectSourceFiles(folder, item, getImports())?.has(file));
+      const users = job.items.filter((item) => collectSourceFiles(folder, item, imports)?.has(file));
       // The result of an earlier round of `--watch` does not say what ran.
       if (users.length === 0 || users.some(({ name }) => previous?.found.has(name))) return [];
       return groupIntoRanges(toProjectPath(realpathSync(folder), file), listUnexecutedLines(file));
