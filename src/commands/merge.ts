@@ -76,7 +76,8 @@ export async function mergeCommand(terminal: Terminal, options: CommandOptions):
   const isInterrupted = !isPartial && !hasBailed && withoutResult.length + stopped.length > 0;
   // The session calls this for each configuration, in place of a check. `first.of` is the number of shards.
   const find = async (item: JobItem) => {
-    const found = outcomes.get(item) ?? [];
+    const found = outcomes.get(item);
+    if (found === undefined) return undefined;
     return isPartial && found.length < first.of ? markInconclusive(mergeOutcomes(found)) : mergeOutcomes(found);
   };
   const errors = shards.flatMap(({ error, part, of }) =>
@@ -84,16 +85,18 @@ export async function mergeCommand(terminal: Terminal, options: CommandOptions):
   );
   // A shard may leave it to the merge to apply its `--strict`.
   const strict = options.strict || shards.some(({ defersStrict }) => defersStrict);
+  const items = [...outcomes.keys(), ...withoutResult];
   return await runSession({
     command,
     terminal,
     // The arguments are file paths, not configuration names.
     options: { ...options, words: [], strict },
-    all: [...outcomes.keys(), ...withoutResult],
+    all: items,
+    chosen: items,
     skips,
     merged: {
       seconds: sum(shards.map(({ seconds }) => seconds)),
-      left: withoutResult,
+
       errors,
       isInterrupted,
       isPartial,

@@ -4,7 +4,7 @@ import { subscribe } from "node:diagnostics_channel";
 import { realpathSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { toProjectPath } from "../../../base/paths.ts";
-import type { JobItem } from "../../../job/job-item.ts";
+import type { JobPurpose } from "../../../job/job.ts";
 import type { UnexecutedChange } from "../../../report/run.ts";
 import { parseModelArgument } from "../cli/model-argument.ts";
 import type { CommandOptions } from "../cli/options.ts";
@@ -12,27 +12,24 @@ import type { Terminal } from "../cli/terminal.ts";
 import { recordImports } from "../loading/imports.ts";
 import { hasModels } from "../loading/manifest.ts";
 import { listUnexecutedLines, loadWithProbes } from "../loading/probed-files.ts";
+import { selectJob } from "../loading/selection.ts";
 import { collectSourceFiles } from "../loading/watched-files.ts";
 import { detectCiJob, findBase } from "./ci-base.ts";
 import { readAddedLines } from "./hunks.ts";
 import { resolveRevision } from "./revision-name.ts";
 
 /** Loads a job with probes on the changed lines. Once it has ended, `listUnexecuted` returns those that never ran. */
-export async function loadTrackingChanges<Job extends { readonly items: readonly JobItem[] }>(
-  terminal: Terminal,
-  options: CommandOptions,
-  load: () => Promise<Job>,
-) {
+export async function loadTrackingChanges(terminal: Terminal, options: CommandOptions, purpose: JobPurpose) {
+  const { folder, previous } = terminal;
   // Without git or without the revision, no line is known to have changed.
   const changed = await findChangedLines(terminal, options).catch(() => undefined);
   // A bundler's copy of a file has no probes.
   subscribe("synod:loaded files", (files) => (files as string[]).map((file) => changed?.delete(file)));
   const imports = changed?.size ? recordImports() : new Map();
-  const job = await loadWithProbes(changed, load);
+  const job = await loadWithProbes(changed, () => selectJob(folder, options, purpose));
   const listUnexecuted = (): UnexecutedChange[] => {
     const files = [...(changed?.keys() ?? [])].filter((file) => listUnexecutedLines(file).length > 0).sort();
     return files.flatMap((file) => {
-      const { folder, previous } = terminal;
       const users = job.items.filter((item) => collectSourceFiles(folder, item, imports)?.has(file));
       // The result of an earlier round of `--watch` does not say what ran.
       if (users.length === 0 || users.some(({ name }) => previous?.found.has(name))) return [];

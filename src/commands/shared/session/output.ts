@@ -371,7 +371,8 @@ export class SessionPrinter {
     this.lastForm = form;
   }
 
-  private findGroup(name: string) {
+  /** Returns the items of the model to which a configuration belongs. */
+  findGroup(name: string) {
     return this.groups.find(({ members }) => includesName(members, name));
   }
 }

@@ -9,27 +9,26 @@ import { listNames } from "../../../base/lists.ts";
 import { pluralise } from "../../../base/numbers.ts";
 import { readJsonFile } from "../../../base/read-text.ts";
 import { SynodError } from "../../../errors.ts";
-import type { JobItem } from "../../../job/job-item.ts";
 import { findDefiningFile } from "../../../job/saved/origin.ts";
 import { canonicalText, isObject } from "../../../modelling/values/value.ts";
 import type { SimulationResult } from "../../../random/simulate/results/result.ts";
-import type { SkippedConfigurations } from "../../../report/final-summary.ts";
 import type { CommandRun } from "../../../report/run.ts";
 import type { Shard } from "../../../verdict/result.ts";
-import type { CommandOptions } from "../cli/options.ts";
-import type { Terminal } from "../cli/terminal.ts";
 import type { NamedReporter } from "./reporters.ts";
+import type { SessionJob } from "./session.ts";
 import { formatShardFileName, type MutantsShardFile, type ShardFile, serialiseShard } from "./shard-file.ts";
 
 /** Returns the reporter that writes a shard's results for `synod merge`, or an empty array without `--shard`. */
-export function createShardReporter(
-  command: ShardFile["command"],
-  { folder }: Terminal,
-  { shard, set, properties, near, limits, strict, ...options }: CommandOptions,
-  all: readonly JobItem[],
-  items: readonly JobItem[],
-  skips: readonly SkippedConfigurations[] = [],
-): readonly NamedReporter[] {
+export function createShardReporter({
+  command,
+  terminal,
+  options,
+  all,
+  chosen: items,
+  skips,
+}: SessionJob): readonly NamedReporter[] {
+  const { folder } = terminal;
+  const { shard, set, properties, near, limits, strict } = options;
   if (shard === undefined) return [];
   const { part, of } = shard;
   const file = formatShardFileName(command, part, of);

@@ -69,7 +69,7 @@ export function describeSkips(
     { names: listNames(bugs), reason: "planted bugs, to which --set does not apply" },
   ];
   return {
-    simulateOnly: listNames([...unsearchable, ...runs]),
+    simulateOnly: command === "check" ? listNames([...unsearchable, ...runs]) : undefined,
     skips: skips.filter(({ names }) => names.length > 0),
   };
 }

@@ -1,0 +1,46 @@
+/** The steps that `synod check` and `synod simulate` share: they select a job, load its saved failures and run it. */
+
+import type { ModelJob } from "../../../job/job.ts";
+import { warnAboutUncheckedModels } from "../../../job/job.ts";
+import { hasRuns } from "../../../job/job-item.ts";
+import type { ReplayPlan } from "../../../job/replay-plan.ts";
+import type { CommandOptions } from "../cli/options.ts";
+import type { Terminal } from "../cli/terminal.ts";
+import { loadReplays } from "../loading/saved-failures.ts";
+import { findUnlistedModels } from "../loading/unlisted-models.ts";
+import { runWithWatch } from "../loading/watched-files.ts";
+import { loadTrackingChanges } from "../revision/unexecuted-changes.ts";
+import { tuneForRandomRuns } from "./runs.ts";
+import type { SessionJob } from "./session.ts";
+import { runSession } from "./session.ts";
+import { describeSkips } from "./skips.ts";
+
+/** What a command decides for itself. */
+type SessionPlan = Pick<SessionJob, "all" | "chosen" | "createSource">;
+
+/** Runs the session that `plan` makes of the selected job, and returns its exit code. */
+export function runJobCommand(
+  command: SessionJob["command"],
+  terminal: Terminal,
+  options: CommandOptions,
+  plan: (job: ModelJob, replays: ReplayPlan) => SessionPlan,
+): Promise<number> {
+  const { folder } = terminal;
+  return runWithWatch(terminal, options, async (onSelected) => {
+    const { job, listUnexecuted } = await loadTrackingChanges(terminal, options, command);
+    const { unreadable, ...replays } = loadReplays(job, folder, options, command);
+    const planned = plan(job, replays);
+    onSelected(planned.chosen);
+    if (command === "simulate" || planned.chosen.some(hasRuns)) tuneForRandomRuns();
+    return await runSession({
+      command,
+      terminal,
+      options,
+      ...planned,
+      ...describeSkips(job.skipped, command, terminal, options),
+      warnings: [...findUnlistedModels(folder, options), ...warnAboutUncheckedModels(job)],
+      unreadable,
+      listUnexecuted,
+    });
+  });
+}
