@@ -1,7 +1,6 @@
 /** The steps that `synod check` and `synod simulate` share: they select a job, load its saved failures and run it. */
 
-import type { ModelJob } from "../../../job/job.ts";
-import { warnAboutUncheckedModels } from "../../../job/job.ts";
+import { type ModelJob, warnAboutUncheckedModels } from "../../../job/job.ts";
 import { hasRuns } from "../../../job/job-item.ts";
 import type { ReplayPlan } from "../../../job/replay-plan.ts";
 import type { CommandOptions } from "../cli/options.ts";
@@ -11,8 +10,8 @@ import { findUnlistedModels } from "../loading/unlisted-models.ts";
 import { runWithWatch } from "../loading/watched-files.ts";
 import { loadTrackingChanges } from "../revision/unexecuted-changes.ts";
 import { tuneForRandomRuns } from "./runs.ts";
-import type { SessionJob } from "./session.ts";
-import { runSession } from "./session.ts";
+import type { SessionScope } from "./scope.ts";
+import { runSession, type SessionJob } from "./session.ts";
 import { describeSkips } from "./skips.ts";
 
 /** What a command decides for itself. */
@@ -20,7 +19,7 @@ type SessionPlan = Pick<SessionJob, "all" | "chosen" | "createSource">;
 
 /** Runs the session that `plan` makes of the selected job, and returns its exit code. */
 export function runJobCommand(
-  command: SessionJob["command"],
+  command: SessionScope["command"],
   terminal: Terminal,
   options: CommandOptions,
   plan: (job: ModelJob, replays: ReplayPlan) => SessionPlan,

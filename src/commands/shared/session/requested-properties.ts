@@ -9,18 +9,15 @@ import { hasRuns, type JobItem } from "../../../job/job-item.ts";
 import { needsSearch } from "../../../random/simulate/results/inventory.ts";
 import { isUndecidable } from "../../../random/simulate/simulate.ts";
 import { groupByModel } from "../loading/selection.ts";
+import type { SessionScope } from "./scope.ts";
 
 /** Throws SYN025 if the runs of a model would skip a requested property, and none of its searches has it. */
-export function requireRequestedProperties(
-  command: "check" | "simulate",
-  all: readonly JobItem[],
-  requested: readonly string[],
-  folder: string,
-): void {
+export function requireRequestedProperties({ command, terminal, options, all }: SessionScope): void {
+  const requested = options.properties;
   if (requested.length === 0) return;
   // Leave out the items that only replay a saved failure.
   const configurations = all.filter(({ replays }) => replays === undefined);
-  for (const { members } of groupByModel(configurations, folder)) {
+  for (const { members } of groupByModel(configurations, terminal.folder)) {
     const random = members.filter((each) => command === "simulate" || hasRuns(each));
     const searches = exclude(members, random);
     if (random.length > 0) requireCovered(requested, random, searches);

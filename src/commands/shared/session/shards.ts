@@ -15,7 +15,7 @@ import type { SimulationResult } from "../../../random/simulate/results/result.t
 import type { CommandRun } from "../../../report/run.ts";
 import type { Shard } from "../../../verdict/result.ts";
 import type { NamedReporter } from "./reporters.ts";
-import type { SessionJob } from "./session.ts";
+import type { SessionScope } from "./scope.ts";
 import { formatShardFileName, type MutantsShardFile, type ShardFile, serialiseShard } from "./shard-file.ts";
 
 /** Returns the reporter that writes a shard's results for `synod merge`, or an empty array without `--shard`. */
@@ -26,7 +26,7 @@ export function createShardReporter({
   all,
   chosen: items,
   skips,
-}: SessionJob): readonly NamedReporter[] {
+}: SessionScope): readonly NamedReporter[] {
   const { folder } = terminal;
   const { shard, set, properties, near, limits, strict } = options;
   if (shard === undefined) return [];
