@@ -61,7 +61,7 @@ export function removeStaleReports({ folder }: Terminal, options: CommandOptions
   const { out, shard } = options;
   const unshardedReports = hasSource && options.mutant === undefined ? [STRYKER_REPORT] : [];
   const files = [
-    ...(shard === undefined ? unshardedReports : [getMutantsShardName(shard)]),
+    ...(shard === undefined ? unshardedReports : [formatShardFileName("mutants", shard)]),
     ...(writesJson(options) ? [JSON_REPORT] : []),
   ];
   try {
@@ -73,8 +73,6 @@ export function removeStaleReports({ folder }: Terminal, options: CommandOptions
 
 /** Returns whether the JSON report goes to a file. If JSON is the only reporter, it is printed instead. */
 const writesJson = ({ reporters }: CommandOptions): boolean => reporters.includes("json") && reporters.length > 1;
-
-const getMutantsShardName = ({ part, of }: Shard): string => formatShardFileName("mutants", part, of);
 
 function buildMatrix({ seeded, judgesAdded }: MutantsRun): KillMatrix {
   const checkedRows = seeded.filter((each) => each !== null);
@@ -239,8 +237,9 @@ function writeShard(terminal: Terminal, options: CommandOptions, shard: Shard, r
   // `synod merge` compares this between the shards, to make sure that they belong to the same run.
   const asked = { words, ...added, full, budget, maxStates: limits.maxStates, seeded: run.seeded.length, plan };
   const text = serialiseMutantsShard({ tool: TOOL, command: "mutants", ...shard, all: [], asked, run });
-  const print = `shard ${shard.part} of ${shard.of}, for synod merge in ${join(out, getMutantsShardName(shard))}\n`;
-  writeReport({ files: { [getMutantsShardName(shard)]: text }, ...(isText && !quiet && { print }) }, terminal, out);
+  const file = formatShardFileName("mutants", shard);
+  const print = `shard ${shard.part} of ${shard.of}, for synod merge in ${join(out, file)}\n`;
+  writeReport({ files: { [file]: text }, ...(isText && !quiet && { print }) }, terminal, out);
 }
 
 /** Reports the shards of one run, which the caller has checked to be complete. */

@@ -3,8 +3,10 @@
  * finished. A reporter is a function from the results to a `Report`, which has files to write and text to print. It is
  * either built in, or exported by a user's file.
  */
+
 import { existsSync, rmSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
+import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
 import { SynodError, summariseError } from "../../../errors.ts";
 import { SAVED_FOLDER } from "../../../job/saved/folders.ts";
 import { suggestName } from "../../../modelling/define/names.ts";
@@ -33,24 +35,18 @@ import { runWithStdout } from "../threads/reserved-stdout.ts";
 import { runWithCleanUp } from "./file-locks.ts";
 import { formatShardFileName, readShard } from "./shard-file.ts";
 
-interface BuiltInReporter {
-  readonly report: (run: CommandRun, setting: Setting) => Report;
-  /** Set if the reporter supports only `check`. It is the hint shown when `simulate` is asked to use it. */
-  readonly simulateHint?: string;
-}
+const BUILT_IN_REPORTERS: ReadonlyMap<string, (run: CommandRun, setting: Setting) => Report> = new Map([
+  ["html", createHtmlReport],
+  ["json", createJsonReport],
+  ["junit", createJunitReport],
+  ["github", createGithubReport],
+  ["costs", reportWeights],
+]);
 
-const BUILT_IN_REPORTERS: ReadonlyMap<string, BuiltInReporter> = new Map([
-  ["html", { report: createHtmlReport, simulateHint: "Each failure already gets an HTML report next to its trace." }],
-  ["json", { report: createJsonReport }],
-  ["junit", { report: createJunitReport }],
-  ["github", { report: createGithubReport }],
-  [
-    "costs",
-    {
-      report: reportWeights,
-      simulateHint: "Simulation shards need no weights, since each performs the same number of runs.",
-    },
-  ],
+/** The reporters that `simulate` does not support, each with the hint for a user who asks for it. */
+const SIMULATE_HINTS = new Map([
+  ["html", "Each failure already gets an HTML report next to its trace."],
+  ["costs", "Simulation shards need no weights, since each performs the same number of runs."],
 ]);
 
 /** The reporters whose readers are people. Programs may read any field of the others, and of a shard's file. */
@@ -71,7 +67,7 @@ export async function loadReporters(command: "check" | "simulate", folder: strin
   requireSupportedReporters(command, options);
   const found: NamedReporter[] = [];
   for (const name of new Set(options.reporters.filter((each) => each !== "text"))) {
-    const report = BUILT_IN_REPORTERS.get(name)?.report ?? (await loadCustomReporter(folder, name));
+    const report = BUILT_IN_REPORTERS.get(name) ?? (await loadCustomReporter(folder, name));
     found.push({ name, report });
   }
   // The verdict reporters come last, because they show the exit code, which depends on whether the other reports could
@@ -84,23 +80,23 @@ export async function loadReporters(command: "check" | "simulate", folder: strin
 /** The reporters that must show a failure exactly if the exit code is not 0. */
 export const VERDICT_REPORTERS = ["html", "junit", "github", "json"];
 
-/** Returns the built-in reporters that a command supports, other than `text`. */
-function listSupportedReporters(command: string): readonly (readonly [string, BuiltInReporter])[] {
-  if (command === "mutants") return [...BUILT_IN_REPORTERS].filter(([name]) => name === "json" || name === "github");
-  if (!COMMANDS_WITH_REPORTS.includes(command)) return [...BUILT_IN_REPORTERS].filter(([name]) => name === "json");
-  return [...BUILT_IN_REPORTERS].filter(([, { simulateHint }]) => command !== "simulate" || simulateHint === undefined);
+/** Returns the names of the built-in reporters that a command supports, other than `text`. */
+function listSupportedReporters(command: string): string[] {
+  if (!COMMANDS_WITH_REPORTS.includes(command)) return command === "mutants" ? ["json", "github"] : ["json"];
+  return [...BUILT_IN_REPORTERS.keys()].filter((name) => command !== "simulate" || !SIMULATE_HINTS.has(name));
 }
 
 /** Throws SYN003 if the command does not support one of the reporters. */
 export function requireSupportedReporters(command: string, { reporters }: CommandOptions): void {
-  const names = ["text", ...listSupportedReporters(command).map(([name]) => name)];
+  const names = ["text", ...listSupportedReporters(command)];
   const acceptsFiles = COMMANDS_WITH_REPORTS.includes(command);
   const isSupported = (name: string) => names.includes(name) || (acceptsFiles && isFileArgument(name));
   const unknown = reporters.find((name) => !isSupported(name));
   if (unknown === undefined) return;
-  const builtIn = BUILT_IN_REPORTERS.get(unknown);
-  const problem = builtIn ? `${command} has no reporter ${unknown}` : `unknown reporter ${JSON.stringify(unknown)}`;
-  const hint = (command === "simulate" && builtIn?.simulateHint) || suggestName(unknown, names);
+  const problem = BUILT_IN_REPORTERS.has(unknown)
+    ? `${command} has no reporter ${unknown}`
+    : `unknown reporter ${JSON.stringify(unknown)}`;
+  const hint = (command === "simulate" && SIMULATE_HINTS.get(unknown)) || suggestName(unknown, names);
   throw new SynodError("unknownOption", problem, { hint });
 }
 
@@ -194,8 +190,10 @@ export async function runWithReports(
   options: CommandOptions,
   run: () => Promise<number>,
 ): Promise<number> {
-  const { folder } = terminal;
-  const mergesMutants = name === "merge" && isShardOfMutants(folder, options.words[0] ?? "");
+  const { folder, env } = terminal;
+  // `synod merge` reports a file that cannot be read.
+  const mergesMutants =
+    name === "merge" && tryOrUndefined(() => readShard(options.words[0] ?? "", folder))?.command === "mutants";
   if (!COMMANDS_WITH_REPORTS.includes(name) || mergesMutants) {
     requireSupportedReporters(name, options);
     return await run();
@@ -206,55 +204,42 @@ export async function runWithReports(
     return await runWithCleanUp(written, run);
   } catch (failure) {
     replaceReports(folder, name, options, failure);
-    reportFailure(terminal, name, options, failure);
+    // If JSON is the only reporter, main.ts prints the error in that form. The first error is the one to report.
+    if (options.reporters.join() !== "json")
+      for (const report of renderFailure(name, options, failure, { folder, env }))
+        tryOrUndefined(() => writeReport(report, terminal, options.out));
     throw failure;
   }
 }
 
-function isShardOfMutants(folder: string, path: string): boolean {
-  try {
-    return readShard(path, folder).command === "mutants";
-  } catch {
-    // `synod merge` will report the problem.
-    return false;
-  }
-}
-
-/** Returns the input for reporters that consists of an error and no results. */
-function createFailedRun(name: string, { words }: CommandOptions, failure: unknown) {
+/** Returns the command whose results are reported. For a merge, the names of its files show that. */
+function getReportedCommand(name: string, { words }: CommandOptions) {
   const isShardOfRuns = (path: string) => name === "merge" && basename(path).startsWith("simulate-");
-  const command = name === "simulate" || words.some(isShardOfRuns) ? "simulate" : "check";
-  const error = toErrorData(failure);
-  return { command, tool: TOOL, exitCode: EXIT.error, seconds: 0, outcomes: [], left: [], error } as const;
+  return name === "simulate" || words.some(isShardOfRuns) ? "simulate" : "check";
 }
 
-/** Writes reports with the error of a command that has thrown. main.ts prints that error, as text or as JSON. */
-function reportFailure(terminal: Terminal, name: string, options: CommandOptions, failure: unknown): void {
-  const { reporters, out } = options;
-  const run = createFailedRun(name, options, failure);
-  const isAlone = reporters.length === 1;
-  for (const [reporter, { report }] of listSupportedReporters(run.command)) {
-    if (!reporters.includes(reporter) || !VERDICT_REPORTERS.includes(reporter)) continue;
-    // If JSON is the only reporter, main.ts prints the error in that form.
-    if (reporter === "json" && isAlone) continue;
-    try {
-      writeReport(report(run, { folder: terminal.folder, env: terminal.env, isAlone }), terminal, out);
-    } catch {
-      // The first error is the one to report.
-    }
-  }
+/** Returns the requested reports that show a verdict, with an error and no results. */
+function renderFailure(
+  name: string,
+  options: CommandOptions,
+  failure: unknown,
+  setting: Omit<Setting, "isAlone">,
+): Report[] {
+  const { reporters } = options;
+  const command = getReportedCommand(name, options);
+  const error = toErrorData(failure);
+  const run = { command, tool: TOOL, exitCode: EXIT.error, seconds: 0, outcomes: [], left: [], error } as const;
+  return listSupportedReporters(command)
+    .filter((each) => reporters.includes(each) && VERDICT_REPORTERS.includes(each))
+    .flatMap((each) => BUILT_IN_REPORTERS.get(each)?.(run, { ...setting, isAlone: reporters.length === 1 }) ?? []);
 }
 
 /** Replaces the existing reports in the `--out` folder with reports that contain an error and no results. */
 function replaceReports(folder: string, name: string, options: CommandOptions, failure: unknown): void {
-  const { reporters, shard, out } = options;
-  const run = createFailedRun(name, options, failure);
-  const { command } = run;
+  const { shard, out } = options;
   // The new text of each file. An empty text, as for the file of this shard, means that it is deleted.
-  const files = shard === undefined ? {} : { [formatShardFileName(command, shard.part, shard.of)]: "" };
-  for (const [reporter, { report }] of listSupportedReporters(command))
-    if (reporters.includes(reporter) && reporter !== "costs")
-      Object.assign(files, report(run, { folder, env: {}, isAlone: reporters.length === 1 }).files);
+  const files = shard === undefined ? {} : { [formatShardFileName(getReportedCommand(name, options), shard)]: "" };
+  for (const report of renderFailure(name, options, failure, { folder, env: {} })) Object.assign(files, report.files);
   for (const [file, text] of Object.entries(files)) {
     const path = resolve(folder, out, file);
     try {

@@ -23,6 +23,7 @@ import type { SkippedConfigurations } from "../../../report/final-summary.ts";
 import { toSerialisableEvidence } from "../../../report/json.ts";
 import { type CommandRun, isCompleted, isInterrupted } from "../../../report/run.ts";
 import type { MutantsRun } from "../../../tools/mutants/report/run.ts";
+import type { Shard } from "../../../verdict/result.ts";
 
 const SHARD_VERSION = 3;
 
@@ -86,11 +87,7 @@ export type ShardOutcome = EngineOutcome | ShardError;
 
 type ShardError = { readonly error: ErrorData; readonly run?: ExceptionRun };
 
-export function formatShardFileName(
-  command: (ShardFile | MutantsShardFile)["command"],
-  part: number,
-  of: number,
-): string {
+export function formatShardFileName(command: (ShardFile | MutantsShardFile)["command"], { part, of }: Shard): string {
   return `${command === "check" ? "" : `${command}-`}shard-${part}-of-${of}.json`;
 }
 

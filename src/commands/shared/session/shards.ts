@@ -31,7 +31,7 @@ export function createShardReporter({
   const { shard, set, properties, near, limits, strict } = options;
   if (shard === undefined) return [];
   const { part, of } = shard;
-  const file = formatShardFileName(command, part, of);
+  const file = formatShardFileName(command, shard);
   const names = all.map((each) => ({
     name: each.name,
     file: each.file,
