@@ -17,30 +17,31 @@ import { addToRuns } from "../job/saved/results.ts";
 import { mergeShardResults } from "../random/simulate/results/conclusion.ts";
 import type { SimulationResult } from "../random/simulate/results/result.ts";
 import { compact } from "../report/parts/layout.ts";
-import { getResultStatus } from "../report/run.ts";
 import type { CommandOptions } from "./shared/cli/options.ts";
 import type { Terminal } from "./shared/cli/terminal.ts";
 import { runSession } from "./shared/session/session.ts";
-import { readShard, restoreThrownError, type ShardOutcome } from "./shared/session/shard-file.ts";
-import {
-  type LoadedShard,
-  listMissingShards,
-  requireAllShards,
-  requireSameJob,
-  requireSameModel,
-} from "./shared/session/shards.ts";
+import { countsAsFailure, readShard, restoreThrownError, type ShardOutcome } from "./shared/session/shard-file.ts";
+import { type LoadedShard, listMissingShards, requireSameJob, requireSameModel } from "./shared/session/shards.ts";
 
 export async function mergeCommand(terminal: Terminal, options: CommandOptions): Promise<number> {
   const { folder } = terminal;
   const files = options.words.map((path) => ({ path, ...readShard(path, folder) }));
-  const [first, ...others] = files;
+  const [first] = files;
   if (first === undefined)
     throw new SynodError("unknownOption", "merge takes the result files of all shards", {
       hint: "Example: synod merge reports/shard-*.json",
     });
-  requireSameJob([first, ...others]);
-  if (!options.partial) requireAllShards([first, ...others]);
-  else if (first.command !== "simulate")
+  requireSameJob(first, files);
+  const missing = listMissingShards(files, first.of);
+  if (!options.partial && missing.length > 0)
+    throw new SynodError(
+      "badShards",
+      `${missing.length === 1 ? "a shard is" : "shards are"} missing: ${missing.join(", ")}`,
+      {
+        hint: "Merge the files of all shards at once.",
+      },
+    );
+  if (options.partial && first.command !== "simulate")
     throw new SynodError("unknownOption", "--partial applies only to shards of synod simulate");
   if (first.command === "mutants") {
     const shards = files.filter((each) => each.command === "mutants");
@@ -54,12 +55,12 @@ export async function mergeCommand(terminal: Terminal, options: CommandOptions):
   const build = () => {
     throw new Error("a merged result needs no model");
   };
-  const missing = listMissingShards([first, ...others]);
+
   const stopped = shards.filter(({ interrupted }) => interrupted).toSorted((a, b) => a.part - b.part);
   const isPartial = options.partial && missing.length + stopped.length > 0;
   if (isPartial) terminal.stderr.write(`warning: ${describeUnfinishedShards(stopped, missing)}\n`);
   // A shard that was not stopped leaves out configurations only because of `--bail`.
-  const hasBailed = stopped.length === 0 && shards.some(({ found }) => found.some(hasFailed));
+  const hasBailed = stopped.length === 0 && shards.some(({ found }) => found.some(countsAsFailure));
   const outcomes = new Map<JobItem, readonly ShardOutcome[]>();
   const withoutResult: JobItem[] = [];
   for (const [at, each] of all.entries()) {
@@ -69,7 +70,7 @@ export async function mergeCommand(terminal: Terminal, options: CommandOptions):
     const found = owners.flatMap((shard) => shard.found[shard.share.indexOf(at)] ?? []);
     // Without `--partial`, a simulation has a result only if every shard has one, or if it failed before a `--bail`.
     const isComplete = found.length === owners.length;
-    const hasResult = isPartial ? found.length > 0 : isComplete || (hasBailed && found.some(hasFailed));
+    const hasResult = isPartial ? found.length > 0 : isComplete || (hasBailed && found.some(countsAsFailure));
     if (hasResult) outcomes.set(item, found);
     else withoutResult.push(item);
   }
@@ -105,10 +106,6 @@ export async function mergeCommand(terminal: Terminal, options: CommandOptions):
   });
 }
 
-const isSearchOutcome = (outcome: EngineOutcome) => "gone" in outcome;
-
-const hasFailed = (outcome: ShardOutcome) => "error" in outcome || getResultStatus(outcome.result) === "failed";
-
 function describeUnfinishedShards(stopped: readonly LoadedShard[], missing: readonly string[]): string {
   const groups = compact(
     stopped.length > 0 && `stopped: ${stopped.map(({ part, of }) => `${part}/${of}`).join(", ")}`,
@@ -122,7 +119,7 @@ function describeUnfinishedShards(stopped: readonly LoadedShard[], missing: read
  * conclusive on its own. Any other verdict depends on runs that the absent shards did not execute.
  */
 function markInconclusive(outcome: EngineOutcome): EngineOutcome {
-  if (isSearchOutcome(outcome) || outcome.result.verdict === "violated") return outcome;
+  if ("gone" in outcome || outcome.result.verdict === "violated") return outcome;
   const inconclusive = { kind: "limit", limit: "interrupted" } as const;
   return { ...outcome, result: { ...outcome.result, verdict: "inconclusive", inconclusive, asExpected: false } };
 }
@@ -145,10 +142,9 @@ function mergeOutcomes(outcomes: readonly ShardOutcome[]): EngineOutcome {
   const getRunNumber = (outcome: ShardOutcome) => ("run" in outcome ? (outcome.run?.random?.run ?? 0) : 0);
   const [error] = outcomes.filter((each) => "error" in each).toSorted((a, b) => getRunNumber(a) - getRunNumber(b));
   if (error !== undefined) throw restoreThrownError(error);
-  const completed = outcomes as [EngineOutcome, ...EngineOutcome[]];
-  const [first, ...others] = completed;
-  if (isSearchOutcome(first) || others.length === 0) return first;
-  const simulations = completed.filter((each) => "retried" in each);
+  const [first] = outcomes as [EngineOutcome];
+  if ("gone" in first || outcomes.length === 1) return first;
+  const simulations = outcomes.filter((each) => "retried" in each);
   // Every shard replays the same saved failures. A saved run still fails if any shard reproduces it.
   const retried = new Map<string, ReplayOutcome>();
   for (const each of simulations.flatMap((simulation) => simulation.retried))
@@ -158,14 +154,18 @@ function mergeOutcomes(outcomes: readonly ShardOutcome[]): EngineOutcome {
   const merged = addToRuns(result, [...retried.values()]);
   /** Takes a detail of each failure from the shard that found it. */
   function collectDetails<Detail>(getDetails: (outcome: EngineOutcome) => ReadonlyMap<string, Detail> | undefined) {
-    const details = merged.failures.flatMap(({ run, counterexample: { property } }) => {
+    const details = new Map<string, Detail>();
+    for (const {
+      run,
+      counterexample: { property },
+    } of merged.failures) {
       const finder = simulations.find(({ result: { failures } }) =>
         failures.some((each) => each.run === run && each.counterexample.property === property),
       );
       const detail = finder && getDetails(finder)?.get(property);
-      return detail === undefined ? [] : [[property, detail] as const];
-    });
-    return new Map(details);
+      if (detail !== undefined) details.set(property, detail);
+    }
+    return details;
   }
   return {
     about: first.about,

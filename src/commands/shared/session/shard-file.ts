@@ -9,6 +9,7 @@ import { readTextFile } from "../../../base/read-text.ts";
 import { PACKAGE_ROOT } from "../../../base/site.ts";
 import { parseWarning } from "../../../base/warning.ts";
 import { isErrorOfKind, restoreError, SynodError } from "../../../errors.ts";
+import type { JobItem } from "../../../job/job-item.ts";
 import type { EngineOutcome, ErrorData } from "../../../job/result/outcome.ts";
 import type { ReplayOutcome } from "../../../job/saved/outcome.ts";
 import { describeStepOutcome } from "../../../modelling/trace/change-text.ts";
@@ -16,12 +17,11 @@ import { decodeJson, parseJson, replaceForJson, reviveJson, sha256 } from "../..
 import { type ExceptionRun, ModelError } from "../../../modelling/trace/exception.ts";
 import type { ReplayedStep } from "../../../modelling/trace/replay.ts";
 import { formatStoredJson, requireLimitedNesting } from "../../../modelling/trace/stored-json.ts";
-import type { DrawnOrigin } from "../../../modelling/trace/trace-file.ts";
 import { isObject } from "../../../modelling/values/value.ts";
 import { getStatusAfterRuns } from "../../../random/simulate/results/result.ts";
 import type { SkippedConfigurations } from "../../../report/final-summary.ts";
 import { toSerialisableEvidence } from "../../../report/json.ts";
-import { type CommandRun, isCompleted, isInterrupted } from "../../../report/run.ts";
+import { type CommandRun, getResultStatus, isCompleted, isInterrupted } from "../../../report/run.ts";
 import type { MutantsRun } from "../../../tools/mutants/report/run.ts";
 import type { Shard } from "../../../verdict/result.ts";
 
@@ -33,19 +33,10 @@ const SHARD_VERSION = 3;
  */
 const BUILD_ID = readTextFile(join(PACKAGE_ROOT, "dist", "build-id.txt"));
 
-/** The parameters of the overall job, which must be the same for all shards. */
-export interface ShardedJob {
-  readonly of: number;
-  /** All configurations in order, each with its model's file if that was given on the command line. */
-  readonly all: readonly {
-    readonly name: string;
-    readonly file: string | undefined;
-    readonly with?: readonly string[] | undefined;
-    readonly definedIn?: string | undefined;
-    readonly addedNames?: readonly string[] | undefined;
-    readonly runs?: number | undefined;
-    readonly drawn?: DrawnOrigin | undefined;
-  }[];
+/** The number of a shard, and the parameters of the overall job, which must be the same for all shards. */
+export interface ShardedJob extends Shard {
+  /** All configurations in order. */
+  readonly all: readonly Pick<JobItem, "name" | "file" | "with" | "definedIn" | "addedNames" | "runs" | "drawn">[];
   /** The options that affect the results. */
   readonly asked: object;
   /** Set if the merge has to apply `--strict` on behalf of this shard. */
@@ -64,7 +55,7 @@ interface ShardWriterVersion {
 export interface ShardFile extends ShardedJob, ShardWriterVersion {
   /** The command that was sharded. */
   readonly command: "check" | "simulate";
-  readonly part: number;
+
   /** This shard's configurations, as indices into `all`. */
   readonly share: readonly number[];
   /** The outcomes, in the same order as `share`. Some are missing after an interruption or `--bail`. */
@@ -78,7 +69,7 @@ export interface ShardFile extends ShardedJob, ShardWriterVersion {
 /** A shard of `synod mutants`. Its results are plain JSON. */
 export interface MutantsShardFile extends ShardedJob, ShardWriterVersion {
   readonly command: "mutants";
-  readonly part: number;
+
   readonly run: MutantsRun;
 }
 
@@ -86,6 +77,10 @@ export interface MutantsShardFile extends ShardedJob, ShardWriterVersion {
 export type ShardOutcome = EngineOutcome | ShardError;
 
 type ShardError = { readonly error: ErrorData; readonly run?: ExceptionRun };
+
+/** Returns whether `--bail` counts an outcome. */
+export const countsAsFailure = (outcome: ShardOutcome): boolean =>
+  "error" in outcome || getResultStatus(outcome.result) === "failed";
 
 export function formatShardFileName(command: (ShardFile | MutantsShardFile)["command"], { part, of }: Shard): string {
   return `${command === "check" ? "" : `${command}-`}shard-${part}-of-${of}.json`;
@@ -97,7 +92,7 @@ export function formatShardFileName(command: (ShardFile | MutantsShardFile)["com
  */
 export function serialiseShard(
   { command = "check", tool, seconds, exitCode, outcomes, error: firstError }: CommandRun,
-  shard: ShardedJob & Pick<ShardFile, "part" | "share">,
+  shard: ShardedJob & Pick<ShardFile, "share">,
   folder: string,
 ): string {
   const found = outcomes.map((outcome): ShardOutcome => {
@@ -163,7 +158,10 @@ function formatShard(serialise: () => string): string {
 /** Reads a shard file. Throws SYN024 if it is unreadable, and SYN026 if it is corrupt or in the wrong format. */
 export function readShard(path: string, folder: string): ShardFile | MutantsShardFile {
   const absolute = resolve(folder, path);
-  const createError = (problem: string) => createNotAShardError(absolute, problem);
+  const createError = (problem: string) =>
+    new SynodError("badShards", `${absolute} is not a shard result: ${problem}`, {
+      hint: "`synod check --shard i/n` and `synod simulate --shard i/n` write shard results.",
+    });
   const text = readTextFile(absolute, createError);
   requireLimitedNesting(text, createError);
   const json = parseJson(text, (reason) => createError(`it is not JSON (${reason})`));
@@ -242,10 +240,4 @@ const REQUIRED_FIELDS = {
 
 function createOtherVersionError(problem: string): SynodError {
   return new SynodError("badShards", problem, { hint: "Merge it with the version that wrote it." });
-}
-
-function createNotAShardError(path: string, problem: string): SynodError {
-  return new SynodError("badShards", `${path} is not a shard result: ${problem}`, {
-    hint: "`synod check --shard i/n` and `synod simulate --shard i/n` write shard results.",
-  });
 }

@@ -5,7 +5,7 @@
 
 import { join, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { listNames } from "../../../base/lists.ts";
+import { dedupe, exclude, listNames } from "../../../base/lists.ts";
 import { pluralise } from "../../../base/numbers.ts";
 import { readJsonFile } from "../../../base/read-text.ts";
 import { SynodError } from "../../../errors.ts";
@@ -42,11 +42,8 @@ export function createShardReporter({
     runs: each.runs,
   }));
   // The file pairs outcomes with configurations by position, so those that were left out go last.
-  const listShareIndices = ({ left }: CommandRun) => {
-    const withOutcome = items.filter(({ name }) => !left.includes(name));
-    const leftOut = items.filter(({ name }) => left.includes(name));
-    return [...withOutcome, ...leftOut].map((each) => all.indexOf(each));
-  };
+  const listShareIndices = ({ left }: CommandRun) =>
+    dedupe([...items.filter(({ name }) => !left.includes(name)), ...items]).map((each) => all.indexOf(each));
   // Some warnings are about what all shards have checked together, so `--strict` applies to their merge too.
   const isDeferred = strict && of > 1;
   // The options that affect the results, which `requireSameJob` compares.
@@ -120,8 +117,7 @@ const SHARDED_COMMANDS = {
 } as const;
 
 /** Throws SYN026 unless the files are distinct shards of a single command, written by a single build. */
-export function requireSameJob(shards: readonly [AnyShard, ...AnyShard[]]): void {
-  const [first] = shards;
+export function requireSameJob(first: AnyShard, shards: readonly AnyShard[]): void {
   const { name, hint } = SHARDED_COMMANDS[first.command];
   const other = shards.find(({ command }) => command !== first.command);
   if (other !== undefined) {
@@ -180,19 +176,11 @@ export function requireSameModel(shards: readonly LoadedShard[], at: number): vo
   }
 }
 
-/** Returns the shards that have no file, such as `2/4`. */
-export function listMissingShards(shards: readonly [AnyShard, ...AnyShard[]]): string[] {
-  const [{ of }] = shards;
-  const given = new Set(shards.map(({ part }) => part));
-  return Array.from({ length: of }, (_, at) => at + 1).flatMap((part) => (given.has(part) ? [] : `${part}/${of}`));
-}
-
-/** Throws SYN026 if a shard has no file. */
-export function requireAllShards(shards: readonly [AnyShard, ...AnyShard[]]): void {
-  const missing = listMissingShards(shards);
-  if (missing.length === 0) return;
-  const names = missing.join(", ");
-  throw new SynodError("badShards", `${missing.length === 1 ? "a shard is" : "shards are"} missing: ${names}`, {
-    hint: "Merge the files of all shards at once.",
-  });
+/** Returns the shards that have no file, such as `2/4`. `of` is the number that there should be. */
+export function listMissingShards(shards: readonly Shard[], of: number): string[] {
+  const all = Array.from({ length: of }, (_, at) => at + 1);
+  return exclude(
+    all,
+    shards.map(({ part }) => part),
+  ).map((part) => `${part}/${of}`);
 }
