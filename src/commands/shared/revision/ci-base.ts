@@ -4,13 +4,14 @@
  * used. A comparison runs the code of that commit. Events that give the code of a fork the repository's permissions,
  * such as `pull_request_target`, therefore have no base.
  */
+
 import { readFileSync } from "node:fs";
 import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
 import type { Terminal } from "../cli/terminal.ts";
 import { isCode } from "./copy.ts";
-import { findCommit, isShallow, type Revision, readRevision } from "./git.ts";
+import { findCommit, isShallow, type Revision, readRecords, readRevision } from "./git.ts";
 import { isLockFile } from "./lock-file.ts";
-import type { NamedRevision } from "./revision-name.ts";
+import { type NamedRevision, resolveRevision } from "./revision-name.ts";
 
 export interface CiJob {
   /** The host's name for what has started the job, such as `push`. */
@@ -59,11 +60,17 @@ const BASE_NAMES: Readonly<Record<string, string>> = {
   push: "the commit before the push",
 };
 
-/** Returns the job's base, or undefined if it has none. `checkout` is the commit of the working tree. */
-export async function findBase(job: CiJob, checkout: Revision): Promise<NamedRevision | undefined> {
+/** Returns the revision that `--against` names, or else the base of the CI job, or else HEAD. */
+export async function resolveBase(
+  folder: string,
+  against: string | undefined,
+  env: EnvironmentVariables,
+): Promise<NamedRevision> {
+  const checkout = await resolveRevision(folder, against ?? "HEAD");
   const { root, commit: head } = checkout;
-  const wanted = job.findBaseName(head);
-  if (wanted === undefined) return undefined;
+  const job = against === undefined ? detectCiJob(env) : undefined;
+  const wanted = job?.findBaseName(head);
+  if (job === undefined || wanted === undefined) return checkout;
   const found = await findCommit(root, wanted);
   const mayBeUnfetched = found === undefined && (await isShallow(root));
   // A complete clone lacks the base if a forced push has replaced it, or if this is the first commit. The previous
@@ -72,7 +79,7 @@ export async function findBase(job: CiJob, checkout: Revision): Promise<NamedRev
   const commit = needsDeeperFetch ? undefined : (found ?? (await findCommit(root, "HEAD^")));
   if (commit === undefined && mayBeUnfetched)
     throw new MissingBaseError(`to compare with the base commit, set ${job.fullFetchSetting}`);
-  if (commit === undefined) return undefined;
+  if (commit === undefined) return checkout;
   const earlier = job.event === "push" ? await findCommitBeforeCodeChange(checkout, commit) : commit;
   if (earlier !== commit) return { root, commit: earlier, name: "the commit before the last code change" };
   return { root, commit, name: (found && BASE_NAMES[job.event]) ?? "the previous commit" };
@@ -81,8 +88,8 @@ export async function findBase(job: CiJob, checkout: Revision): Promise<NamedRev
 /** If a push changes no code, its failure comes from an earlier push. Returns the commit before the latest change. */
 async function findCommitBeforeCodeChange(checkout: Revision, base: string): Promise<string> {
   const changesCode = async (since: string) => {
-    const names = await readRevision(checkout, ["diff-tree", "-r", "--name-only", "-z", since, checkout.commit]);
-    return names.split("\0").some((name) => isCode(name) || isLockFile(name));
+    const names = await readRecords(checkout, ["diff-tree", "-r", "--name-only", "-z", since, checkout.commit]);
+    return names.some((name) => isCode(name) || isLockFile(name));
   };
   if (await changesCode(base)) return base;
   const ancestors = await readRevision(checkout, ["rev-list", "--first-parent", `--max-count=${MAX_ANCESTORS}`, base]);

@@ -54,7 +54,7 @@ export async function copyRevision(repositories: readonly Repository[], folders:
     if (copied.has(dirname(path)) && isCurrent(path))
       cpSync(path, toPathInCopy(copy, path), { verbatimSymlinks: true, mode: constants.COPYFILE_FICLONE });
 
-  const ignored = (await Promise.all(repositories.map((each) => listUntrackedFiles(each, "ignored")))).flat();
+  const ignored = await listUntrackedFiles(repositories, "ignored");
   // Node and the loader also read the configuration files in the directories above the repository.
   const outerConfigFiles = revisionFolders
     .filter((folder) => !isWithin(folder, root))

@@ -47,6 +47,8 @@ const MAX_LINE_LENGTH = 400;
 /** Undoing a hunk loads the model once more. */
 const MAX_UNDONE_HUNKS = 6;
 
+export const isStep = ({ when }: ExecutedCode): boolean => when !== "setup" && when !== "property";
+
 /** Returns the changes to mark, the likeliest first, and the other changed functions that the run has used. */
 export async function findExecutedChanges(
   hunks: readonly FileHunk[],
@@ -57,7 +59,7 @@ export async function findExecutedChanges(
     .flatMap((hunk) => splitIntoEdits(hunk, executable[hunk.file] ?? []))
     .filter(({ hasRun }) => executed.some(hasRun));
   const setup = executed.filter(({ when }) => when === "setup");
-  const steps = executed.filter(({ when }) => when !== "setup" && when !== "property").toReversed();
+  const steps = executed.filter(isStep).toReversed();
   // A property may try out handlers, but its own code is in no step.
   const stepEdits = edits.filter(({ hasRun }) => steps.some(hasRun));
   const used = groupByFunction(stepEdits, steps);

@@ -18,9 +18,9 @@ import {
 } from "../../../job/result/code.ts";
 import type { FailureExplanation } from "../../../job/result/explanation.ts";
 import type { CoveredRun } from "./covered-run.ts";
-import { type ChangeEvidence, type FileHunk, findExecutedChanges } from "./executed-changes.ts";
+import { type ChangeEvidence, type FileHunk, findExecutedChanges, isStep } from "./executed-changes.ts";
 import { readHunks } from "./hunks.ts";
-import type { Repository } from "./repository.ts";
+import { listStoredPaths, type Repository } from "./repository.ts";
 import { readSourceLines } from "./script-map.ts";
 
 interface SourceProject {
@@ -61,12 +61,12 @@ export async function addExecutedCode(
     }
   const ran = decisive.map(({ when, functions }) => ({ when, functions }));
   // In a new model every line has changed, so that says nothing.
-  const isNew = !repositories.some(({ files }) => files.some(({ path }) => sources.includes(path)));
+  const isNew = !listStoredPaths(repositories).some((path) => sources.includes(path));
   const evidence = { ...listWritingSteps(explanation, run), ...given };
   const { differing } = evidence;
   const found = await findExecutedChanges(isNew && differing.length === 0 ? [] : hunks, run, evidence);
   if (differing.length > 0 && found.changes.length === 0) omission ??= "no changed line ran in the steps that differ";
-  const steps = executed.filter(({ when }) => when !== "setup" && when !== "property");
+  const steps = executed.filter(isStep);
   // The files of the decisive steps come first, since the page has room for only so much source.
   const files = [...decisive, ...steps].flatMap(({ lines }) => Object.keys(lines));
   // A page may be shared, so code from elsewhere, such as a linked package, is only named.

@@ -75,3 +75,7 @@ export function readRevision(revision: Revision, args: readonly string[], option
     throw new CannotCompareError("this partial clone has not fetched all of its files", hint);
   });
 }
+
+/** Runs a command whose records end with a null byte. */
+export const readRecords = async (revision: Revision, args: readonly string[]) =>
+  (await readRevision(revision, args)).split("\0").slice(0, -1);

@@ -1,6 +1,7 @@
 /** Finds the lines of a file that have changed since a git revision, as the hunks of a diff without context. */
+
 import { join, relative } from "node:path";
-import { queryGit, type Revision, readRevision } from "./git.ts";
+import { queryGit, type Revision, readRecords, readRevision } from "./git.ts";
 import type { Repository } from "./repository.ts";
 import { isCommentOrBlank, readSourceLines } from "./script-map.ts";
 
@@ -38,10 +39,10 @@ const SCRIPTS = ["--", "*.[jt]s", "*.[mc][jt]s", "*.[jt]sx", ":!*node_modules/*"
 export async function readAddedLines(revision: Revision): Promise<Map<string, (line: number) => boolean>> {
   const [patch, untracked] = await Promise.all([
     readRevision(revision, ["-c", "core.quotePath=false", ...DIFF, revision.commit, ...SCRIPTS]),
-    readRevision(revision, ["ls-files", "--others", "--exclude-standard", "-z", ...SCRIPTS]),
+    readRecords(revision, ["ls-files", "--others", "--exclude-standard", "-z", ...SCRIPTS]),
   ]);
   const tests = new Map<string, (line: number) => boolean>();
-  for (const name of untracked.split("\0").slice(0, -1)) tests.set(join(revision.root, name), () => true);
+  for (const name of untracked) tests.set(join(revision.root, name), () => true);
   for (const part of patch.split(/^diff --git /m)) {
     const [, name] = /^\+\+\+ b\/([^\t\n]+)/m.exec(part) ?? [];
     const hunks = parseHunks(part);

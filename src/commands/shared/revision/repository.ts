@@ -1,8 +1,10 @@
 /** Lists the files of a revision and of its submodules, finds those that have changed since, and checks them out. */
+
 import { existsSync, lstatSync } from "node:fs";
-import { dirname, join, posix } from "node:path";
+import { dirname, join, posix, resolve } from "node:path";
+import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
 import { CannotCompareError } from "./comparison-errors.ts";
-import { findCommit, findRemote, formatFetchHint, type Revision, readRevision, runGit } from "./git.ts";
+import { findCommit, findRemote, formatFetchHint, type Revision, readRecords, readRevision, runGit } from "./git.ts";
 
 export interface StoredFile {
   /** Git's file mode, which also distinguishes links and submodules. */
@@ -25,19 +27,11 @@ export interface Repository extends Revision {
 
 const SUBMODULE_MODE = "160000";
 
-/** Runs a command whose records end with a null byte. */
-const readRecords = async (revision: Revision, args: readonly string[]) =>
-  (await readRevision(revision, args)).split("\0").slice(0, -1);
+export const listStoredPaths = (repositories: readonly Repository[]): string[] =>
+  repositories.flatMap(({ files }) => files.map(({ path }) => path));
 
 /** Unlike `existsSync`, this is also true of a link that leads nowhere. */
-export function isPresent(path: string): boolean {
-  try {
-    lstatSync(path);
-    return true;
-  } catch {
-    return false;
-  }
-}
+export const isPresent = (path: string): boolean => tryOrUndefined(() => lstatSync(path)) !== undefined;
 
 /** Returns the repository, followed by the submodules that are checked out, each at the commit that it records. */
 export async function readRepositories(revision: Revision): Promise<Repository[]> {
@@ -94,10 +88,13 @@ export async function listUnfetchedFiles({ root, commit, files, skipped }: Repos
 }
 
 /** Returns the files that git does not track. A directory without tracked files is listed as one entry. */
-export async function listUntrackedFiles(revision: Revision, which: "ignored" | "new"): Promise<string[]> {
+export async function listUntrackedFiles(revisions: readonly Revision[], which: "ignored" | "new"): Promise<string[]> {
   const args = ["ls-files", "--others", "--exclude-standard", "--directory", "-z"];
-  const names = await readRecords(revision, which === "ignored" ? [...args, "--ignored"] : args);
-  return names.map((name) => join(revision.root, name.replace(/\/$/, "")));
+  if (which === "ignored") args.push("--ignored");
+  const paths: string[] = [];
+  for (const revision of revisions)
+    for (const name of await readRecords(revision, args)) paths.push(resolve(revision.root, name));
+  return paths;
 }
 
 /**

@@ -14,9 +14,8 @@ import { hasModels } from "../loading/manifest.ts";
 import { listUnexecutedLines, loadWithProbes } from "../loading/probed-files.ts";
 import { selectJob } from "../loading/selection.ts";
 import { collectSourceFiles } from "../loading/watched-files.ts";
-import { detectCiJob, findBase } from "./ci-base.ts";
+import { resolveBase } from "./ci-base.ts";
 import { readAddedLines } from "./hunks.ts";
-import { resolveRevision } from "./revision-name.ts";
 
 /** Loads a job with probes on the changed lines. Once it has ended, `listUnexecuted` returns those that never ran. */
 export async function loadTrackingChanges(terminal: Terminal, options: CommandOptions, purpose: JobPurpose) {
@@ -43,9 +42,7 @@ async function findChangedLines({ folder, env }: Terminal, { words, against, sha
   const { file } = parseModelArgument(folder, words[0] ?? "");
   // A shard does not know what the others run.
   if (process.env.SYNOD_NO_SOURCE || (shard?.of ?? 1) > 1 || !(file || hasModels(folder))) return undefined;
-  const given = await resolveRevision(file ? dirname(resolve(folder, file)) : folder, against ?? "HEAD");
-  const job = against === undefined && detectCiJob(env);
-  return await readAddedLines((job && (await findBase(job, given))) || given);
+  return await readAddedLines(await resolveBase(file ? dirname(resolve(folder, file)) : folder, against, env));
 }
 
 function groupIntoRanges(file: string, unsorted: readonly number[]): UnexecutedChange[] {
