@@ -6,6 +6,7 @@
  */
 
 import { dedupe, exclude, listNames } from "../base/lists.ts";
+import { filterKeys } from "../base/records.ts";
 import { isInBundledModel } from "../base/site.ts";
 import { tryOrUndefined } from "../base/try-or-undefined.ts";
 import { createWarning } from "../base/warning.ts";
@@ -108,8 +109,8 @@ function* consult<Result extends LookResult>(
     isWanted: ({ name }) => name !== partOfJob?.configuration && !isSettledBy(seenElsewhere, ledger),
     build({ name, set, draw }) {
       // The user's settings describe the protocol in question, but each configuration keeps its own bounds.
-      const settings = Object.entries(family.overrides).filter(([key]) => !Object.hasOwn({ ...set, ...draw }, key));
-      const other = family.model.configured(name, Object.fromEntries(settings));
+      const settings = filterKeys(family.overrides, (key) => !Object.hasOwn({ ...set, ...draw }, key));
+      const other = family.model.configured(name, settings);
       // Other properties would cost time, and their violation would end the look.
       return filterProperties(other, (each) => names.includes(each.name));
     },

@@ -11,9 +11,10 @@ import { checkWithin } from "../check/check.ts";
 import { summariseError } from "../errors.ts";
 import { formatSetFlags } from "../job/job-item.ts";
 import { buildDrawingModelForTrace, findTraceConfiguration } from "../job/saved/drawn-traces.ts";
+import { resolveModelParameters } from "../job/saved/parameters.ts";
 import { instantiateDraw, pickParameterFields } from "../modelling/define/instances.ts";
 import type { Checkable } from "../modelling/define/model.ts";
-import { type ParameterValues, resolveParameters } from "../modelling/define/parameters.ts";
+import type { ParameterValues } from "../modelling/define/parameters.ts";
 import { finaliseProperties } from "../modelling/define/property-list.ts";
 import { computeShortDigest } from "../modelling/trace/encoding.ts";
 import { reevaluate } from "../modelling/trace/exception.ts";
@@ -187,7 +188,7 @@ function listSmallerClusters(
   const isPlantedBug = configuration?.expect !== undefined;
   const isFromSearch = trace.random === undefined && !configuration?.simulateOnly;
   if (isPlantedBug || isFromSearch) return [];
-  const defaults = resolveParameters(model.modelName, model.parameters, (configuration?.set ?? {}) as ParameterValues);
+  const defaults = resolveModelParameters(model, configuration?.set);
   const changed = Object.keys(defaults).filter((name) => defaults[name] !== configured.parameters[name]);
   return buildSmallerClusters(model, configured, [...changed, ...Object.keys(set)]);
 }

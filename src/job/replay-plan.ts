@@ -7,7 +7,6 @@
  */
 
 import { dedupeWith, findByName } from "../base/lists.ts";
-import { filterKeys } from "../base/records.ts";
 import { tryOrUndefined } from "../base/try-or-undefined.ts";
 import { stripConfiguration } from "../modelling/define/configuration.ts";
 import { type Checkable, listAddedNames } from "../modelling/define/model.ts";
@@ -20,7 +19,13 @@ import type { JobOptions } from "./options.ts";
 import { buildDrawingModelForTrace } from "./saved/drawn-traces.ts";
 import type { SavedFailure } from "./saved/load.ts";
 import { findModelFiles, type ModelFiles } from "./saved/origin.ts";
-import { agreesWith, buildForTrace, completeParameters, matchesModel } from "./saved/parameters.ts";
+import {
+  agreesWith,
+  buildForTrace,
+  completeParameters,
+  keepKnownParameters,
+  matchesModel,
+} from "./saved/parameters.ts";
 import { replayMatching } from "./saved/replay.ts";
 import {
   type ModelSelection,
@@ -107,9 +112,7 @@ function listSelectedModels(items: readonly JobItem[], models: readonly ModelEnt
     return { name, file, build, findFiles };
   };
   const selectEntry = ({ model, file }: ModelEntry) =>
-    select(model.modelName, file, (values) =>
-      model(filterKeys(values, (name) => Object.hasOwn(model.parameters, name))),
-    );
+    select(model.modelName, file, (values) => model(keepKnownParameters(model, values)));
   const selectItem = ({ name, file, entry, build, whole = build }: JobItem) =>
     entry === undefined ? select(stripConfiguration(name), file, whole) : selectEntry(entry);
   const all = [...models.map(selectEntry), ...items.map(selectItem)];

@@ -6,6 +6,7 @@
  */
 
 import { dedupeWith, findByName } from "../../base/lists.ts";
+import { filterKeys, hasKeys } from "../../base/records.ts";
 import { SynodError, summariseError } from "../../errors.ts";
 import { stripConfiguration } from "../../modelling/define/configuration.ts";
 import { toDisplayedEvent } from "../../modelling/define/display.ts";
@@ -188,11 +189,12 @@ export class Explorer<State> {
     const { name, parameters: modelParameters } = this.model;
     if (stripConfiguration(model) !== stripConfiguration(name))
       throw new SynodError("unknownModel", `this is a run of ${model}, not of ${name}`);
-    const differing = Object.entries(parameters).filter(
-      ([each, value]) => each in modelParameters && value !== modelParameters[each],
+    const differing = filterKeys(
+      parameters,
+      (each, value) => each in modelParameters && value !== modelParameters[each],
     );
-    if (differing.length === 0) return this.openTrace(trace);
-    const settings = formatParameters(Object.fromEntries(differing));
+    if (!hasKeys(differing)) return this.openTrace(trace);
+    const settings = formatParameters(differing);
     throw new SynodError("unknownModel", `this is a run with ${settings}: open it with synod explore TRACE`);
   }
 

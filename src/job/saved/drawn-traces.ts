@@ -4,14 +4,15 @@
  * in `drawn` which parameters were drawn, which were pinned with `--set`, and the `overrides` of `--draw`.
  */
 
-import { exclude } from "../../base/lists.ts";
-import { filterKeys, hasKeys } from "../../base/records.ts";
+import { exclude, findByName } from "../../base/lists.ts";
+import { filterKeys, hasKeys, mapValues } from "../../base/records.ts";
 import { isErrorOfKind } from "../../errors.ts";
 import { type Configuration, stripConfiguration } from "../../modelling/define/configuration.ts";
 import { buildDrawnModel, type Draw, expandDrawValues } from "../../modelling/define/draws.ts";
 import type { Checkable, Model } from "../../modelling/define/model.ts";
-import { type ParameterValues, resolveParameters } from "../../modelling/define/parameters.ts";
+import type { ParameterValues } from "../../modelling/define/parameters.ts";
 import type { DrawnOrigin, Trace } from "../../modelling/trace/trace-file.ts";
+import { keepKnownParameters, resolveModelParameters } from "./parameters.ts";
 import { guessRenamedParameters } from "./renamed.ts";
 
 /** Returns what the traces of a selected configuration record about its draws. `draw` is from the command line. */
@@ -43,13 +44,12 @@ export function buildDrawingModelForTrace(model: Model, trace: Trace, set: Param
  * value, because the value in the trace has been lowered by shrinking.
  */
 export function resolveDraw(model: Model, configuration: Configuration | undefined, trace: Trace): Draw {
-  const { draw = {}, set = {} } = configuration ?? {};
+  const { draw = {}, set } = configuration ?? {};
   if (stripConfiguration(trace.model) !== model.modelName || findTraceConfiguration(model, trace) !== configuration)
     return draw;
   const { parameters = [], overrides = {} } = trace.drawn ?? {};
-  const defaults = resolveParameters(model.modelName, model.parameters, set as ParameterValues);
-  const onceDrawn = Object.entries(filterKeys(defaults, (name) => parameters.includes(name)));
-  const present = Object.fromEntries(onceDrawn.map(([name, value]) => [name, [value]]));
+  const onceDrawn = filterKeys(resolveModelParameters(model, set), (name) => parameters.includes(name));
+  const present = mapValues(onceDrawn, (value) => [value]);
   return { ...present, ...draw, ...keepAcceptedValues(model, overrides) };
 }
 
@@ -58,13 +58,12 @@ export function resolveDraw(model: Model, configuration: Configuration | undefin
  * was given, which must not cancel the remaining draws.
  */
 function keepAcceptedValues({ parameters }: Model, draw: Draw): Draw {
-  const entries = Object.entries(parameters).flatMap(([name, parameter]) => {
+  const accepted = mapValues(parameters, (parameter, name) => {
     const given = Object.hasOwn(draw, name) ? expandDrawValues(name, draw[name]) : [];
     const isAccepted = (text: string) => text === String(parameter.default) || parameter.parse(text) !== undefined;
-    const values = given.map(String).filter(isAccepted);
-    return values.length === 0 ? [] : [[name, values] as const];
+    return given.map(String).filter(isAccepted);
   });
-  return Object.fromEntries(entries);
+  return filterKeys(accepted, (_, values) => values.length > 0);
 }
 
 /** Returns the model with the draws of a configuration, or undefined if `set` leaves nothing to draw. */
@@ -100,20 +99,17 @@ export function findReplayValues(
   // If the trace does not record what was drawn, any parameter of a configuration that draws may have been.
   const drawn = trace.drawn?.parameters ?? (configuration?.draw ? Object.keys(trace.parameters) : []);
   if (drawn.length === 0) return undefined;
-  const defaults = resolveParameters(model.modelName, model.parameters, {
-    ...configuration?.set,
-    ...set,
-  } as ParameterValues);
+  const defaults = resolveModelParameters(model, { ...configuration?.set, ...set });
   const mayDiffer = (name: string) =>
     !Object.hasOwn(set, name) && (drawn.includes(name) || configuration?.draw?.[name] !== undefined);
-  const recorded = filterKeys(trace.parameters, (name) => Object.hasOwn(defaults, name));
+  const recorded = keepKnownParameters(model, trace.parameters);
   if (Object.entries(recorded).some(([name, value]) => value !== defaults[name] && !mayDiffer(name))) return undefined;
   // Later values win: today's defaults, then guesses for renamed parameters, then what the trace has recorded.
   return { ...defaults, ...filterKeys(guessRenamedParameters(trace.parameters, defaults), mayDiffer), ...recorded };
 }
 
 const findConfigurationByName = ({ configurations }: Model, wholeName: string) =>
-  configurations.find(({ name }) => name === (wholeName.split("/")[1] ?? ""));
+  findByName(configurations, wholeName.split("/")[1] ?? "");
 
 /** Returns the configuration in which a trace was found. A renamed one is recognised by what it draws and sets. */
 export function findTraceConfiguration(model: Model, trace: Trace): Configuration | undefined {

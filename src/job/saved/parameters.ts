@@ -40,7 +40,7 @@ export interface CompletedTrace {
  * that a planted bug does not stand in for the real one.
  */
 export function completeParameters(model: Model, trace: Trace): CompletedTrace {
-  const defaults = getDefaults(model);
+  const defaults = resolveModelParameters(model);
   const renamed = guessRenamedParameters(trace.parameters, defaults);
   const guessed = { ...trace, parameters: { ...defaults, ...renamed, ...trace.parameters } };
   // A wrong guess could turn on a bug, so it is used only if a configuration has these values.
@@ -54,14 +54,14 @@ export function completeParameters(model: Model, trace: Trace): CompletedTrace {
 function findConfigurations(model: Model, trace: Trace): Configuration[] {
   return model.configurations.filter(({ set, draw }) => {
     if (draw !== undefined) return false;
-    const parameters = { ...getDefaults(model), ...set } as Checkable["parameters"];
+    const parameters = { ...resolveModelParameters(model), ...set } as Checkable["parameters"];
     return matchesModel(trace, { name: model.modelName, parameters });
   });
 }
 
 /** Returns whether a trace has the values that the user has set. */
 export function agreesWith(set: ParameterValues, model: Model, { parameters }: Trace): boolean {
-  const wanted = resolveParameters(model.modelName, model.parameters, set);
+  const wanted = resolveModelParameters(model, set);
   return Object.keys(set).every((name) => parameters[name] === wanted[name]);
 }
 
@@ -71,7 +71,7 @@ export function agreesWith(set: ParameterValues, model: Model, { parameters }: T
  */
 export function buildForTrace(model: Model, trace: Trace, set: ParameterValues): Checkable {
   const { parameters, property } = trace;
-  const built = model(filterKeys(parameters, (name) => Object.hasOwn(model.parameters, name)));
+  const built = model(keepKnownParameters(model, parameters));
   // Ignore the configurations that set a parameter which the user sets too.
   const [expect] = findConfigurations(model, trace)
     .filter((each) => Object.keys(set).every((name) => each.set?.[name] === undefined))
@@ -80,4 +80,10 @@ export function buildForTrace(model: Model, trace: Trace, set: ParameterValues):
   return { ...built, expect: includesName(built.properties, property) ? { violates: property } : expect };
 }
 
-const getDefaults = ({ modelName, parameters }: Model) => resolveParameters(modelName, parameters, {});
+/** Returns a value for each parameter of a model: the given one, or else its default. */
+export const resolveModelParameters = ({ modelName, parameters }: Model, set: Configuration["set"] = {}) =>
+  resolveParameters(modelName, parameters, set as ParameterValues);
+
+/** Drops the values for which a model has no parameter. */
+export const keepKnownParameters = ({ parameters }: Model, values: ParameterValues): ParameterValues =>
+  filterKeys(values, (name) => Object.hasOwn(parameters, name));

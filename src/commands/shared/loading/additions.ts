@@ -13,6 +13,7 @@ import { loadSyntaxTree } from "../../../base/rewrite/source-files.ts";
 import { listDefiningSites } from "../../../base/site.ts";
 import { createWarning } from "../../../base/warning.ts";
 import { SynodError } from "../../../errors.ts";
+import { resolveModelParameters } from "../../../job/saved/parameters.ts";
 import type { Addition } from "../../../modelling/define/added-properties.ts";
 import {
   collectCreatedAsync,
@@ -23,7 +24,7 @@ import {
 import type { PropertyMetadata } from "../../../modelling/define/evidence.ts";
 import { isProperty } from "../../../modelling/define/misplaced-options.ts";
 import { isModel, type Model } from "../../../modelling/define/model.ts";
-import { type Parameters, type ParameterValues, resolveParameters } from "../../../modelling/define/parameters.ts";
+import type { Parameters, ParameterValues } from "../../../modelling/define/parameters.ts";
 import { loadNamedExports } from "./modules.ts";
 
 export interface LoadedAdditions {
@@ -118,12 +119,11 @@ function collectFactoryProperties(
   additions: LoadedAdditions["additions"],
   set: ParameterValues,
 ): PropertyMetadata[] {
-  const { modelName, parameters, configurations } = model;
-  const settings = [set, ...configurations.map((each) => ({ ...each.set, ...set }) as ParameterValues)];
+  const settings = [set, ...model.configurations.map((each) => ({ ...each.set, ...set }) as ParameterValues)];
   return additions
     .filter((addition) => typeof addition === "function")
     .flatMap((addition) =>
-      collectReturnedProperties((each) => addition(resolveParameters(modelName, parameters, each)), settings),
+      collectReturnedProperties((each) => addition(resolveModelParameters(model, each)), settings),
     );
 }
 

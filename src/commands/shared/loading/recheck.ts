@@ -18,7 +18,7 @@ import { buildDrawingModelForTrace, findTraceConfiguration } from "../../../job/
 import { matchesModel } from "../../../job/saved/parameters.ts";
 import type { Configuration } from "../../../modelling/define/configuration.ts";
 import type { Model } from "../../../modelling/define/model.ts";
-import type { ParameterValue, ParameterValues } from "../../../modelling/define/parameters.ts";
+import type { ParameterValues } from "../../../modelling/define/parameters.ts";
 import type { Trace } from "../../../modelling/trace/trace-file.ts";
 import { DEFAULT_RUNS } from "../../../random/simulate/simulate.ts";
 import type { CommandOptions } from "../cli/options.ts";
@@ -105,47 +105,40 @@ function inferTraceCommand(
 
   // Find the parameters that the command draws. `--draw` options of the trace apply unless `--set` now pins them.
   const isPinned = (name: string) => Object.hasOwn(options.set, name);
-  const drawOptions = Object.entries(trace.drawn?.overrides ?? {}).filter(([name]) => !isPinned(name));
-  const drawableNames = [...Object.keys(configuration?.draw ?? {}), ...drawOptions.map(([name]) => name)];
+  const drawOptions = filterKeys(trace.drawn?.overrides ?? {}, (name) => !isPinned(name));
+  const drawableNames = Object.keys({ ...configuration?.draw, ...drawOptions });
   // If the model has been edited so that it can no longer draw the values of the trace, all of them are pinned.
   const draws = buildDrawingModelForTrace(model, trace, {});
   const drawnToday = draws !== undefined && matchesModel(trace, draws) ? Object.keys(draws.draws?.values ?? {}) : [];
   const drawn = drawableNames.filter((name) => drawnToday.includes(name) && !isPinned(name));
-  const overrides = drawOptions.filter(([name]) => drawn.includes(name));
+  const overrides = filterKeys(drawOptions, (name) => drawn.includes(name));
 
   // Any other parameter needs `--set` if the configuration would draw it, or give it another value.
-  const fixed = Object.entries(values).filter(([name]) => !drawn.includes(name));
-  const changed = fixed.filter(
-    ([name, value]) => drawableNames.includes(name) || !isConfiguredValue(model, configuration, name, value),
+  const fixed = filterKeys(values, (name) => !drawn.includes(name));
+  const changed = filterKeys(
+    fixed,
+    (name, value) => drawableNames.includes(name) || !isConfiguredValue(model, configuration, name, value),
   );
-  const set = configuration === undefined && overrides.length === 0 ? forceDefaults(model, changed, fixed) : changed;
+  const set = configuration === undefined && !hasKeys(overrides) ? forceDefaults(model, changed, fixed) : changed;
 
   // A configuration whose drawable parameters are all pinned is searched instead of simulated.
   const isRandom =
     drawableNames.length > 0 ? drawn.length > 0 : configuration?.simulateOnly || configuration?.runs !== undefined;
   // `synod check` makes the runs that a configuration declares, but has neither `--draw` nor `--strategy`.
   const canCheckMakeRuns =
-    configuration?.runs !== undefined && overrides.length === 0 && options.limits.strategy === undefined;
+    configuration?.runs !== undefined && !hasKeys(overrides) && options.limits.strategy === undefined;
   const command = isRandom && !canCheckMakeRuns ? "simulate" : "check";
   const runs = isRandom ? formatRunFlags(trace, command, configuration?.runs ?? DEFAULT_RUNS, options.limits) : "";
-  return {
-    command,
-    configuration,
-    set: Object.fromEntries(set),
-    runFlags: formatDrawFlags(Object.fromEntries(overrides)) + runs,
-  };
+  return { command, configuration, set, runFlags: formatDrawFlags(overrides) + runs };
 }
-
-type ParameterAssignments = readonly (readonly [string, ParameterValue])[];
 
 /**
  * Returns `changed`, with one more assignment from `all` if that is needed to make the command a single check of these
  * values. Without it, the name of the model would select all of its configurations.
  */
-function forceDefaults(model: Model, changed: ParameterAssignments, all: ParameterAssignments): ParameterAssignments {
-  const isOneCheck = (set: ParameterAssignments) =>
-    !keepsJob(model, { ...DEFAULT_JOB_OPTIONS, set: Object.fromEntries(set) }, "check");
-  const candidates = [changed, ...all.map((each) => [...changed, each])];
+function forceDefaults(model: Model, changed: ParameterValues, all: ParameterValues): ParameterValues {
+  const isOneCheck = (set: ParameterValues) => !keepsJob(model, { ...DEFAULT_JOB_OPTIONS, set }, "check");
+  const candidates = [changed, ...Object.entries(all).map(([name, value]) => ({ ...changed, [name]: value }))];
   return candidates.find(isOneCheck) ?? changed;
 }
 
@@ -185,13 +178,16 @@ function formatRunFlags(
   shape: RandomRunFlags,
 ): string {
   if (random === undefined) return "";
-  const values = {
+  return formatValueFlags({
     seed: command === "check" && random.seed === SEED ? undefined : random.seed,
     runs: random.run > usualRuns ? random.run : undefined,
     depth: shape.depth,
     strategy: shape.strategy,
-  };
-  return Object.entries(values)
+  });
+}
+
+/** Returns a flag for each value that is defined, as in ` --seed 7`. */
+export const formatValueFlags = (values: Readonly<Record<string, string | number | undefined>>): string =>
+  Object.entries(values)
     .map(([name, value]) => (value === undefined ? "" : ` --${name} ${value}`))
     .join("");
-}

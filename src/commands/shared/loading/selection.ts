@@ -10,7 +10,7 @@
 import { resolve } from "node:path";
 import { dedupe, dedupeWith, listNames } from "../../../base/lists.ts";
 import { toProjectPath } from "../../../base/paths.ts";
-import { filterKeys } from "../../../base/records.ts";
+import { filterKeys, mapValues } from "../../../base/records.ts";
 import { formatWithOptions } from "../../../base/shell.ts";
 import { SynodError } from "../../../errors.ts";
 import { asksForSearch, hasSettings, type JobPurpose, planJob } from "../../../job/job.ts";
@@ -32,10 +32,11 @@ import {
   resolveDraw,
   tryBuildDrawingModel,
 } from "../../../job/saved/drawn-traces.ts";
+import { keepKnownParameters, resolveModelParameters } from "../../../job/saved/parameters.ts";
 import { stripConfiguration } from "../../../modelling/define/configuration.ts";
 import { listAddedProperties, type Model } from "../../../modelling/define/model.ts";
 import { suggestName } from "../../../modelling/define/names.ts";
-import { type ParameterValues, resolveParameters } from "../../../modelling/define/parameters.ts";
+import type { ParameterValue } from "../../../modelling/define/parameters.ts";
 import { readTrace, type Trace } from "../../../modelling/trace/trace-file.ts";
 import { type ModelArgument, parseModelArgument } from "../cli/model-argument.ts";
 import type { CommandOptions } from "../cli/options.ts";
@@ -195,10 +196,12 @@ async function selectNearItems(folder: string, options: CommandOptions, path: st
 function createItemForTrace(entry: ModelEntry, name: string, trace: Trace, options: CommandOptions): JobItem {
   const { model } = entry;
   const configuration = findConfiguration(entry);
-  const defaults = resolveParameters(name, model.parameters, { ...configuration?.set } as ParameterValues);
+  const defaults = resolveModelParameters(model, configuration?.set);
   const draw = resolveDraw(model, configuration, trace);
-  const drawn = Object.keys(draw).map((each) => [each, trace.parameters[each] ?? defaults[each]]);
-  const values = configuration === undefined ? listChangedParameters(trace, model) : Object.fromEntries(drawn);
+  const values =
+    configuration === undefined
+      ? filterKeys(keepKnownParameters(model, trace.parameters), (each, value) => value !== defaults[each])
+      : mapValues(draw, (_, each) => (trace.parameters[each] ?? defaults[each]) as ParameterValue);
   const item = { ...createJobItem(entry, name, options, values), runs: UNCOUNTED_RUNS };
   // The item has fixed values. If the trace was found with drawn ones, it also keeps the model that draws them.
   const draws =
@@ -208,14 +211,6 @@ function createItemForTrace(entry: ModelEntry, name: string, trace: Trace, optio
   if (draws === undefined) return item;
   const buildDraws = () => ({ ...draws, name });
   return { ...item, buildDraws, drawn: createDrawnOrigin(model, buildDraws(), trace.drawn?.overrides ?? {}) };
-}
-
-/** Returns the parameters of a trace that the model has, and that differ from its defaults. */
-function listChangedParameters(trace: Trace, { parameters }: Model): CommandOptions["set"] {
-  return filterKeys(
-    trace.parameters,
-    (name, value) => Object.hasOwn(parameters, name) && parameters[name]?.default !== value,
-  );
 }
 
 /**

@@ -8,6 +8,7 @@
  */
 
 import { dedupe, listNames } from "../../../base/lists.ts";
+import { hasKeys } from "../../../base/records.ts";
 import { formatWithOptions, quoteForShell } from "../../../base/shell.ts";
 import { SEED } from "../../../check/random-runs.ts";
 import { SynodError } from "../../../errors.ts";
@@ -31,6 +32,7 @@ import { SIMULATE_ONLY } from "../../../report/page/check-page-data.ts";
 import { compact } from "../../../report/parts/layout.ts";
 import type { CommandOptions } from "../cli/options.ts";
 import type { Terminal } from "../cli/terminal.ts";
+import { formatValueFlags } from "../loading/recheck.ts";
 
 type SessionCommand = "check" | "simulate";
 
@@ -119,15 +121,11 @@ function buildRerunAdvice(
   const { runs, depth, seed = needsSeed ? SEED : undefined } = limits;
   const selection = possible.map(({ entry }) => quoteForShell(formatSelector(entry))).join(" ");
   const flags = formatSetFlags(set) + formatDrawFlags(draw) + formatWithOptions(options.with);
-  const line = compact(
-    `${terminal.formatInvocation(command)} ${selection}${flags}`,
-    ...properties.map((name) => `--property ${quoteForShell(name)}`),
-    ...Object.entries({ runs, depth, seed }).map(([name, value]) => value !== undefined && `--${name} ${value}`),
-    options.strict && "--strict",
-  );
+  const selected = properties.map((name) => ` --property ${quoteForShell(name)}`).join("");
+  const more = `${selected}${formatValueFlags({ runs, depth, seed })}${options.strict ? " --strict" : ""}`;
   return {
     hint: `${describeSkipCause(skipped, options)}; to ${command} ${which} your values:`,
-    command: line.join(" "),
+    command: `${terminal.formatInvocation(command)} ${selection}${flags}${more}`,
   };
 }
 
@@ -135,7 +133,7 @@ function describeSkipCause(skipped: readonly SkippedConfiguration[], options: Co
   const configured = dedupe(skipped.flatMap(({ entry }) => listConfiguredParameters(options.set, entry.model)));
   if (configured.length > 0) return `a configuration sets or draws ${configured.join(", ")}`;
   if (asksForSearch(options)) return "--set with --engine starts from the defaults";
-  return `${Object.keys(options.draw).length > 0 ? "--draw" : "--set"} starts from the defaults`;
+  return `${hasKeys(options.draw) ? "--draw" : "--set"} starts from the defaults`;
 }
 
 /**
