@@ -6,7 +6,7 @@
 import { findByName } from "../base/lists.ts";
 import type { Checkable } from "../modelling/define/model.ts";
 import { treatUndecidedAsViolated } from "../modelling/define/undecided.ts";
-import type { SearchFindings } from "../search/analysis/findings.ts";
+import { listViolated, type SearchFindings } from "../search/analysis/findings.ts";
 import { reviseResult } from "../search/analysis/revise-result.ts";
 import type { PropertyResult } from "../verdict/result.ts";
 
@@ -19,7 +19,7 @@ export async function findUndecidedRuns<State>(
   model: Checkable<State>,
   search: (model: Checkable<State>, property: string) => Promise<SearchFindings>,
 ): Promise<SearchFindings> {
-  if (findings.properties.some(({ status }) => status === "violated")) return findings;
+  if (listViolated(findings).length > 0) return findings;
   async function attachRun(result: PropertyResult): Promise<PropertyResult> {
     const { name, undecided, isRecovery } = result;
     if (undecided === undefined || !isRecovery) return result;
@@ -27,7 +27,5 @@ export async function findUndecidedRuns<State>(
     const undecidedRun = findByName(properties, name)?.counterexample;
     return undecidedRun === undefined ? result : reviseResult(result, { undecided, undecidedRun });
   }
-  const properties: PropertyResult[] = [];
-  for (const result of findings.properties) properties.push(await attachRun(result));
-  return { ...findings, properties };
+  return { ...findings, properties: await Array.fromAsync(findings.properties, attachRun) };
 }

@@ -112,18 +112,13 @@ export class Violations<State> {
    * have been accepted, the report shows only those, so any others are shrunk only quickly.
    */
   async addTo(findings: SearchFindings, failures: readonly NamedRunFailure[] = []): Promise<SearchFindings> {
-    const properties: PropertyResult[] = [];
-    for (const result of findings.properties) {
+    const properties = await Array.fromAsync(findings.properties, async (result) => {
       const known = await this.findBestTrace(result, failures);
-      if (known === undefined) properties.push(result);
-      else {
-        const isShown = this.accepted.size === 0 || this.accepted.has(result.name);
-        const { counterexample, isShortest } = isShown ? await this.shrinkThoroughly(known) : known;
-        properties.push(
-          reviseResult(result, { status: "violated", counterexample, ...(!isShortest && { isShortest }) }),
-        );
-      }
-    }
+      if (known === undefined) return result;
+      const isShown = this.isEmpty || this.accepted.has(result.name);
+      const { counterexample, isShortest } = isShown ? await this.shrinkThoroughly(known) : known;
+      return reviseResult(result, { status: "violated", counterexample, ...(!isShortest && { isShortest }) });
+    });
     return { ...findings, properties };
   }
 
@@ -143,15 +138,10 @@ export class Violations<State> {
 
   private async shrinkQuickly(failure: Failure): Promise<ShrunkViolation> {
     const { model } = this;
-    const reproduceUnshrunk = () =>
-      reproduceViolation(model.system.fresh(), requireProperty(model, failure.property), failure);
-    return (
-      (await this.tryShrink(failure, QUICK_EFFORT)) ?? {
-        counterexample: reproduceUnshrunk(),
-        isShortest: false,
-        effort: QUICK_EFFORT,
-      }
-    );
+    const shrunk = await this.tryShrink(failure, QUICK_EFFORT);
+    if (shrunk !== undefined) return shrunk;
+    const counterexample = reproduceViolation(model.system.fresh(), requireProperty(model, failure.property), failure);
+    return { counterexample, isShortest: false, effort: QUICK_EFFORT };
   }
 
   private async shrinkThoroughly(known: ShrunkViolation): Promise<ShrunkViolation> {

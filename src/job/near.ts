@@ -80,7 +80,7 @@ async function lookForBug(
   // Such a trace needs an update, whatever else is found. If the model refuses its parameters, the replay has said so.
   const isStale = replayed.outcome === "lost" && (replayed.missing ?? replayed.undecided) !== undefined;
   const model = isStale ? tryOrUndefined(() => buildFor(trace)) : buildFor(trace);
-  const property = model?.properties.find(({ name }) => name === trace.property);
+  const property = model && findByName(model.properties, trace.property);
   if (model === undefined || (property === undefined && trace.verdict !== "step threw")) return replayed;
   if (isUndecidable(model) || (property !== undefined && needsSearch(property)))
     return isStale ? replayed : await searchForBug(model, failure, replayed, options);

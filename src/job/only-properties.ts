@@ -3,6 +3,7 @@
  * model that draws parameters may have different properties in each instance.
  */
 
+import { dedupe } from "../base/lists.ts";
 import { SynodError } from "../errors.ts";
 import { includeInSearch, skipSimulateOnly } from "../modelling/define/applicability.ts";
 import type { PropertyMetadata } from "../modelling/define/evidence.ts";
@@ -18,10 +19,10 @@ import { formatSetFlags, hasRuns, type JobItem } from "./job-item.ts";
  * Returns the items that have a named property, each with only those properties and its witnesses, which guard against
  * vacuity. Throws SYN002 for an unknown name.
  */
-export function narrowJobItems(items: readonly JobItem[], names: readonly string[]): JobItem[] {
-  const models = items.map((each) => each.build());
-  const propertiesByItem = items.map((each, at) =>
-    listAllProperties(models[at] as Checkable).map(({ name, kind, simulateOnly }) => ({
+export function narrowJobItems(items: readonly JobItem[], names: readonly string[]): readonly JobItem[] {
+  if (names.length === 0) return items;
+  const propertiesByItem = items.map((each) =>
+    listAllProperties(each.build()).map(({ name, kind, simulateOnly }) => ({
       name,
       // Random runs cannot check a `possible` property, and a search normally skips a `simulateOnly` one.
       isChecked: hasRuns(each) ? kind !== "possible" : !simulateOnly,
@@ -33,7 +34,7 @@ export function narrowJobItems(items: readonly JobItem[], names: readonly string
   const namesByItem = propertiesByItem.map((own) =>
     own.flatMap(({ name, isChecked }) => (isChecked || !checkedByAny.includes(name) ? [name] : [])),
   );
-  const known = [...new Set(namesByItem.flat())];
+  const known = dedupe(namesByItem.flat());
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined)
     throw new SynodError("unknownProperty", `the selected models have no property ${unknown}`, {
@@ -81,13 +82,11 @@ export function narrowModel({ expect, ...model }: Checkable, names: readonly str
   const { draws } = model;
   // Each draw builds its own instance, which may have further properties, so that must be narrowed too.
   const narrowedDraws = draws && {
-    draws: {
-      ...draws,
-      example: filterProperties(draws.example, isKept),
-      // A simulation is vacuous unless each of these occurs in some draw.
-      required: listAllProperties(model).filter(({ name }) => names.includes(name)),
-      build: (values: ParameterValues) => narrowModel(draws.build(values), names),
-    },
+    ...draws,
+    example: filterProperties(draws.example, isKept),
+    // A simulation is vacuous unless each of these occurs in some draw.
+    required: listAllProperties(model).filter(({ name }) => names.includes(name)),
+    build: (values: ParameterValues) => narrowModel(draws.build(values), names),
   };
   // A named property that was already skipped keeps its reason. Unnamed ones, except witnesses, are "not-selected".
   const { skipped: alreadySkipped = [] } = model;
@@ -100,5 +99,5 @@ export function narrowModel({ expect, ...model }: Checkable, names: readonly str
   ];
   const narrow = { ...model, properties, skipped, ...(expect && names.includes(expect.violates) && { expect }) };
   // A model without draws may be searched, and the search must check a named property even if it is `simulateOnly`.
-  return narrowedDraws ? { ...narrow, ...narrowedDraws } : includeInSearch(names, narrow);
+  return narrowedDraws ? { ...narrow, draws: narrowedDraws } : includeInSearch(names, narrow);
 }

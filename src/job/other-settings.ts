@@ -1,5 +1,7 @@
 /** Finds a parameter value that gives a model a property which it otherwise lacks. */
+
 import { includesName } from "../base/lists.ts";
+import { tryOrUndefined } from "../base/try-or-undefined.ts";
 import type { Checkable } from "../modelling/define/model.ts";
 import type { Parameters, ParameterValue, ParameterValues } from "../modelling/define/parameters.ts";
 
@@ -13,14 +15,8 @@ export function findSettingThatAdds(
   const changes = Object.entries(parameters).flatMap(([name, { accepts }]) =>
     listAlternatives(current[name], accepts).map((value) => ({ [name]: value })),
   );
-  return changes.find((change) => {
-    try {
-      return includesName(buildWith(change).properties, property);
-    } catch {
-      // The model rejects this value, or its combination with the others.
-      return false;
-    }
-  });
+  // The model may reject a value, or its combination with the others.
+  return changes.find((change) => tryOrUndefined(() => includesName(buildWith(change).properties, property)));
 }
 
 /** Returns the neighbours of a number, or the values that a choice or a flag lists as accepted. */

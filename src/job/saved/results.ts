@@ -3,7 +3,7 @@
  * saved failure that is replayed on its own.
  */
 
-import { listNames } from "../../base/lists.ts";
+import { findByName, listNames } from "../../base/lists.ts";
 import { attachDefinedAt } from "../../base/site.ts";
 import { pickParameterFields } from "../../modelling/define/instances.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
@@ -81,7 +81,7 @@ export function createReplayResult(
 ): CheckResult {
   const { name, definedAt } = model;
   const { path, property, outcome } = replayed;
-  const definition = model.properties?.find((each) => each.name === property);
+  const definition = findByName(model.properties ?? [], property);
   const { kind = "always", about = "", source = "" } = definition ?? {};
   const counterexample = findShortestFailure(property, [replayed]);
   const status = ({ fails: "violated", fixed: "held", lost: "unknown" } as const)[outcome];
@@ -116,9 +116,10 @@ const NOTHING_SEARCHED = {
 
 /** Returns the shortest saved run that still violates a property. */
 function findShortestFailure(name: string, outcomes: readonly ReplayOutcome[]): Counterexample | undefined {
-  const failing = outcomes
-    .flatMap((each) => (each.outcome === "fails" && each.property === name ? [each] : []))
-    .sort((a, b) => a.steps.length - b.steps.length)[0];
+  const [failing] = outcomes
+    .filter((each) => each.outcome === "fails")
+    .filter(({ property }) => property === name)
+    .sort((a, b) => a.steps.length - b.steps.length);
   if (failing === undefined) return undefined;
   const { outcome: _, isOptional: __, path, ...run } = failing;
   return { ...run, saved: path };

@@ -39,11 +39,9 @@ export interface LoadedAdditions {
 /** Returns the properties that the files export. Throws SYN005 if a file has none. */
 export async function loadAdditions(folder: string, files: readonly string[]): Promise<LoadedAdditions> {
   // One file may import another, which then creates its properties while the first is loading.
-  const { result: loaded, created } = await collectCreatedAsync(async () => {
-    const all: AdditionsModule[] = [];
-    for (const file of files) all.push(await loadAdditionsModule(folder, file));
-    return all;
-  });
+  const { result: loaded, created } = await collectCreatedAsync(() =>
+    Array.fromAsync(files, (file) => loadAdditionsModule(folder, file)),
+  );
   const all = loaded.map(collectExportedAdditions);
   const listCreatedProperties = (path: string) =>
     created.filter(({ definedAt }) => definedAt?.().some(({ file }) => file === path));
@@ -128,7 +126,7 @@ function collectFactoryProperties(
 }
 
 export const createNothingAddedError = (hint?: string): SynodError =>
-  new SynodError("noModels", "--with adds no property to the selected configurations", hint ? { hint } : {});
+  new SynodError("noModels", "--with adds no property to the selected configurations", { hint });
 
 const FACTORY_RULE = "only the default export may be a function that returns properties";
 
@@ -150,11 +148,12 @@ function collectExportedAdditions({ file, path, exports }: AdditionsModule): Omi
   const ignored = others
     .filter(([name, value]) => flattenGroups(value).some(isIgnored) && !isHelper(name, path))
     .map(([name]) => name);
-  const problems = ignored.length === 0 ? [] : [`--with ignores ${ignored.join(", ")} in ${file}: ${FACTORY_RULE}`];
-  const warnings = problems.map((problem) => createWarning("unchecked-property", [ignored.join(", ")], problem));
-  if (additions.length > 0) return { additions, warnings };
+  const names = ignored.join(", ");
+  const problem = names && `--with ignores ${names} in ${file}: ${FACTORY_RULE}`;
+  if (additions.length > 0)
+    return { additions, warnings: problem ? [createWarning("unchecked-property", [names], problem)] : [] };
   throw new SynodError("noModels", `${file} exports no properties`, {
-    hint: problems[0] ?? 'Export each one, as in: export const mine = always("mine", …).',
+    hint: problem || 'Export each one, as in: export const mine = always("mine", …).',
   });
 }
 

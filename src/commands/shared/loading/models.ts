@@ -22,9 +22,8 @@ export async function loadModels(folder: string, { file, name = "" }: ModelArgum
   const manifest = loadManifest(folder);
   const bundledFile = usesBundledModels(folder) ? findBundledModelFile(folder, stripConfiguration(name)) : undefined;
   if (bundledFile) return await loadListedModels(manifest, bundledFile, resolve(folder, bundledFile));
-  const models: Model[] = [];
-  for (const listed of manifest.models) models.push(...(await loadListedModels(manifest, listed)));
-  return requireDistinctModelNames(dedupe(models), `the files named by ${manifest.path} export`);
+  const models = await Array.fromAsync(manifest.models, (listed) => loadListedModels(manifest, listed));
+  return requireDistinctModelNames(dedupe(models.flat()), `the files named by ${manifest.path} export`);
 }
 
 function loadListedModels(

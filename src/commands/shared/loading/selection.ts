@@ -136,7 +136,7 @@ export async function selectJob(folder: string, options: CommandOptions, purpose
   if (options.with.length > 0 && items.length > 0 && items.every((each) => addsNothing(each, options, purpose)))
     throw createNothingAddedError(findSkipHint(items, ({ isAdded }) => isAdded === true));
   if (items.length === 0) throw createNothingSelectedError(options, purpose);
-  return { items: properties.length === 0 ? items : narrowJobItems(items, properties), models, skipped };
+  return { items: narrowJobItems(items, properties), models, skipped };
 }
 
 function createNothingSelectedError(options: CommandOptions, purpose: JobPurpose): SynodError {
@@ -167,7 +167,7 @@ function includeUnnamedBug(entry: ModelEntry, options: CommandOptions): ModelEnt
  * Selects the models for `--near`. The default is the trace's own, and one without a configuration gets the parameters
  * of the trace, as in `synod replay`.
  */
-async function selectNearItems(folder: string, options: CommandOptions, path: string): Promise<JobItem[]> {
+async function selectNearItems(folder: string, options: CommandOptions, path: string): Promise<readonly JobItem[]> {
   const { words, properties } = options;
   const trace = readTrace(resolve(folder, path));
   if (words.length === 0) requireTraceModel(trace, await loadModels(folder, { name: trace.model }), "before --near");
@@ -186,7 +186,7 @@ async function selectNearItems(folder: string, options: CommandOptions, path: st
     const name = hasNameOfTrace ? trace.model : getUniqueName(entries, entry, folder);
     return createItemForTrace(entry, name, trace, options);
   });
-  return properties.length === 0 ? items : narrowJobItems(items, properties);
+  return narrowJobItems(items, properties);
 }
 
 /**

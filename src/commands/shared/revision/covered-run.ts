@@ -4,6 +4,7 @@
  * run from there, and `possible` searches for a goal. The code that they run is recorded as "afterwards".
  */
 
+import { findByName } from "../../../base/lists.ts";
 import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
 import type { ExecutedCode } from "../../../job/result/code.ts";
 import { isSameEvent } from "../../../modelling/define/event.ts";
@@ -74,7 +75,7 @@ export async function coverRun(
     states.push(isThrowing ? (tryOrUndefined(takeStep) ?? before) : takeStep());
     if (isCovered(step)) executed.push(await coverage.take(step, event));
   }
-  const property = model.properties.find((each) => each.name === name);
+  const property = findByName(model.properties, name);
   let stalled: readonly AttemptedStep[] | undefined;
   if (property !== undefined && (isRecovery(property) || property.kind === "possible")) {
     try {

@@ -7,7 +7,9 @@
  * - It belongs to the model's setup, such as a constant, and the run no longer fails if its hunk alone is undone.
  * - Nothing else that ran has changed.
  */
+
 import { groupBy } from "../../../base/group-by.ts";
+import { dedupe } from "../../../base/lists.ts";
 import {
   type ChangedLine,
   type CodeChange,
@@ -64,21 +66,17 @@ export async function findExecutedChanges(
   const stepEdits = edits.filter(({ hasRun }) => steps.some(hasRun));
   const used = groupByFunction(stepEdits, steps);
   const findSteps = (moments: readonly ExecutionMoment[]) =>
-    [...new Set(moments)].flatMap((moment) => executed.filter(({ when }) => when === moment && when !== "setup"));
+    dedupe(moments).flatMap((moment) => executed.filter(({ when }) => when === moment && when !== "setup"));
   // If unchanged code has violated the property, it may be what the change has left out.
   const isWrittenByChange = stepEdits.some(({ hasRun }) => findSteps(writing).some(hasRun));
   const suspectSteps = findSteps(differing.length === 0 && isWrittenByChange ? [...writing, ...preceding] : differing);
   const isOnlyChange = used.length === 1 && stepEdits.length === edits.length;
-  const inSteps = rankFunctions(
-    stepEdits,
-    isOnlyChange ? [...new Set([...suspectSteps, ...steps])] : suspectSteps,
-    steps,
-  );
+  const inSteps = rankFunctions(stepEdits, isOnlyChange ? dedupe([...suspectSteps, ...steps]) : suspectSteps, steps);
 
   const setupEdits = edits.filter(({ hasRun }) => setup.some(hasRun));
   const explained = new Set(stepEdits.filter(({ hasRun }) => suspectSteps.some(hasRun)).map(({ hunk }) => hunk));
   // New handlers fail without the lines that declare and register them, which does not make those lines suspect.
-  const candidates = [...new Set(setupEdits.map(({ hunk }) => hunk))]
+  const candidates = dedupe(setupEdits.map(({ hunk }) => hunk))
     .filter((hunk) => !explained.has(hunk) && (inSteps.length === 0 || hunk.deleted.length > 0))
     .sort((a, b) => a.added.length - b.added.length)
     .slice(0, MAX_UNDONE_HUNKS);

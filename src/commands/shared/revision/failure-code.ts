@@ -7,6 +7,7 @@
  */
 
 import { dirname, resolve } from "node:path";
+import { dedupe } from "../../../base/lists.ts";
 import { isWithin } from "../../../base/paths.ts";
 import { summariseError } from "../../../errors.ts";
 import {
@@ -93,7 +94,7 @@ function selectDecisiveSteps({ cause, breaks }: FailureExplanation, run: Covered
   const afterLastStep = findStep("afterwards");
   const lastSender = findStep(senders.at(-1));
   const all = [causeStep, ...violatingSteps, afterLastStep ?? lastSender];
-  return [...new Set(all)].filter((each) => each !== undefined);
+  return dedupe(all).filter((each) => each !== undefined);
 }
 
 const findUserStep = ({ executed }: CoveredRun, moment: ExecutionMoment | undefined) =>
@@ -140,7 +141,7 @@ function moveHandlerFirst(functions: readonly FunctionPlace[], { trigger }: Exec
   const normalise = (name: string) => name.toLowerCase().replaceAll(/^(?:on|handle)|[-_ ]/g, "");
   const named = functions.filter(({ name }) => trigger !== undefined && normalise(name) === normalise(trigger));
   const [handler] = named.sort((a, b) => countLines(b) - countLines(a));
-  return handler === undefined ? functions : [...new Set([handler, ...functions])];
+  return handler === undefined ? functions : dedupe([handler, ...functions]);
 }
 
 function readSourcesToEmbed(folder: string, names: ReadonlySet<string>): PageSource["files"] {

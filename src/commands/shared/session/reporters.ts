@@ -65,16 +65,15 @@ export type NamedReporter = { readonly name: string; readonly report: Reporter<C
  */
 export async function loadReporters(command: "check" | "simulate", folder: string, options: CommandOptions) {
   requireSupportedReporters(command, options);
-  const found: NamedReporter[] = [];
-  for (const name of new Set(options.reporters.filter((each) => each !== "text"))) {
-    const report = BUILT_IN_REPORTERS.get(name) ?? (await loadCustomReporter(folder, name));
-    found.push({ name, report });
-  }
+  const names = new Set(options.reporters.filter((each) => each !== "text"));
+  const found = await Array.fromAsync(names, async (name) => ({
+    name,
+    report: BUILT_IN_REPORTERS.get(name) ?? (await loadCustomReporter(folder, name)),
+  }));
   // The verdict reporters come last, because they show the exit code, which depends on whether the other reports could
   // be written. Among them, those that may print come last, since printing cannot be taken back.
-  // Any other reporter has the rank -1.
-  const getRank = ({ name }: NamedReporter) => VERDICT_REPORTERS.indexOf(name);
-  return found.sort((a, b) => getRank(a) - getRank(b));
+  // Any other reporter has the index -1.
+  return found.sort((a, b) => VERDICT_REPORTERS.indexOf(a.name) - VERDICT_REPORTERS.indexOf(b.name));
 }
 
 /** The reporters that must show a failure exactly if the exit code is not 0. */

@@ -2,8 +2,10 @@
  * Detects changes to the files that `--watch` watches, by polling. A file's stamp consists of its modification time,
  * size and inode. A *watch round* is one execution of the command, which the supervisor repeats after every change.
  */
+
 import { type Stats, statSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
+import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
 
 /** The polling interval in milliseconds. An editor also gets this long to finish saving. */
 const POLL_INTERVAL = 50;
@@ -62,11 +64,5 @@ export class FileWatcher {
 
 const toStamp = (stats: Stats | undefined): string => `${stats?.mtimeMs} ${stats?.size} ${stats?.ino}`;
 
-function tryStat(path: string): Stats | undefined {
-  try {
-    return statSync(path);
-  } catch {
-    // The next round reports a file that is missing or unreadable.
-    return undefined;
-  }
-}
+/** The next round reports a file that is missing or unreadable. */
+const tryStat = (path: string) => tryOrUndefined(() => statSync(path));
