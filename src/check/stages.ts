@@ -6,7 +6,7 @@
  * A stage may have fewer components than the full (`whole`) model.
  */
 
-import { findByName } from "../base/lists.ts";
+import { findByName, listNames } from "../base/lists.ts";
 import { SynodError, summariseError } from "../errors.ts";
 import { isReached } from "../modelling/define/evaluate.ts";
 import { NEVER_WAITED } from "../modelling/define/fault-free-tally.ts";
@@ -31,15 +31,12 @@ export interface StageSearches<State> {
   searchLastStage(
     part: ReductionInput<State>,
     until: readonly string[] | undefined,
-    stage: LastStage,
+    toWholeRun: RunExtension,
   ): Promise<SearchFindings>;
 }
 
-/** The last stage, or the whole search if there are no stages. */
-export interface LastStage {
-  /** Extends a counterexample so that it starts from the model's initial state. */
-  toWholeRun(counterexample: Counterexample): Counterexample;
-}
+/** Extends a counterexample of the last stage so that it starts from the model's initial state. */
+export type RunExtension = (counterexample: Counterexample) => Counterexample;
 
 /** Returns the name of the invariant that ends a stage. Unlike a witness, an invariant stops the search immediately. */
 function getEndInvariantName<State>({ reach }: BuiltStage<State>): string | undefined {
@@ -83,10 +80,13 @@ function getStageView<State>(state: State): State {
   return (stageViews.get(state as object) ?? state) as State;
 }
 
+/** Returns the index of a component, or -1. */
+const findComponent = <State>({ components }: System<State>, name: string) => listNames(components).indexOf(name);
+
 /** Wraps a stage's system so that its states look like the full model's. Missing components take the given values. */
 function wrapAsWholeSystem<State>(whole: System<State>, part: System<State>, values: readonly Value[]): System<State> {
   // For each component of the full model, its index in the stage, or -1.
-  const places = whole.components.map(({ name }) => part.components.findIndex((component) => component.name === name));
+  const places = whole.components.map(({ name }) => findComponent(part, name));
   const state: System<State>["state"] = (read, use) => {
     const view = whole.state(
       (component, projection) => {
@@ -120,8 +120,7 @@ export async function searchInStages<State>(
   { searchEarlierStage, searchLastStage }: StageSearches<State>,
 ): Promise<SearchFindings> {
   const { name, stages, expect } = model;
-  if (stages === undefined)
-    return await searchLastStage(model, until, { toWholeRun: (counterexample) => counterexample });
+  if (stages === undefined) return await searchLastStage(model, until, (counterexample) => counterexample);
   requireGoals(name, stages);
   let completed: CompletedStages | undefined;
   for (const stage of stages) {
@@ -138,7 +137,7 @@ export async function searchInStages<State>(
       runInWholeModel(model, (whole) =>
         reproduceViolation(whole, requireProperty(model, found.property), prependEarlierStages(found)),
       );
-    const search = end === undefined ? searchLastStage(part, until, { toWholeRun }) : searchEarlierStage(part, [end]);
+    const search = end === undefined ? searchLastStage(part, until, toWholeRun) : searchEarlierStage(part, [end]);
     const stageFindings = await search.catch((thrown: unknown) => {
       if (!(thrown instanceof ThrownAfter) || !completed?.steps.length) throw thrown;
       throw new ThrownAfter(thrown.thrown, {
@@ -180,7 +179,7 @@ function buildStageSystem<State>(
   if (run === undefined) return wrapAsWholeSystem(system, part, system.initial[0] ?? []);
   const end = runInWholeModel(model, (whole) => replay(whole, run.initial, run.steps)).states.at(-1) ?? [];
   const values = part.components.map(({ name, isBudget = false }, position) => {
-    const at = system.components.findIndex((component) => component.name === name);
+    const at = findComponent(system, name);
     const stageBudget = part.initial[0]?.[position] as number;
     // The stage has a timeout budget, but the model does not.
     if (at < 0 && isBudget) return stageBudget;
@@ -193,11 +192,11 @@ function buildStageSystem<State>(
 }
 
 /** Maps the index of an initial state in the first stage to its index in the full model. */
-function findInitialIndex<State>(whole: System<State>, { components, initial }: System<State>, number: number): number {
-  const values = initial[number] ?? [];
+function findInitialIndex<State>(whole: System<State>, part: System<State>, number: number): number {
+  const values = part.initial[number] ?? [];
   const matches = (all: readonly Value[]) =>
     whole.components.every(({ name, isBudget = false }, at) => {
-      const place = components.findIndex((component) => component.name === name);
+      const place = findComponent(part, name);
       return isBudget || place < 0 || sameValue(all[at], values[place]);
     });
   const found = whole.initial.findIndex(matches);

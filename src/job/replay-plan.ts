@@ -7,6 +7,7 @@
  */
 
 import { dedupeWith, findByName } from "../base/lists.ts";
+import { computeOnce } from "../base/memo.ts";
 import { tryOrUndefined } from "../base/try-or-undefined.ts";
 import { stripConfiguration } from "../modelling/define/configuration.ts";
 import { type Checkable, listAddedNames } from "../modelling/define/model.ts";
@@ -18,7 +19,7 @@ import { narrowModel } from "./only-properties.ts";
 import type { JobOptions } from "./options.ts";
 import { buildDrawingModelForTrace } from "./saved/drawn-traces.ts";
 import type { SavedFailure } from "./saved/load.ts";
-import { findModelFiles, type ModelFiles } from "./saved/origin.ts";
+import { findModelFiles } from "./saved/origin.ts";
 import {
   agreesWith,
   buildForTrace,
@@ -106,9 +107,8 @@ function stillFails({ build, replays }: JobItem): boolean {
 /** Returns each model of the job once, in the form that `resolveOwners` needs. Its files are looked up lazily. */
 function listSelectedModels(items: readonly JobItem[], models: readonly ModelEntry[], request: ReplayRequest) {
   const select = (name: string, file: string | undefined, build: SelectedModel["build"]): SelectedModel => {
-    let files: ModelFiles | undefined;
     const exporting = file === undefined ? (request.listedFiles ?? []) : [file];
-    const findFiles = () => (files ??= findModelFiles(name, () => build({}), exporting, request.folder));
+    const findFiles = computeOnce(() => findModelFiles(name, () => build({}), exporting, request.folder));
     return { name, file, build, findFiles };
   };
   const selectEntry = ({ model, file }: ModelEntry) =>

@@ -76,7 +76,7 @@ export function resolveOwners(all: readonly SavedFailure[], selection: ModelSele
     } else if (hasWholeModels(selection)) {
       // A selected model has the name, but the trace is of another file. It must still be reported.
       const outcome = { ...describeOtherFile(saved), hasNoModel: true } as const;
-      ownerless.push(placeBeside({ ...saved, outcome }, firstSameNamed));
+      ownerless.push({ ...saved, outcome, beside: firstSameNamed });
     } else {
       ofOtherFiles.push(saved);
     }
@@ -118,11 +118,7 @@ function resolveUnknownName(saved: SavedFailure, { models, folder, selects }: Mo
   const renamed = models.find((each) =>
     mayBeRenamed(trace, each.findFiles(), folder, () => each.build(trace.parameters)),
   );
-  return renamed === undefined ? [] : [placeBeside(ownerless, renamed)];
-}
-
-function placeBeside(failure: OwnerlessFailure, { name, file }: SelectedModel): OwnerlessFailure {
-  return { ...failure, beside: { name, file } };
+  return renamed === undefined ? [] : [{ ...ownerless, beside: renamed }];
 }
 
 function describeMissingModel({ path, trace }: SavedFailure): Unreplayed {
