@@ -120,7 +120,7 @@ export type { CommandOptions } from "../src/commands/shared/cli/options.ts";
 /** @internal */
 export { StatusLine } from "../src/commands/shared/cli/status-line.ts";
 /** @internal */
-export { createLayout, type Terminal } from "../src/commands/shared/cli/terminal.ts";
+export { createLayout, type Invocation, type Terminal } from "../src/commands/shared/cli/terminal.ts";
 /** @internal */
 export { loadExportedValues } from "../src/commands/shared/loading/modules.ts";
 /** @internal */

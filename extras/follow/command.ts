@@ -6,12 +6,12 @@ import { join, resolve } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import {
   awaitSignal,
-  type CommandOptions,
   createLayout,
   EXIT,
   findDuplicateName,
   formatJsonDocument,
   getSignalExitCode,
+  type Invocation,
   loadExportedValues,
   recordCurrentModel,
   StatusLine,
@@ -50,8 +50,8 @@ export function exitCodeOf(findings: readonly Finding[], { aborted, reason }: Ab
   return aborted && exitCode !== EXIT.violated ? getSignalExitCode(reason) : exitCode;
 }
 
-export async function followCommand(terminal: Terminal, options: CommandOptions): Promise<number> {
-  const { folder, signal, stdout } = terminal;
+export async function followCommand(invocation: Invocation): Promise<number> {
+  const { folder, signal, stdout, options } = invocation;
   const isModule = (word: string) => /\.[mc]?[jt]s$/.test(word);
   const [definition, ...others] = options.words.filter(isModule);
   const files = options.words.filter((word) => !isModule(word));
@@ -62,7 +62,7 @@ export async function followCommand(terminal: Terminal, options: CommandOptions)
   const log = definitionAmong(await loadExportedValues(resolve(folder, definition), definition), definition);
   // By default V8 lets garbage grow to three times the live heap, which contains the whole log.
   setFlagsFromString("--heap-growing-percent=50");
-  const results = await followLogs(terminal, options, log, files);
+  const results = await followLogs(invocation, log, files);
   const findings = results.map(({ finding }) => finding);
   const exitCode = signal.aborted ? getSignalExitCode(signal.reason) : exitCodeOf(findings, signal);
   if (!options.isText) stdout.write(formatJsonDocument({ command: "follow", exitCode, logs: results.map(dataOf) }));
@@ -82,12 +82,11 @@ function definitionAmong(exports: readonly unknown[], file: string): AnyLog {
 
 /** Validates the logs and prints each result, stopping at a signal. The journals of all nodes count as one log. */
 export async function followLogs(
-  terminal: Terminal,
-  options: CommandOptions,
+  invocation: Invocation,
   log: AnyLog,
   files: readonly string[],
 ): Promise<FollowedLog[]> {
-  const { folder, signal, stdout } = terminal;
+  const { folder, signal, stdout, options } = invocation;
   const isOneRun = options.merge || "nodeOf" in log;
   const twice = findDuplicateName(files.filter((file) => options.merge || file === "-"));
   if (twice !== undefined) throw new SynodError("unknownOption", `the log ${twice} is given twice`);
@@ -95,13 +94,13 @@ export async function followLogs(
   for (const group of isOneRun ? [files] : files.map((file) => [file])) {
     const first = group[0] === "-" ? STDIN : `${group[0]}`;
     const file = group.length === 1 ? first : `${first} and ${group.length - 1} more`;
-    const followed = await followRun(terminal, options, log, group, file);
+    const followed = await followRun(invocation, log, group, file);
     const page = join(options.out, "logs", `${toSafeFileName(file.replace(/^(\.{0,2}\/)+/, ""))}.html`);
     const result = { ...followed, file, finding: findingOn(followed), page };
     writeAtomically(resolve(folder, page), pageFor(result));
     await awaitSignal(signal);
     if (options.isText && !(options.quiet && result.verdict === "explained" && !result.warnings?.length))
-      stdout.write(textOf(result, createLayout(terminal, options), options.verbose));
+      stdout.write(textOf(result, createLayout(invocation), options.verbose));
     results.push(result);
     if (signal.aborted) break;
   }
@@ -114,15 +113,9 @@ export async function followLogs(
 const STDIN = "stdin";
 
 /** Validates the files that make up one run, showing progress on the status line. */
-async function followRun(
-  terminal: Terminal,
-  options: CommandOptions,
-  log: AnyLog,
-  files: readonly string[],
-  name: string,
-) {
-  const { folder, signal } = terminal;
-  const status = new StatusLine(terminal, options.quiet);
+async function followRun(invocation: Invocation, log: AnyLog, files: readonly string[], name: string) {
+  const { folder, signal, options } = invocation;
+  const status = new StatusLine(invocation, options.quiet);
   const onProgress = (progress: FollowProgress) =>
     status.show(toPrintable(name), figuresOf(progress), progress.seconds);
   const settings: FollowOptions = { ...options.limits, onProgress };
@@ -132,7 +125,7 @@ async function followRun(
       const paths = files.map((file) => resolve(folder, file));
       return followJournals(log, paths, settings);
     }
-    const inputs = files.map((file) => inputOf(terminal, file));
+    const inputs = files.map((file) => inputOf(invocation, file));
     return await followInputs(log, inputs, settings);
   } catch (failure) {
     await awaitSignal(signal);

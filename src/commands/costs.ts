@@ -16,14 +16,14 @@ import { type CostSheet, computeCostSheets, listWitnesses, measureCost } from ".
 import { renderCostPage, renderCostSheet } from "../tools/costs/report.ts";
 import { awaitSignal, EXIT, getSignalExitCode } from "./shared/cli/exit.ts";
 import type { CommandOptions } from "./shared/cli/options.ts";
-import { createLayout, type Terminal } from "./shared/cli/terminal.ts";
+import { createLayout, type Invocation } from "./shared/cli/terminal.ts";
 import { listDistinctModels, loadEntries } from "./shared/loading/selection.ts";
 
 const PAGE_FILE = "costs.md";
 
-export async function costsCommand(terminal: Terminal, options: CommandOptions): Promise<number> {
-  const { folder, signal, stdout } = terminal;
-  const layout = createLayout(terminal, options);
+export async function costsCommand(invocation: Invocation): Promise<number> {
+  const { folder, signal, stdout, options } = invocation;
+  const layout = createLayout(invocation);
   const { isText, quiet, out } = options;
   const sheets: CostSheet[] = [];
   for await (const sheet of generateSheets(folder, options)) {

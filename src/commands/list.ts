@@ -1,17 +1,17 @@
 /** `synod list`: prints an overview of all models, or the details of the named ones. */
+
 import { formatJsonDocument } from "../report/json.ts";
 import { renderModelDetails, renderModelOverview, toModelListing } from "../report/models.ts";
 import { toPrintable, wrapIndented } from "../report/parts/layout.ts";
 import { EXIT } from "./shared/cli/exit.ts";
-import type { CommandOptions } from "./shared/cli/options.ts";
-import { createLayout, type Terminal } from "./shared/cli/terminal.ts";
+import { createLayout, type Invocation } from "./shared/cli/terminal.ts";
 import { listDistinctModels, loadEntries } from "./shared/loading/selection.ts";
 import { findUnlistedModels } from "./shared/loading/unlisted-models.ts";
 
-export async function listCommand(terminal: Terminal, options: CommandOptions): Promise<number> {
-  const { folder, stdout, stderr } = terminal;
+export async function listCommand(invocation: Invocation): Promise<number> {
+  const { folder, stdout, stderr, options } = invocation;
   const models = listDistinctModels(await loadEntries(folder, options));
-  const layout = createLayout(terminal, options);
+  const layout = createLayout(invocation);
   if (!options.isText) stdout.write(formatJsonDocument({ command: "list", models: models.map(toModelListing) }));
   else if (options.words.length > 0 || options.verbose)
     stdout.write(`${models.map((model) => renderModelDetails(model, layout)).join("\n\n")}\n`);

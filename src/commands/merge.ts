@@ -17,14 +17,13 @@ import { addToRuns } from "../job/saved/results.ts";
 import { mergeShardResults } from "../random/simulate/results/conclusion.ts";
 import type { SimulationResult } from "../random/simulate/results/result.ts";
 import { compact } from "../report/parts/layout.ts";
-import type { CommandOptions } from "./shared/cli/options.ts";
-import type { Terminal } from "./shared/cli/terminal.ts";
+import type { Invocation } from "./shared/cli/terminal.ts";
 import { runSession } from "./shared/session/session.ts";
 import { countsAsFailure, readShard, restoreThrownError, type ShardOutcome } from "./shared/session/shard-file.ts";
 import { type LoadedShard, listMissingShards, requireSameJob, requireSameModel } from "./shared/session/shards.ts";
 
-export async function mergeCommand(terminal: Terminal, options: CommandOptions): Promise<number> {
-  const { folder } = terminal;
+export async function mergeCommand(invocation: Invocation): Promise<number> {
+  const { folder, options } = invocation;
   const files = options.words.map((path) => ({ path, ...readShard(path, folder) }));
   const [first] = files;
   if (first === undefined)
@@ -45,7 +44,7 @@ export async function mergeCommand(terminal: Terminal, options: CommandOptions):
     throw new SynodError("unknownOption", "--partial applies only to shards of synod simulate");
   if (first.command === "mutants") {
     const shards = files.filter((each) => each.command === "mutants");
-    return (await import("./mutants/report-results.ts")).mergeMutants(terminal, options, shards);
+    return (await import("./mutants/report-results.ts")).mergeMutants(invocation, shards);
   }
   if (options.failOnSurvivors)
     throw new SynodError("unknownOption", "--fail-on-survivors applies only to shards of synod mutants");
@@ -58,7 +57,7 @@ export async function mergeCommand(terminal: Terminal, options: CommandOptions):
 
   const stopped = shards.filter(({ interrupted }) => interrupted).toSorted((a, b) => a.part - b.part);
   const isPartial = options.partial && missing.length + stopped.length > 0;
-  if (isPartial) terminal.stderr.write(`warning: ${describeUnfinishedShards(stopped, missing)}\n`);
+  if (isPartial) invocation.stderr.write(`warning: ${describeUnfinishedShards(stopped, missing)}\n`);
   // A shard that was not stopped leaves out configurations only because of `--bail`.
   const hasBailed = stopped.length === 0 && shards.some(({ found }) => found.some(countsAsFailure));
   const outcomes = new Map<JobItem, readonly ShardOutcome[]>();
@@ -88,8 +87,8 @@ export async function mergeCommand(terminal: Terminal, options: CommandOptions):
   const strict = options.strict || shards.some(({ defersStrict }) => defersStrict);
   const items = [...outcomes.keys(), ...withoutResult];
   return await runSession({
+    ...invocation,
     command,
-    terminal,
     // The arguments are file paths, not configuration names.
     options: { ...options, words: [], strict },
     all: items,

@@ -52,7 +52,7 @@ import { buildExceptionTrace, formatNearCommand } from "../report/trace/build-tr
 import { debugStep } from "./debugger.ts";
 import { EXIT } from "./shared/cli/exit.ts";
 import type { CommandOptions } from "./shared/cli/options.ts";
-import { createLayout, type Terminal } from "./shared/cli/terminal.ts";
+import { createLayout, type Invocation, type Terminal } from "./shared/cli/terminal.ts";
 import { applyAdditions, loadAdditions } from "./shared/loading/additions.ts";
 import { defaultToLatestFailure } from "./shared/loading/latest-failure.ts";
 import { getModelByName, loadModels } from "./shared/loading/models.ts";
@@ -61,10 +61,11 @@ import { findFileMismatch, requireTraceModel } from "./shared/loading/trace-mode
 import { RevisionComparison } from "./shared/revision/comparison.ts";
 import type { FailedRun } from "./shared/revision/covered-run.ts";
 
-export async function replayCommand(terminal: Terminal, givenOptions: CommandOptions): Promise<number> {
-  const options = defaultToLatestFailure(terminal, givenOptions);
-  const saved = await loadTraceWithModel("replay", terminal.folder, options);
-  printRemark(saved, terminal);
+export async function replayCommand(given: Invocation): Promise<number> {
+  const invocation = defaultToLatestFailure(given);
+  const { options } = invocation;
+  const saved = await loadTraceWithModel("replay", invocation);
+  printRemark(saved, invocation);
   // Checking and explaining a run calls each handler many times, which would repeat its `console.log` output. So that
   // output is discarded. If there was any, `executeSteps` runs each step once more to collect it.
   let hasPrinted = false;
@@ -75,22 +76,22 @@ export async function replayCommand(terminal: Terminal, givenOptions: CommandOpt
     const { loaded, outcome, notes } = replayForAnyViolation(saved, options);
     const { system, acceptWarnings } = loaded.whole;
     for (const each of listOpenWarnings(system.deferred?.warnings, acceptWarnings))
-      terminal.stderr.write(`warning: ${toPrintable(each, 1000)}\n`);
+      invocation.stderr.write(`warning: ${toPrintable(each, 1000)}\n`);
     // Let the callbacks that handlers have left behind run, and throw the first error that they cause.
     await system.deferred?.settle();
     const executions = hasPrinted || options.debug !== undefined ? executeSteps(loaded, outcome) : [];
-    if (options.debug !== undefined) await debugStep(executions, options.debug, terminal);
+    if (options.debug !== undefined) await debugStep(executions, options.debug, invocation);
     // A text report of a run shows the output under each step, which leaves only that of the initial state.
     const showsSteps = options.isText && ("run" in outcome || outcome.thrown instanceof ModelError);
-    printOutput(showsSteps ? executions.slice(0, 1) : executions, terminal);
-    if ("run" in outcome) return await reportRun({ ...outcome, notes }, executions, loaded, terminal, options);
+    printOutput(showsSteps ? executions.slice(0, 1) : executions, invocation);
+    if ("run" in outcome) return await reportRun({ ...outcome, notes }, executions, loaded, invocation);
     const { thrown } = outcome;
     if (showsSteps && thrown instanceof ModelError) {
       // The model's code has thrown. `main` prints such an error together with its run.
       const errorWithOutput = new ModelError(thrown, attachOutput(thrown.run, executions));
-      throw await addCodeToException(errorWithOutput, terminal, options, loaded);
+      throw await addCodeToException(errorWithOutput, invocation, loaded);
     }
-    return reportUnfinished(thrown, loaded, terminal, options);
+    return reportUnfinished(thrown, loaded, invocation);
   } finally {
     restoreConsole();
   }
@@ -169,26 +170,19 @@ async function reportRun(
   { notes, ...reevaluated }: ReevaluatedTrace & Pick<ReplayedTraceView, "notes">,
   executions: readonly StepExecution[],
   loaded: TraceWithModel,
-  terminal: Terminal,
-  options: CommandOptions,
+  invocation: Invocation,
 ): Promise<number> {
   const replayed = toReplayedRun(loaded, reevaluated);
   // `evidence` describes the violation, and is undefined if the property holds.
   const exitCode = replayed.evidence === undefined ? EXIT.held : EXIT.violated;
-  if (options.isText) {
-    const explained = await addRevisionComparison(
-      replayed,
-      terminal,
-      options,
-      loaded,
-      toFailedRun(loaded, reevaluated),
-    );
+  if (invocation.options.isText) {
+    const explained = await addRevisionComparison(replayed, invocation, loaded, toFailedRun(loaded, reevaluated));
     const shown = { ...attachOutput(explained, executions), notes };
-    const confirmation = buildConfirmation(loaded, terminal, options);
-    terminal.stdout.write(`${renderReplay(shown, createLayout(terminal, options), confirmation)}\n`);
+    const confirmation = buildConfirmation(loaded, invocation);
+    invocation.stdout.write(`${renderReplay(shown, createLayout(invocation), confirmation)}\n`);
   } else {
-    for (const remark of notes ?? []) printRemark({ remark }, terminal);
-    terminal.stdout.write(formatReplayJson("replay", exitCode, replayed, terminal.folder));
+    for (const remark of notes ?? []) printRemark({ remark }, invocation);
+    invocation.stdout.write(formatReplayJson("replay", exitCode, replayed, invocation.folder));
   }
   return exitCode;
 }
@@ -197,31 +191,28 @@ async function reportRun(
  * Returns the commands that would confirm a fix: the check itself and, if needed, random runs with
  * `--near`. Returns undefined for a trace that never failed.
  */
-function buildConfirmation(
-  loaded: TraceWithModel,
-  terminal: Terminal,
-  options: CommandOptions,
-): FixConfirmation | undefined {
+function buildConfirmation(loaded: TraceWithModel, invocation: Invocation): FixConfirmation | undefined {
   const { path, model, trace, subject } = loaded;
   if (trace.wasFine) return undefined;
-  const near = formatNearCommand(terminal.formatInvocation("check"), path, loaded, formatSetFlags(options.set));
+  const near = formatNearCommand(
+    invocation.formatInvocation("check"),
+    path,
+    loaded,
+    formatSetFlags(invocation.options.set),
+  );
   const needsNear = !needsSearch(subject.property) && !isSearchedCompletely(model, trace);
-  return { again: formatRecheckCommand(loaded, terminal, options), near: needsNear ? near : undefined };
+  return { again: formatRecheckCommand(loaded, invocation), near: needsNear ? near : undefined };
 }
 
 /**
  * Reports a replay that has thrown. A fix usually makes a step of the trace impossible, which is good news, so the
  * report says how to confirm the fix. Any other error is thrown again.
  */
-function reportUnfinished(
-  thrown: unknown,
-  loaded: TraceWithModel,
-  terminal: Terminal,
-  options: CommandOptions,
-): number {
+function reportUnfinished(thrown: unknown, loaded: TraceWithModel, invocation: Invocation): number {
+  const { options } = invocation;
   const { whole, trace } = loaded;
-  if (options.isText) showIfUndecided(thrown, loaded, terminal, options);
-  const confirmation = buildConfirmation(loaded, terminal, options);
+  if (options.isText) showIfUndecided(thrown, loaded, invocation);
+  const confirmation = buildConfirmation(loaded, invocation);
   if (!isImpossibleStep(thrown) || confirmation === undefined) throw thrown;
   if (options.isText) {
     const run = {
@@ -230,7 +221,7 @@ function reportUnfinished(
       match: measureMatch(whole.system, trace),
       missing: findMissingInSystem(whole.system, trace),
     };
-    terminal.stdout.write(`${renderImpossibleRun(run, createLayout(terminal, options), confirmation)}\n`);
+    invocation.stdout.write(`${renderImpossibleRun(run, createLayout(invocation), confirmation)}\n`);
     return EXIT.error;
   }
   const { again, near } = confirmation;
@@ -246,16 +237,11 @@ function reportUnfinished(
  * A `recovers` property makes a fault-free run from the end of the trace. If that run is cut off before it has a
  * result, the replay throws. This prints the trace in that case only, and the caller still reports the error.
  */
-export function showIfUndecided(
-  thrown: unknown,
-  loaded: TraceWithModel,
-  terminal: Terminal,
-  options: CommandOptions,
-): void {
+export function showIfUndecided(thrown: unknown, loaded: TraceWithModel, invocation: Invocation): void {
   if (!(thrown instanceof SynodError) || getCutOffReason(thrown) === undefined) return;
   const { whole, subject, trace } = loaded;
   const property = ignoreCutOffs(subject.property);
-  const { run, evidence } = reevaluate(whole, { ...subject, property }, trace, options.limits.maxStates);
+  const { run, evidence } = reevaluate(whole, { ...subject, property }, trace, invocation.options.limits.maxStates);
   const view = {
     ...run,
     evidence,
@@ -263,7 +249,7 @@ export function showIfUndecided(
     model: whole.name,
     context: [formatBriefParameters(pickParameterFields(whole))],
   };
-  terminal.stdout.write(`${renderUndecidedTrace(view, createLayout(terminal, options))}\n`);
+  invocation.stdout.write(`${renderUndecidedTrace(view, createLayout(invocation))}\n`);
 }
 
 export function toReplayedRun(
@@ -294,27 +280,21 @@ export function toFailedRun({ trace }: TraceWithModel, { initial, run: { steps, 
  */
 export async function addRevisionComparison<Shown extends Pick<ReplayedTraceView, "explanation">>(
   shown: Shown,
-  terminal: Terminal,
-  options: CommandOptions,
+  invocation: Invocation,
   { file, whole: { parameters, definedAt } }: TraceWithModel,
   run: FailedRun,
 ): Promise<Shown> {
-  const comparison = new RevisionComparison(terminal, options, (line) => terminal.stderr.write(`${line}\n`));
+  const comparison = new RevisionComparison(invocation, (line) => invocation.stderr.write(`${line}\n`));
   const explained = await comparison.explain(shown, { file, definedAt }, { ...run, parameters });
   await comparison.end();
   return explained;
 }
 
 /** Returns a copy of the exception that ended a replay, with the user's code that its run has executed. */
-export async function addCodeToException(
-  thrown: ModelError,
-  terminal: Terminal,
-  options: CommandOptions,
-  loaded: TraceWithModel,
-) {
+export async function addCodeToException(thrown: ModelError, invocation: Invocation, loaded: TraceWithModel) {
   const trace = buildExceptionTrace(loaded.trace.model, toErrorData(thrown), thrown.run);
   const run = { ...thrown.run, explanation: explainException(trace) };
-  return new ModelError(thrown, await addRevisionComparison(run, terminal, options, loaded, trace));
+  return new ModelError(thrown, await addRevisionComparison(run, invocation, loaded, trace));
 }
 
 export type TraceWithModel = Awaited<ReturnType<typeof loadTraceWithModel>>;
@@ -325,8 +305,9 @@ export type TraceWithModel = Awaited<ReturnType<typeof loadTraceWithModel>>;
  * and all properties, and `subject` is the model and the one property against which the trace is evaluated. Throws
  * SYN001 to SYN005, and the errors of `readTrace`.
  */
-export async function loadTraceWithModel(command: string, folder: string, options: CommandOptions) {
-  const { path, file, trace } = readNamedTrace(command, folder, options);
+export async function loadTraceWithModel(command: string, invocation: Invocation) {
+  const { folder, options } = invocation;
+  const { path, file, trace } = readNamedTrace(command, invocation);
   const modelSelector = { file, name: trace.model };
   const models = await loadModels(folder, modelSelector);
   // "after the trace" is for the hints, which say where the file of the model goes on the command line.
@@ -354,7 +335,7 @@ export async function loadTraceWithModel(command: string, folder: string, option
 }
 
 /** Reads the trace at the `path` on the command line. `file` is the model's file, if one is given too. */
-export function readNamedTrace(command: string, folder: string, options: CommandOptions) {
+export function readNamedTrace(command: string, { folder, options }: Invocation) {
   const isJson = (word = "") => word.endsWith(".json");
   const traces = options.words.filter(isJson);
   if (traces.length > 1)

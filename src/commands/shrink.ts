@@ -41,18 +41,17 @@ import { toErrorData } from "../report/run.ts";
 import { buildTrace, formatReplayCommand } from "../report/trace/build-trace.ts";
 import { addRevisionComparison, loadTraceWithModel, printRemark, type TraceWithModel, toFailedRun } from "./replay.ts";
 import { awaitSignal, EXIT, getSignalExitCode } from "./shared/cli/exit.ts";
-import type { CommandOptions } from "./shared/cli/options.ts";
-import { createLayout, type Terminal } from "./shared/cli/terminal.ts";
+import { createLayout, type Invocation } from "./shared/cli/terminal.ts";
 import { defaultToLatestFailure } from "./shared/loading/latest-failure.ts";
 import { formatRecheckCommand } from "./shared/loading/recheck.ts";
 import { hasBetterTrace } from "./shared/session/better-trace.ts";
 import { explainTrace, savePage, toPagePath } from "./shared/session/traces.ts";
 
-export async function shrinkCommand(terminal: Terminal, givenOptions: CommandOptions): Promise<number> {
-  const options = defaultToLatestFailure(terminal, givenOptions);
-  const { folder, signal, stdout, stderr } = terminal;
-  const loaded = await loadTraceWithModel("shrink", folder, options);
-  printRemark(loaded, terminal);
+export async function shrinkCommand(given: Invocation): Promise<number> {
+  const invocation = defaultToLatestFailure(given);
+  const { folder, signal, stdout, stderr, options } = invocation;
+  const loaded = await loadTraceWithModel("shrink", invocation);
+  printRemark(loaded, invocation);
   const { trace } = loaded;
   const { model, property, verdict } = trace;
   const failure = { ...trace, parameters: loaded.whole.parameters };
@@ -85,16 +84,16 @@ export async function shrinkCommand(terminal: Terminal, givenOptions: CommandOpt
   const cluster = smallerClusters.find((each) => sameValue(each.parameters, shrunk?.parameters));
   const whole = cluster ?? instantiateDraw(configured, shrunk?.parameters ?? failure.parameters);
   const { parameters } = whole;
-  const layout = createLayout(terminal, options);
+  const layout = createLayout(invocation);
   if (shrunk === undefined) {
-    await requireFailureGone(loaded, signal, options);
+    await requireFailureGone(loaded, invocation);
     const gone = trace.wasFine ? "this trace has no failure" : "this trace no longer fails";
     const run = { steps: [], model, parameters, property, evidence: undefined };
-    const recheck = trace.wasFine ? undefined : formatRecheckCommand(loaded, terminal, options);
+    const recheck = trace.wasFine ? undefined : formatRecheckCommand(loaded, invocation);
     const next = renderCommand("to confirm the fix", recheck, layout.width);
     const line = layout.style.green(`✓ ${toPrintable(property)}  ${toPrintable(model)}  ${gone}`);
     stdout.write(
-      options.isText ? `${[line, ...next].join("\n")}\n` : formatReplayJson("shrink", EXIT.held, run, terminal.folder),
+      options.isText ? `${[line, ...next].join("\n")}\n` : formatReplayJson("shrink", EXIT.held, run, folder),
     );
     return EXIT.held;
   }
@@ -119,17 +118,17 @@ export async function shrinkCommand(terminal: Terminal, givenOptions: CommandOpt
   const isEarlierShorter =
     isEarlierBetter && readTrace(resolve(folder, defaultPath)).steps.length < shrunk.steps.length;
   // Without arguments, the command has shrunk the latest failure. The shorter trace now takes its place.
-  if (givenOptions.words.length === 0 && (isNew || isEarlierShorter))
+  if (given.options.words.length === 0 && (isNew || isEarlierShorter))
     recordLatestFailure(folder, options.out, isEarlierShorter ? defaultPath : path, loaded);
 
   // Report the result: as JSON, as the earlier trace if that is shorter, or as the new trace.
   await awaitSignal(signal);
   const failureExitCode = verdict === "violated" ? EXIT.violated : EXIT.error;
   const exitCode = shrunk.stoppedBy === "interrupted" ? getSignalExitCode(signal.reason) : failureExitCode;
-  const replay = isNew ? formatReplayCommand(terminal.formatInvocation("replay"), path, loaded) : undefined;
+  const replay = isNew ? formatReplayCommand(invocation.formatInvocation("replay"), path, loaded) : undefined;
   const basePageData = explainTrace(() => whole, shrunkTrace, shrunk.steps);
   const explained =
-    basePageData && (await addRevisionComparison(basePageData, terminal, options, { ...loaded, whole }, shrunkTrace));
+    basePageData && (await addRevisionComparison(basePageData, invocation, { ...loaded, whole }, shrunkTrace));
   const page = explained && isNew ? { ...explained, replay, traces: [path] } : undefined;
   const finish = (report: string) => {
     stdout.write(report);
@@ -139,7 +138,7 @@ export async function shrinkCommand(terminal: Terminal, givenOptions: CommandOpt
   if (!options.isText) {
     if (shrinkingError !== undefined) stderr.write(`warning: ${toPrintable(formatShrinkingError(shrinkingError))}\n`);
     const run = { ...shrunk, model, parameters, property, evidence: shrunkTrace.evidence };
-    return finish(formatReplayJson("shrink", exitCode, run, terminal.folder, shrunk, isNew ? path : undefined));
+    return finish(formatReplayJson("shrink", exitCode, run, folder, shrunk, isNew ? path : undefined));
   }
   const { subject: about, verb } = getHeadingWords(verdict, shrunk.property);
   const effort = `${pluralise(shrunk.tries, "run")} tried in ${formatSeconds(shrunk.seconds)}`;
@@ -149,9 +148,7 @@ export async function shrinkCommand(terminal: Terminal, givenOptions: CommandOpt
   if (isEarlierShorter) {
     const attempt = `this attempt reached ${pluralise(shrunk.steps.length, "step")}${isNew ? ` (${path})` : ""}`;
     const notes = [attempt, effort, minimality, formatShrinkingError(shrinkingError)];
-    return finish(
-      `${renderTrace(await buildEarlierTraceView(defaultPath, loaded, terminal, options, notes), layout)}\n`,
-    );
+    return finish(`${renderTrace(await buildEarlierTraceView(defaultPath, loaded, invocation, notes), layout)}\n`);
   }
   const view: TraceView = {
     ...shrunk,
@@ -197,11 +194,14 @@ function listSmallerClusters(
 async function buildEarlierTraceView(
   path: string,
   { file }: TraceWithModel,
-  terminal: Terminal,
-  options: CommandOptions,
+  invocation: Invocation,
   notes: readonly string[],
 ): Promise<TraceView> {
-  const earlier = await loadTraceWithModel("shrink", terminal.folder, { ...options, words: compact(path, file) });
+  const { options } = invocation;
+  const earlier = await loadTraceWithModel("shrink", {
+    ...invocation,
+    options: { ...options, words: compact(path, file) },
+  });
   const reevaluated = reevaluate(earlier.whole, earlier.subject, earlier.trace);
   const { subject, verb } = getHeadingWords(earlier.trace.verdict, earlier.trace.property);
   const { run, evidence } = reevaluated;
@@ -209,8 +209,7 @@ async function buildEarlierTraceView(
   return {
     ...(await addRevisionComparison(
       { ...run, evidence, explanation },
-      terminal,
-      options,
+      invocation,
       earlier,
       toFailedRun(earlier, reevaluated),
     )),
@@ -219,7 +218,7 @@ async function buildEarlierTraceView(
     model: earlier.trace.model,
     ending: `${verb}${formatRunLength(run)}, as shrunk earlier`,
     context: [...notes, formatBriefParameters(pickParameterFields(earlier.whole))],
-    commands: { replay: formatReplayCommand(terminal.formatInvocation("replay"), path, earlier) },
+    commands: { replay: formatReplayCommand(invocation.formatInvocation("replay"), path, earlier) },
   };
 }
 
@@ -237,11 +236,7 @@ const CONFIRMATION_LIMITS = { maxStates: 100_000, time: 10 };
  * A trace that no longer replays counts as fixed only if no other run fails. Throws SYN022 if that cannot be
  * established.
  */
-async function requireFailureGone(
-  loaded: TraceWithModel,
-  signal: AbortSignal,
-  { limits }: CommandOptions,
-): Promise<void> {
+async function requireFailureGone(loaded: TraceWithModel, { signal, options: { limits } }: Invocation): Promise<void> {
   const { whole, subject, trace } = loaded;
   try {
     const { exception } = reevaluate(whole, subject, trace);

@@ -78,7 +78,14 @@ test("reports a budget without effect once, during the search", () => {
   const { terminal, written } = terminalWith({}, false);
   const options = readOptions([], "check");
   const chosen = { name: "counts", build, file: undefined };
-  const printer = new SessionPrinter(terminal, options, [chosen], "check");
+  const printer = new SessionPrinter({
+    ...terminal,
+    options,
+    command: "check",
+    all: [chosen],
+    chosen: [chosen],
+    skips: [],
+  });
   for (const elapsed of [0.5, 1, 2]) printer.progress.showProgress(chosen, coverage, elapsed);
   expect(written).toEqual([
     "counts  warning: the timeout budget has no effect: none of its nodes has `timers` [ineffective-option: timeout budget]\n",
@@ -169,14 +176,14 @@ test.each<[string, Env, boolean, boolean]>([
   ["both NO_COLOR and FORCE_COLOR", { NO_COLOR: "1", FORCE_COLOR: "1" }, true, false],
 ])("detects colour support with %s", (_what, env, isTTY, colours) => {
   const { terminal } = terminalWith(env, isTTY);
-  const { red } = createLayout(terminal, { noColor: false, verbose: false }).style;
+  const { red } = createLayout({ ...terminal, options: { noColor: false, verbose: false } }).style;
   expect(red("x") !== "x").toBe(colours);
-  expect(createLayout(terminal, { noColor: true, verbose: false }).style.red("x")).toBe("x");
+  expect(createLayout({ ...terminal, options: { noColor: true, verbose: false } }).style.red("x")).toBe("x");
 });
 
 test("takes the width from the terminal, then COLUMNS, then the default for logs", () => {
   const width = (env: Env, columns: number) =>
-    createLayout(terminalWith(env, true, columns).terminal, { noColor: false, verbose: false }).width;
+    createLayout({ ...terminalWith(env, true, columns).terminal, options: { noColor: false, verbose: false } }).width;
   expect([
     width({}, 72),
     width({ COLUMNS: "60" }, 72),

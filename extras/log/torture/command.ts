@@ -13,13 +13,13 @@ import {
   formatCount,
   formatJsonDocument,
   formatSeconds,
+  type Invocation,
   loadExportedValues,
   paintByMark,
   pluralise,
   SEED_LIMIT,
   SynodError,
   summariseError,
-  type Terminal,
   type TextLayout,
   toPrintable,
   wrapIndented,
@@ -33,8 +33,8 @@ import { type Tortured, type TortureOptions, torture } from "./torture.ts";
 /** Validation has no limit. The replay for a page has, because with a large state it would take far longer. */
 const FOLLOW_LIMITS: FollowOptions = { replayTime: 2 };
 
-export async function tortureCommand(terminal: Terminal, options: CommandOptions): Promise<number> {
-  const { folder, signal, stdout } = terminal;
+export async function tortureCommand(invocation: Invocation): Promise<number> {
+  const { folder, signal, stdout, options } = invocation;
   const { words, out, limits, servers = 3, clients = 4 } = options;
   const [word, ...others] = words;
   if (word === undefined || others.length > 0)
@@ -51,7 +51,8 @@ export async function tortureCommand(terminal: Terminal, options: CommandOptions
   const tortured = await torture(system, setting);
   // Do not list journals that pass validation, and write the pages next to the journals.
   const following = { ...options, quiet: true, out: place, limits: FOLLOW_LIMITS };
-  const follow = (within: string) => followLogs(terminal, following, system, journalsIn(within, servers));
+  const follow = (within: string) =>
+    followLogs({ ...invocation, options: following }, system, journalsIn(within, servers));
   const { logs, followed, suspect } = await validate(tortured, setting, place, follow);
   const findings = [...findingsOn(tortured), ...followed];
   const exitCode = exitCodeOf(findings, signal);
@@ -60,7 +61,7 @@ export async function tortureCommand(terminal: Terminal, options: CommandOptions
   if (options.isText) {
     const title = `seed ${seed}: ${faultsIn(tortured)} in ${formatSeconds(tortured.seconds)}`;
     const next = isKept ? [againWith(seed, word, options), `synod follow ${word} ${suspect}/*/journal.ndjson`] : [];
-    stdout.write(textOf(word, title, findings, next, createLayout(terminal, options)));
+    stdout.write(textOf(word, title, findings, next, createLayout(invocation)));
   } else {
     const data = logs.map(dataOf);
     stdout.write(formatJsonDocument({ command: "torture", exitCode, seed, ...tortured, findings, logs: data }));

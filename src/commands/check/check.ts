@@ -9,20 +9,19 @@ import { createWarning } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
 import { hasRuns } from "../../job/job-item.ts";
 import { requireNoDoubt } from "../../verdict/doubts.ts";
-import type { CommandOptions } from "../shared/cli/options.ts";
-import { isContinued, type Terminal } from "../shared/cli/terminal.ts";
+import { type Invocation, isContinued } from "../shared/cli/terminal.ts";
 import { runJobCommand } from "../shared/session/job-command.ts";
 import { choosePreviewScope } from "../shared/session/previews.ts";
 import { needsStatistics } from "../shared/session/reporters.ts";
 import { assignToShard, readShardWeights } from "../shared/session/shards.ts";
 import { CheckSource } from "./source.ts";
 
-export function checkCommand(terminal: Terminal, options: CommandOptions): Promise<number> {
-  const { folder } = terminal;
+export function checkCommand(invocation: Invocation): Promise<number> {
+  const { folder, options } = invocation;
   const { shard, weightsFile } = options;
   // A replay is a job item that replays saved failures.
-  return runJobCommand("check", terminal, options, ({ items }, { saved, replays }) => {
-    if (!items.some(hasRuns)) warnAboutRunOptions(terminal, options);
+  return runJobCommand("check", invocation, ({ items }, { saved, replays }) => {
+    if (!items.some(hasRuns)) warnAboutRunOptions(invocation);
     const all = [...items, ...replays];
     const shardIndices = shard && assignToShard(listNames(all), readShardWeights(folder, weightsFile), shard);
     const chosen = shardIndices?.flatMap((at) => all[at] ?? []) ?? all;
@@ -34,7 +33,7 @@ export function checkCommand(terminal: Terminal, options: CommandOptions): Promi
       previewed: choosePreviewScope(chosen.filter((each) => !each.replays).length, options),
       statistics: needsStatistics(options),
     };
-    return { all, chosen, createSource: (displays) => new CheckSource(terminal, request, chosen, displays) };
+    return { all, chosen, createSource: (displays) => new CheckSource(invocation, request, chosen, displays) };
   });
 }
 
@@ -42,7 +41,8 @@ export function checkCommand(terminal: Terminal, options: CommandOptions): Promi
  * Warns that the options for random runs are ignored. With `--strict`, it also throws SYN007. For `--depth`, which is
  * probably meant for the search, it throws SYN003 instead.
  */
-function warnAboutRunOptions(terminal: Terminal, { limits, shrinkTime, strict }: CommandOptions): void {
+function warnAboutRunOptions(invocation: Invocation): void {
+  const { limits, shrinkTime, strict } = invocation.options;
   if (limits.depth !== undefined)
     throw new SynodError("unknownOption", "synod check has no option --depth unless it makes random runs", {
       hint: "Did you mean --max-depth?",
@@ -56,6 +56,6 @@ function warnAboutRunOptions(terminal: Terminal, { limits, shrinkTime, strict }:
     `synod check ignores ${ignoredFlags.join(", ")} unless it makes random runs`,
   );
   // A thread that replaces a crashed one must not repeat its warning.
-  if (!isContinued(terminal)) terminal.stderr.write(`warning: ${sentence}\n`);
+  if (!isContinued(invocation)) invocation.stderr.write(`warning: ${sentence}\n`);
   requireNoDoubt([sentence], strict);
 }

@@ -28,13 +28,16 @@ const LONG_COMMANDS = ["check", "simulate", "shrink", "mutants"];
 /** Runs a command line and returns the exit code. */
 export async function main(args: readonly string[], rawTerminal: Terminal): Promise<number> {
   const terminal = escapeOutput(rawTerminal);
-  const outputOptions = { verbose: args.includes("--verbose"), noColor: args.includes("--no-color") };
+  const output = {
+    ...terminal,
+    options: { verbose: args.includes("--verbose"), noColor: args.includes("--no-color") },
+  };
   try {
     const exitCode = await runCommandLine(args, terminal);
     // A late failure is an error that a timer or promise has thrown outside the command's own calls.
     const lateFailure = terminal.takeLateFailure?.();
     if (lateFailure === undefined) return exitCode;
-    printError(terminal, outputOptions, lateFailure);
+    printError(output, lateFailure);
     return EXIT.error;
   } catch (failure) {
     const exitCode = toExitCode(failure, terminal);
@@ -42,9 +45,8 @@ export async function main(args: readonly string[], rawTerminal: Terminal): Prom
     const error = toErrorData(failure, terminal.folder);
     if (isJson)
       terminal.stdout.write(formatJsonDocument({ verdict: getOverallVerdict(exitCode), exitCode, error, models: [] }));
-    printError(terminal, outputOptions, failure);
-    if (failure instanceof ModelError && !isJson)
-      terminal.stdout.write(formatExceptionTrace(terminal, outputOptions, failure));
+    printError(output, failure);
+    if (failure instanceof ModelError && !isJson) terminal.stdout.write(formatExceptionTrace(output, failure));
     return exitCode;
   }
 }
@@ -89,9 +91,10 @@ async function runCommandLine(args: readonly string[], terminal: Terminal): Prom
   if (options.limits.maxMemory !== undefined) setMemoryLimit(options.limits.maxMemory);
   // The output is machine-readable, so keep anything that models print out of it.
   if (!options.isText || options.format !== "text") terminal.reserveStdout?.();
-  return await runWithReports(terminal, command.name, options, () => {
+  const invocation = { ...terminal, options };
+  return await runWithReports(invocation, command.name, () => {
     requireNoDoubt(warnings, options.strict);
-    return runCommand(terminal, options);
+    return runCommand(invocation);
   });
 }
 

@@ -17,8 +17,7 @@ import { formatBriefParameters } from "../../report/parts/trace-text.ts";
 import { resolveLimits } from "../../search/engine/limits.ts";
 import { loadTraceWithModel } from "../replay.ts";
 import { EXIT, getSignalExitCode } from "../shared/cli/exit.ts";
-import type { CommandOptions } from "../shared/cli/options.ts";
-import type { Terminal } from "../shared/cli/terminal.ts";
+import type { Invocation } from "../shared/cli/terminal.ts";
 import { defaultToLatestFailure } from "../shared/loading/latest-failure.ts";
 import { selectItems } from "../shared/loading/selection.ts";
 import { Explorer } from "./explorer.ts";
@@ -31,12 +30,12 @@ const LOOKAHEAD_LIMITS = { maxStates: 3_000_000, time: 120 };
 /** How often to check that the parent process is still alive, in milliseconds. */
 const POLL_INTERVAL = 1000;
 
-export async function exploreCommand(terminal: Terminal, givenOptions: CommandOptions): Promise<number> {
+export async function exploreCommand(given: Invocation): Promise<number> {
   const usesLatestFailure =
-    givenOptions.words.length === 0 && readLatestFailure(terminal.folder, givenOptions.out) !== undefined;
-  const options = usesLatestFailure ? defaultToLatestFailure(terminal, givenOptions) : givenOptions;
-  const { signal, stdout } = terminal;
-  const { model, about, trace, file } = await loadExploredModel(terminal.folder, options);
+    given.options.words.length === 0 && readLatestFailure(given.folder, given.options.out) !== undefined;
+  const invocation = usesLatestFailure ? defaultToLatestFailure(given) : given;
+  const { signal, stdout, options } = invocation;
+  const { model, about, trace, file } = await loadExploredModel(invocation);
   recordCurrentModel(model.name);
   const description = `${about} ${formatBriefParameters(pickParameterFields(model))}`.trim();
   const explorer = new Explorer(model, description, trace, { file, with: options.with });
@@ -47,7 +46,7 @@ export async function exploreCommand(terminal: Terminal, givenOptions: CommandOp
   const timer = setInterval(() => process.ppid !== parent && stop.abort(), POLL_INTERVAL);
   const backgroundSearch = explorer.lookahead.search(resolveLimits({ ...LOOKAHEAD_LIMITS, ...options.limits }), ended);
   const announce = (address: string) => stdout.write(`${model.name} is at ${address}  (press Ctrl-C to stop)\n`);
-  if (options.text) await exploreInTerminal(terminal, explorer, ended);
+  if (options.text) await exploreInTerminal(invocation, explorer, ended);
   else await serveExplorer(explorer, ended, announce);
   clearInterval(timer);
   stop.abort();
@@ -60,14 +59,15 @@ export async function exploreCommand(terminal: Terminal, givenOptions: CommandOp
 /**
  * Returns the saved trace and its model, or the first configuration named on the command line. Throws SYN001 to SYN005.
  */
-async function loadExploredModel(folder: string, options: CommandOptions) {
+async function loadExploredModel(invocation: Invocation) {
+  const { folder, options } = invocation;
   const [word, file, ...rest] = options.words;
   if (word === undefined || rest.length > 0 || (file !== undefined && !word.endsWith(".json")))
     throw new SynodError("unknownOption", "explore takes one model name, model file or trace", {
       hint: "Example: synod explore primary-backup",
     });
   if (word.endsWith(".json") && existsSync(resolve(folder, word))) {
-    const { whole, trace } = await loadTraceWithModel("explore", folder, options);
+    const { whole, trace } = await loadTraceWithModel("explore", invocation);
     return { model: whole, about: "", trace, file };
   }
   const [item] = (await selectItems(folder, { ...options, full: true }, "search")) as [JobItem];

@@ -49,7 +49,7 @@ const MAX_STEP_LENGTH = 160;
 
 /** Reads and executes commands until the input ends or the signal is aborted. */
 export async function exploreInTerminal<State>(terminal: Terminal, explorer: Explorer<State>, signal: AbortSignal) {
-  const layout = createLayout(terminal, { noColor: false, verbose: false });
+  const layout = createLayout({ ...terminal, options: { noColor: false, verbose: false } });
   const { width } = layout;
   const commands = flowParts(COMMANDS, " ·", width);
   const print = (lines: readonly string[]) => terminal.stdout.write(`${lines.join("\n")}\n`);

@@ -15,8 +15,7 @@ import { SynodError, summariseError } from "../../errors.ts";
 import { writeAtomically } from "../../modelling/trace/trace-file.ts";
 import { compact, toPrintable, wrapText } from "../../report/parts/layout.ts";
 import { EXIT } from "../shared/cli/exit.ts";
-import type { CommandOptions } from "../shared/cli/options.ts";
-import type { Terminal } from "../shared/cli/terminal.ts";
+import type { Invocation } from "../shared/cli/terminal.ts";
 import { type GitignoreChange, planGitignoreChange } from "./gitignore.ts";
 import { completeManifest, findDependencyRange, findScript } from "./manifest.ts";
 import { choosePlacement, type StarterPlacement } from "./placement.ts";
@@ -46,13 +45,14 @@ interface NewFile {
   readonly text: string;
 }
 
-export async function initCommand(terminal: Terminal, options: CommandOptions): Promise<number> {
+export async function initCommand(invocation: Invocation): Promise<number> {
+  const { options } = invocation;
   const starter = selectStarter(options);
   if (options.words.length > 0)
     throw new SynodError("unknownOption", "init takes no arguments: it writes to the current folder", {
       hint: "Example: cd my-protocol && npx synod init",
     });
-  const project = inspectProject(terminal);
+  const project = inspectProject(invocation);
   const { folder, text, isModule, manager, runner } = project;
   const placement = choosePlacement(starter, listTestExtensions(runner, isModule), project.tests, project.types);
   const files = [
@@ -119,7 +119,7 @@ export async function initCommand(terminal: Terminal, options: CommandOptions): 
     formatTarballAdvice(synodSpecifier, project),
     listRemarks(project, placement),
   ].filter((lines) => lines.length > 0);
-  terminal.stdout.write(`${paragraphs.map((lines) => lines.join("\n")).join("\n\n")}\n`);
+  invocation.stdout.write(`${paragraphs.map((lines) => lines.join("\n")).join("\n\n")}\n`);
   return EXIT.held;
 }
 

@@ -3,18 +3,18 @@
  * bugs (planted-bugs.ts), which are configurations that are expected to violate a property. The second makes small
  * changes to the model's source, called source mutants, and reports those that survive the check (source.ts).
  */
+
 import { SynodError } from "../../errors.ts";
 import type { ModelEntry } from "../../job/job-item.ts";
 import type { MutantsRun } from "../../tools/mutants/report/run.ts";
-import type { CommandOptions } from "../shared/cli/options.ts";
-import type { Terminal } from "../shared/cli/terminal.ts";
+import type { Invocation } from "../shared/cli/terminal.ts";
 import { usesBundledModels } from "../shared/loading/manifest.ts";
 import { loadEntries } from "../shared/loading/selection.ts";
 import { checkPlantedBugs, selectMutants } from "./planted-bugs.ts";
 import { finishMutantsRun, listShardIndices, printPlantedBugSummary, removeStaleReports } from "./report-results.ts";
 
-export async function mutantsCommand(terminal: Terminal, options: CommandOptions): Promise<number> {
-  const { folder, signal } = terminal;
+export async function mutantsCommand(invocation: Invocation): Promise<number> {
+  const { folder, signal, options } = invocation;
   const { words, only, mutate, mutant, failOnSurvivors, shard } = options;
   const until = Date.now() + 1000 * (options.limits.time ?? Number.POSITIVE_INFINITY);
   const entries = await loadEntries(folder, options);
@@ -35,15 +35,15 @@ export async function mutantsCommand(terminal: Terminal, options: CommandOptions
     throw new SynodError("noModels", `there are no planted bugs${words.length > 0 ? ` in ${words.join(", ")}` : ""}`, {
       hint: "A planted bug is a configuration that expects a violation; `synod list <model>` lists them all.",
     });
-  removeStaleReports(terminal, options, checksSource);
+  removeStaleReports(invocation, checksSource);
 
-  const plantedResults = await checkPlantedBugs(terminal, options, bugs, listShardIndices(bugs.length, shard), until);
+  const plantedResults = await checkPlantedBugs(invocation, bugs, listShardIndices(bugs.length, shard), until);
   const added = options.with.length > 0 && ({ judgesAdded: true } as const);
   const run: MutantsRun = { ...plantedResults, ...added, isWhole: words.length === 0, failOnSurvivors };
-  printPlantedBugSummary(terminal, options, run);
-  if (!checksSource || signal.aborted) return finishMutantsRun(terminal, options, run);
+  printPlantedBugSummary(invocation, run);
+  if (!checksSource || signal.aborted) return finishMutantsRun(invocation, run);
   const { mutateSource } = await import("./source.ts");
-  const sourceResults = await mutateSource(terminal, options, entries.filter(selectsSoundConfiguration), {
+  const sourceResults = await mutateSource(invocation, entries.filter(selectsSoundConfiguration), {
     until,
     isRequested: isSourceRequested,
   }).then(
@@ -54,7 +54,7 @@ export async function mutantsCommand(terminal: Terminal, options: CommandOptions
       return { skipped: [failure.message, failure.hint].filter(Boolean).join(". ") };
     },
   );
-  return finishMutantsRun(terminal, options, { ...run, ...sourceResults });
+  return finishMutantsRun(invocation, { ...run, ...sourceResults });
 }
 
 /** Returns whether an entry selects a configuration other than a planted bug or a control (a harmless change). */

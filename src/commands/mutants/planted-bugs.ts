@@ -5,6 +5,7 @@
  * With `--with`, the command instead runs a trial of the added properties. They must hold in the sound configurations,
  * and the report says which bugs they catch.
  */
+
 import { listNames } from "../../base/lists.ts";
 import { formatWithOptions, quoteForShell } from "../../base/shell.ts";
 import { buildEntry, formatSelector, getEntryName, type ModelEntry } from "../../job/job-item.ts";
@@ -23,7 +24,7 @@ import type { MutantsRun } from "../../tools/mutants/report/run.ts";
 import { awaitSignal } from "../shared/cli/exit.ts";
 import type { CommandOptions } from "../shared/cli/options.ts";
 import { StatusLine } from "../shared/cli/status-line.ts";
-import { createLayout, type Terminal } from "../shared/cli/terminal.ts";
+import { createLayout, type Invocation } from "../shared/cli/terminal.ts";
 import { createNothingAddedError } from "../shared/loading/additions.ts";
 import { listDistinctModels } from "../shared/loading/selection.ts";
 import { startParallelTasks } from "../shared/threads/parallel.ts";
@@ -45,13 +46,12 @@ export interface PlantedBugWorkerInput {
  * of `--time`, in milliseconds since the Unix epoch.
  */
 export async function checkPlantedBugs(
-  terminal: Terminal,
-  options: CommandOptions,
+  invocation: Invocation,
   all: readonly PlantedMutant[],
   share: readonly number[],
   until: number,
 ): Promise<Pick<MutantsRun, "seeded" | "unfinished">> {
-  const { folder, signal } = terminal;
+  const { folder, signal, options } = invocation;
   const { full, quiet, limits } = options;
   const mutants = share.map((at) => all[at] as PlantedMutant);
   const { chances, maxStates } = full ? FULL_EFFORT : EFFORT;
@@ -61,8 +61,8 @@ export async function checkPlantedBugs(
   // A row stays null if its bug belongs to another shard, or gets no verdict.
   const rows: (MatrixRowResult | null)[] = all.map(() => null);
   const unfinished: string[] = [];
-  const status = new StatusLine(terminal, quiet);
-  const print = createRowPrinter(terminal, options, mutants);
+  const status = new StatusLine(invocation, quiet);
+  const print = createRowPrinter(invocation, mutants);
   const data: PlantedBugWorkerInput = { folder, options, share, effort };
   const runTask = (at: number, onProgress: OnProgress) =>
     computeMatrixRow(mutants[at] as PlantedMutant, effort, { signal, onProgress });
@@ -98,17 +98,14 @@ export async function checkPlantedBugs(
 export const getWorkerLimit = ({ workers, limits }: CommandOptions) => (limits.maxMemory === undefined ? workers : 1);
 
 /** Returns a function that prints a row, aligned with the others. */
-export function createRowPrinter(
-  terminal: Terminal,
-  options: CommandOptions,
-  all: readonly { readonly name: string }[],
-) {
+export function createRowPrinter(invocation: Invocation, all: readonly { readonly name: string }[]) {
+  const { options } = invocation;
   const column = measureNameColumn(listNames(all));
   return ({ row, trial }: MatrixRowResult): void => {
     // A trial ends with a summary that replaces its rows, so only the row of a surviving bug is printed.
     const isShown = trial === undefined ? !(options.quiet && isRowAsExpected(row)) : row.verdict === "survives";
     if (options.isText && isShown)
-      terminal.stdout.write(`${formatMatrixRow(row, column, createLayout(terminal, options))}\n`);
+      invocation.stdout.write(`${formatMatrixRow(row, column, createLayout(invocation))}\n`);
   };
 }
 

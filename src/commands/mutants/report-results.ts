@@ -7,6 +7,7 @@
  * - `source` has the outcome of each source mutant. A survivor is a mutant that the check has missed, and it may have a
  *   proof (tools/mutants/proofs.ts).
  */
+
 import { rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { sum } from "../../base/numbers.ts";
@@ -38,7 +39,7 @@ import { getProof, needsAttention } from "../../tools/mutants/result.ts";
 import type { Shard } from "../../verdict/result.ts";
 import { EXIT, getSignalExitCode } from "../shared/cli/exit.ts";
 import type { CommandOptions } from "../shared/cli/options.ts";
-import { createLayout, type Terminal } from "../shared/cli/terminal.ts";
+import { createLayout, type Invocation } from "../shared/cli/terminal.ts";
 import { requireSupportedReporters, writeReport } from "../shared/session/reporters.ts";
 import { formatShardFileName, type MutantsShardFile, serialiseMutantsShard } from "../shared/session/shard-file.ts";
 import type { LoadedShard } from "../shared/session/shards.ts";
@@ -57,7 +58,7 @@ export function listShardIndices(total: number, { part, of }: Shard = { part: 1,
 }
 
 /** Deletes the reports that this run will replace, so that they are not mistaken for its results if it fails. */
-export function removeStaleReports({ folder }: Terminal, options: CommandOptions, hasSource: boolean): void {
+export function removeStaleReports({ folder, options }: Invocation, hasSource: boolean): void {
   const { out, shard } = options;
   const unshardedReports = hasSource && options.mutant === undefined ? [STRYKER_REPORT] : [];
   const files = [
@@ -92,61 +93,62 @@ function listTrials({ seeded }: MutantsRun): TriedConfiguration[] {
 }
 
 /** Prints the summary of the added properties, or else the totals of the planted bugs. */
-export function printPlantedBugSummary(terminal: Terminal, options: CommandOptions, run: MutantsRun): void {
+export function printPlantedBugSummary(invocation: Invocation, run: MutantsRun): void {
   if (run.seeded.length === 0) return;
-  if (run.judgesAdded) printAddedProperties(terminal, options, run);
-  else printTotals(terminal, options, run);
+  if (run.judgesAdded) printAddedProperties(invocation, run);
+  else printTotals(invocation, run);
 }
 
-function printAddedProperties(terminal: Terminal, options: CommandOptions, run: MutantsRun): void {
-  const layout = createLayout(terminal, options);
+function printAddedProperties(invocation: Invocation, run: MutantsRun): void {
+  const { options } = invocation;
+  const layout = createLayout(invocation);
   const tried = listTrials(run);
   const extent = `interrupted after ${tried.length} of ${listShardIndices(run.seeded.length, options.shard).length}`;
-  const check = terminal.formatInvocation("check");
+  const check = invocation.formatInvocation("check");
   const parts = compact(
     formatAddedProperties(summariseAddedProperties(tried), check, layout),
-    terminal.signal.aborted && extent,
+    invocation.signal.aborted && extent,
   );
-  if (options.isText) for (const part of parts.filter((each) => each !== "")) terminal.stdout.write(`${part}\n`);
-  for (const line of formatTrialWarnings(tried, layout)) terminal.stderr.write(`${line}\n`);
-  warnOfUnfinished(terminal, options, run);
+  if (options.isText) for (const part of parts.filter((each) => each !== "")) invocation.stdout.write(`${part}\n`);
+  for (const line of formatTrialWarnings(tried, layout)) invocation.stderr.write(`${line}\n`);
+  warnOfUnfinished(invocation, run);
 }
 
-function warnOfUnfinished(terminal: Terminal, options: CommandOptions, { unfinished }: MutantsRun): void {
+function warnOfUnfinished(invocation: Invocation, { unfinished }: MutantsRun): void {
   if (unfinished === undefined) return;
   const warning = toPrintable(`warning: no verdict for ${unfinished.join(", ")}`, 800);
-  terminal.stderr.write(`${wrapText(warning, createLayout(terminal, options).width).join("\n")}\n`);
+  invocation.stderr.write(`${wrapText(warning, createLayout(invocation).width).join("\n")}\n`);
 }
 
 /** Prints the totals of the planted bugs and writes their table. */
-function printTotals(terminal: Terminal, options: CommandOptions, run: MutantsRun): void {
-  const { stdout, signal } = terminal;
+function printTotals(invocation: Invocation, run: MutantsRun): void {
+  const { stdout, signal, options } = invocation;
   const { quiet, isText, shard, out } = options;
   const matrix = buildMatrix(run);
   const needsBlankLine = matrix.rows.length > 0 && !(quiet && matrix.rows.every(isRowAsExpected));
   const extent = `interrupted after ${matrix.rows.length} of ${listShardIndices(run.seeded.length, shard).length}`;
   // What a property catches is not known until every planted bug has a verdict.
   const known = run.unfinished === undefined ? matrix : { ...matrix, catches: [] };
-  const summary = signal.aborted ? extent : formatMatrixSummary(known, createLayout(terminal, options));
+  const summary = signal.aborted ? extent : formatMatrixSummary(known, createLayout(invocation));
   if (isText) stdout.write(`${needsBlankLine ? "\n" : ""}${summary}\n`);
-  warnOfUnfinished(terminal, options, run);
+  warnOfUnfinished(invocation, run);
   if (signal.aborted || shard !== undefined) return;
   const file = run.isWhole && run.unfinished === undefined ? WHOLE_TABLE : PARTIAL_TABLE;
   const print = isText && !quiet && { print: `table: ${join(out, file)}\n` };
-  writeReport({ files: { [file]: renderMatrixMarkdown(matrix) }, ...print }, terminal, out);
+  writeReport({ files: { [file]: renderMatrixMarkdown(matrix) }, ...print }, invocation);
 }
 
 /** Writes the remaining reports and returns the exit code. */
-export function finishMutantsRun(terminal: Terminal, options: CommandOptions, run: MutantsRun): number {
-  const { folder, env, signal, stderr } = terminal;
-  const { reporters, shard, out } = options;
+export function finishMutantsRun(invocation: Invocation, run: MutantsRun): number {
+  const { folder, env, signal, stderr, options } = invocation;
+  const { reporters, shard } = options;
   const { source, skipped, failOnSurvivors } = run;
   const exitCode = signal.aborted ? getSignalExitCode(signal.reason) : computeExitCode(run);
   if (skipped !== undefined) stderr.write(`warning: no source mutants were checked: ${toPrintable(skipped, 800)}\n`);
-  if (source !== undefined) reportSource(terminal, options, source, run.seeded.length > 0);
+  if (source !== undefined) reportSource(invocation, source, run.seeded.length > 0);
   if (source !== undefined && reporters.includes("github"))
-    writeReport(renderMutationAnnotations(source, failOnSurvivors, { folder, env, isAlone: false }), terminal, out);
-  if (shard !== undefined && !signal.aborted) writeShard(terminal, options, shard, run);
+    writeReport(renderMutationAnnotations(source, failOnSurvivors, { folder, env, isAlone: false }), invocation);
+  if (shard !== undefined && !signal.aborted) writeShard(invocation, shard, run);
   if (reporters.includes("json")) {
     const text = formatJsonDocument({
       command: "mutants",
@@ -157,7 +159,7 @@ export function finishMutantsRun(terminal: Terminal, options: CommandOptions, ru
       skipped,
       unfinished: run.unfinished,
     });
-    writeReport(writesJson(options) ? { files: { [JSON_REPORT]: text } } : { print: text }, terminal, out);
+    writeReport(writesJson(options) ? { files: { [JSON_REPORT]: text } } : { print: text }, invocation);
   }
   return exitCode;
 }
@@ -184,13 +186,8 @@ function computeExitCode(run: MutantsRun): number {
 }
 
 /** Prints the results of the source mutants, and writes the Stryker report and any proposed invariants. */
-function reportSource(
-  terminal: Terminal,
-  options: CommandOptions,
-  source: SourceMutationRun,
-  followsTable: boolean,
-): void {
-  const { stdout, signal } = terminal;
+function reportSource(invocation: Invocation, source: SourceMutationRun, followsTable: boolean): void {
+  const { stdout, signal, options } = invocation;
   const { isText, quiet, shard, out } = options;
   // A proposal is the source code of an invariant that would catch a survivor.
   const proposals = listMutantResults(source).flatMap((each) => {
@@ -200,14 +197,10 @@ function reportSource(
   const getProposalPath = (name: string) => join(PROPOSALS_FOLDER, `${name}.ts`);
   const files = Object.fromEntries(proposals.map(({ name, code }) => [getProposalPath(name), code]));
   const isWhole = shard === undefined && !signal.aborted && options.mutant === undefined;
-  writeReport(
-    { files: { ...files, ...(isWhole && { [STRYKER_REPORT]: renderStrykerReport(source) }) } },
-    terminal,
-    out,
-  );
+  writeReport({ files: { ...files, ...(isWhole && { [STRYKER_REPORT]: renderStrykerReport(source) }) } }, invocation);
   // A named mutant has been printed with its trace.
   if (!isText || (options.mutant !== undefined && listMutantResults(source).length > 0)) return;
-  const text = formatSourceRun(source, createLayout(terminal, options), (name) => join(out, getProposalPath(name)));
+  const text = formatSourceRun(source, createLayout(invocation), (name) => join(out, getProposalPath(name)));
   stdout.write(followsTable ? `\n${text}` : text);
   const total = listShardIndices(source.outcomes.length, shard).length;
   if (signal.aborted) stdout.write(`interrupted after ${listMutantResults(source).length} of ${total}\n`);
@@ -230,7 +223,8 @@ function toSourceJson(source: SourceMutationRun): object {
   };
 }
 
-function writeShard(terminal: Terminal, options: CommandOptions, shard: Shard, run: MutantsRun): void {
+function writeShard(invocation: Invocation, shard: Shard, run: MutantsRun): void {
+  const { options } = invocation;
   const { words, full, budget, limits, isText, quiet, out } = options;
   const plan = sha256(JSON.stringify(run.source?.plan ?? null));
   const added = options.with.length > 0 && { with: options.with };
@@ -239,17 +233,14 @@ function writeShard(terminal: Terminal, options: CommandOptions, shard: Shard, r
   const text = serialiseMutantsShard({ tool: TOOL, command: "mutants", ...shard, all: [], asked, run });
   const file = formatShardFileName("mutants", shard);
   const print = `shard ${shard.part} of ${shard.of}, for synod merge in ${join(out, file)}\n`;
-  writeReport({ files: { [file]: text }, ...(isText && !quiet && { print }) }, terminal, out);
+  writeReport({ files: { [file]: text }, ...(isText && !quiet && { print }) }, invocation);
 }
 
 /** Reports the shards of one run, which the caller has checked to be complete. */
-export function mergeMutants(
-  terminal: Terminal,
-  options: CommandOptions,
-  shards: readonly LoadedShard<MutantsShardFile>[],
-): number {
+export function mergeMutants(invocation: Invocation, shards: readonly LoadedShard<MutantsShardFile>[]): number {
+  const { options } = invocation;
   requireSupportedReporters("mutants", options);
-  removeStaleReports(terminal, options, true);
+  removeStaleReports(invocation, true);
   const runs = shards.map(({ run }) => run);
   const first = runs[0] as MutantsRun;
   const failOnSurvivors = options.failOnSurvivors || runs.some((run) => run.failOnSurvivors);
@@ -268,9 +259,9 @@ export function mergeMutants(
   const unfinished = bugsLeft.length > 0 && { unfinished: bugsLeft };
   const run: MutantsRun = { ...first, seeded, failOnSurvivors, ...unfinished, ...(source && { source }) };
   const checkedRows = seeded.filter((each) => each !== null);
-  checkedRows.forEach(createRowPrinter(terminal, options, buildMatrix(run).rows));
-  printPlantedBugSummary(terminal, options, run);
-  return finishMutantsRun(terminal, options, run);
+  checkedRows.forEach(createRowPrinter(invocation, buildMatrix(run).rows));
+  printPlantedBugSummary(invocation, run);
+  return finishMutantsRun(invocation, run);
 }
 
 /** Merges the result arrays of the shards. Each position has a result in exactly one of the arrays. */

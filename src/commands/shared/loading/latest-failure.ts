@@ -7,16 +7,17 @@ import { join } from "node:path";
 import { toPrintable } from "../../../base/printable.ts";
 import { SynodError } from "../../../errors.ts";
 import { readLatestFailure } from "../../../modelling/trace/latest-failure.ts";
+import { compact } from "../../../report/parts/layout.ts";
 import { formatReplayCommand } from "../../../report/trace/build-trace.ts";
-import type { CommandOptions } from "../cli/options.ts";
-import type { Terminal } from "../cli/terminal.ts";
+import type { Invocation } from "../cli/terminal.ts";
 
 /**
  * If the command line has no arguments, fills in the trace of the latest failure and prints its name. Throws SYN003 if
  * there is no such failure.
  */
-export function defaultToLatestFailure({ folder, stderr }: Terminal, options: CommandOptions): CommandOptions {
-  if (options.words.length > 0) return options;
+export function defaultToLatestFailure(invocation: Invocation): Invocation {
+  const { folder, stderr, options } = invocation;
+  if (options.words.length > 0) return invocation;
   const latest = readLatestFailure(folder, options.out);
   if (latest === undefined)
     throw new SynodError(
@@ -26,5 +27,5 @@ export function defaultToLatestFailure({ folder, stderr }: Terminal, options: Co
   const { trace, file } = latest;
   const added = options.with.length > 0 ? options.with : [...(latest.with ?? [])];
   stderr.write(`${toPrintable(formatReplayCommand("latest failure:", trace, { file, with: added }), 1000)}\n`);
-  return { ...options, words: file === undefined ? [trace] : [trace, file], with: added };
+  return { ...invocation, options: { ...options, words: compact(trace, file), with: added } };
 }

@@ -22,7 +22,7 @@ import type { ParameterValues } from "../../../modelling/define/parameters.ts";
 import type { Trace } from "../../../modelling/trace/trace-file.ts";
 import { DEFAULT_RUNS } from "../../../random/simulate/simulate.ts";
 import type { CommandOptions } from "../cli/options.ts";
-import type { Terminal } from "../cli/terminal.ts";
+import type { Invocation } from "../cli/terminal.ts";
 
 interface RecheckSubject {
   readonly model: Model;
@@ -30,17 +30,14 @@ interface RecheckSubject {
   readonly trace: Trace;
 }
 
-export function formatRecheckCommand(
-  { model, file, trace }: RecheckSubject,
-  terminal: Terminal,
-  options: CommandOptions,
-): string {
+export function formatRecheckCommand({ model, file, trace }: RecheckSubject, invocation: Invocation): string {
+  const { options } = invocation;
   const origin = inferTraceCommand(model, trace, options);
   const { configuration, command, set, runFlags } = origin;
   const added = formatWithOptions(options.with);
   const selector = formatSelector({ model, file, ...(configuration && { configuration: configuration.name }) });
   const specificFlags = formatSetFlags(set) + runFlags + added;
-  const specificCheck = `${terminal.formatInvocation(command)} ${quoteForShell(selector)}${specificFlags}`;
+  const specificCheck = `${invocation.formatInvocation(command)} ${quoteForShell(selector)}${specificFlags}`;
   const hasWholeCheck = model.configurations.some((each) => isInWholeCheck(each) && each.expect === undefined);
   if (!hasWholeCheck) return specificCheck;
   const variant = selectVariantValues(set, model);
@@ -48,7 +45,7 @@ export function formatRecheckCommand(
   // `--set` and `--with` need the name of a model. Without them, the whole file or project is checked.
   const word = flags === "" ? file : formatSelector({ model, file });
   const argument = word === undefined ? "" : ` ${quoteForShell(word)}`;
-  const wholeCheck = `${terminal.formatInvocation("check")}${argument}${flags} --bail`;
+  const wholeCheck = `${invocation.formatInvocation("check")}${argument}${flags} --bail`;
   const isIncluded = isPartOfCheck(origin) && Object.keys(set).every((name) => Object.hasOwn(variant, name));
   return isIncluded ? wholeCheck : `${specificCheck} && ${wholeCheck}`;
 }

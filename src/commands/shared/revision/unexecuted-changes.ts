@@ -7,8 +7,7 @@ import { toProjectPath } from "../../../base/paths.ts";
 import type { JobPurpose } from "../../../job/job.ts";
 import type { UnexecutedChange } from "../../../report/run.ts";
 import { parseModelArgument } from "../cli/model-argument.ts";
-import type { CommandOptions } from "../cli/options.ts";
-import type { Terminal } from "../cli/terminal.ts";
+import type { Invocation } from "../cli/terminal.ts";
 import { recordImports } from "../loading/imports.ts";
 import { hasModels } from "../loading/manifest.ts";
 import { listUnexecutedLines, loadWithProbes } from "../loading/probed-files.ts";
@@ -18,10 +17,10 @@ import { resolveBase } from "./ci-base.ts";
 import { readAddedLines } from "./hunks.ts";
 
 /** Loads a job with probes on the changed lines. Once it has ended, `listUnexecuted` returns those that never ran. */
-export async function loadTrackingChanges(terminal: Terminal, options: CommandOptions, purpose: JobPurpose) {
-  const { folder, previous } = terminal;
+export async function loadTrackingChanges(invocation: Invocation, purpose: JobPurpose) {
+  const { folder, previous, options } = invocation;
   // Without git or without the revision, no line is known to have changed.
-  const changed = await findChangedLines(terminal, options).catch(() => undefined);
+  const changed = await findChangedLines(invocation).catch(() => undefined);
   // A bundler's copy of a file has no probes.
   subscribe("synod:loaded files", (files) => (files as string[]).map((file) => changed?.delete(file)));
   const imports = changed?.size ? recordImports() : new Map();
@@ -38,7 +37,7 @@ export async function loadTrackingChanges(terminal: Terminal, options: CommandOp
   return { job, listUnexecuted };
 }
 
-async function findChangedLines({ folder, env }: Terminal, { words, against, shard }: CommandOptions) {
+async function findChangedLines({ folder, env, options: { words, against, shard } }: Invocation) {
   const { file } = parseModelArgument(folder, words[0] ?? "");
   // A shard does not know what the others run.
   if (process.env.SYNOD_NO_SOURCE || (shard?.of ?? 1) > 1 || !(file || hasModels(folder))) return undefined;

@@ -3,8 +3,7 @@
 import { type ModelJob, warnAboutUncheckedModels } from "../../../job/job.ts";
 import { hasRuns } from "../../../job/job-item.ts";
 import type { ReplayPlan } from "../../../job/replay-plan.ts";
-import type { CommandOptions } from "../cli/options.ts";
-import type { Terminal } from "../cli/terminal.ts";
+import type { Invocation } from "../cli/terminal.ts";
 import { loadReplays } from "../loading/saved-failures.ts";
 import { findUnlistedModels } from "../loading/unlisted-models.ts";
 import { runWithWatch } from "../loading/watched-files.ts";
@@ -20,23 +19,21 @@ type SessionPlan = Pick<SessionJob, "all" | "chosen" | "createSource">;
 /** Runs the session that `plan` makes of the selected job, and returns its exit code. */
 export function runJobCommand(
   command: SessionScope["command"],
-  terminal: Terminal,
-  options: CommandOptions,
+  invocation: Invocation,
   plan: (job: ModelJob, replays: ReplayPlan) => SessionPlan,
 ): Promise<number> {
-  const { folder } = terminal;
-  return runWithWatch(terminal, options, async (onSelected) => {
-    const { job, listUnexecuted } = await loadTrackingChanges(terminal, options, command);
+  const { folder, options } = invocation;
+  return runWithWatch(invocation, async (onSelected) => {
+    const { job, listUnexecuted } = await loadTrackingChanges(invocation, command);
     const { unreadable, ...replays } = loadReplays(job, folder, options, command);
     const planned = plan(job, replays);
     onSelected(planned.chosen);
     if (command === "simulate" || planned.chosen.some(hasRuns)) tuneForRandomRuns();
     return await runSession({
+      ...invocation,
       command,
-      terminal,
-      options,
       ...planned,
-      ...describeSkips(job.skipped, command, terminal, options),
+      ...describeSkips(job.skipped, command, invocation),
       warnings: [...findUnlistedModels(folder, options), ...warnAboutUncheckedModels(job)],
       unreadable,
       listUnexecuted,

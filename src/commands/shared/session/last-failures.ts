@@ -22,15 +22,13 @@ import { renderReplay } from "../../../report/parts/failure.ts";
 import { toErrorData } from "../../../report/run.ts";
 import { buildExceptionTrace, buildTrace, formatTraceFileName } from "../../../report/trace/build-trace.ts";
 import type { Counterexample } from "../../../verdict/result.ts";
-import type { CommandOptions } from "../cli/options.ts";
-import { createLayout, formatExceptionTrace, type Terminal } from "../cli/terminal.ts";
+import { createLayout, formatExceptionTrace, type Invocation } from "../cli/terminal.ts";
 import { createTraceOrigin } from "./traces.ts";
 
 type ReproducedFailure = StillFailing | ModelError;
 
 export class LastFailures {
-  private readonly terminal: Terminal;
-  private readonly options: CommandOptions;
+  private readonly invocation: Invocation;
   /** One trace per configuration and property, so that an exception from a typo does not displace a rare violation. */
   private traces: readonly Trace[];
   /** The traces that are known to fail in this round. */
@@ -38,22 +36,21 @@ export class LastFailures {
   /** For each configuration, the shortest trace that `replay` has found to fail still. `addTo` reads it later. */
   private readonly stillFailing = new Map<string, { readonly trace: Trace; readonly failure: ReproducedFailure }>();
 
-  constructor(terminal: Terminal, options: CommandOptions) {
-    this.terminal = terminal;
-    this.options = options;
-    this.traces = terminal.watch?.failures ?? [];
+  constructor(invocation: Invocation) {
+    this.invocation = invocation;
+    this.traces = invocation.watch?.failures ?? [];
   }
 
   /** Replays the failures of the configurations that have no outcome yet, and shows the shortest that still fails. */
   replay(all: readonly JobItem[]): void {
-    const { previous, signal } = this.terminal;
+    const { previous, signal, options } = this.invocation;
     const open = all.filter(({ name }) => !previous?.found.has(name) && !previous?.lost.has(name));
     for (const trace of this.traces.toSorted((a, b) => a.steps.length - b.steps.length)) {
       const item = open.find(({ name }) => name === trace.model && !this.stillFailing.has(name));
       if (item === undefined || signal.aborted) continue;
       const failure = this.retry(item, trace);
       if (failure === undefined) continue;
-      if (this.stillFailing.size === 0 && this.options.isText) this.show(item, failure);
+      if (this.stillFailing.size === 0 && options.isText) this.show(item, failure);
       this.stillFailing.set(item.name, { trace, failure });
       this.current.add(trace);
     }
@@ -73,7 +70,7 @@ export class LastFailures {
     const { trace, failure } = known;
     if (failure instanceof ModelError) throw failure;
     try {
-      writeTrace(resolve(this.terminal.folder, failure.path), trace);
+      writeTrace(resolve(this.invocation.folder, failure.path), trace);
     } catch (thrown) {
       // The failure is reported without its file. The session warns of that when it saves the failure.
       if (!isErrorOfKind(thrown, "tooLarge")) throw thrown;
@@ -95,12 +92,12 @@ export class LastFailures {
 
   recordViolation(item: JobItem, counterexample: Counterexample): void {
     if (item.outline === undefined) return;
-    this.recordTrace(buildTrace(item.outline, counterexample, createTraceOrigin(this.terminal.folder, item)));
+    this.recordTrace(buildTrace(item.outline, counterexample, createTraceOrigin(this.invocation.folder, item)));
   }
 
   recordError(item: JobItem, thrown: unknown): void {
     if (item.outline === undefined || !(thrown instanceof ModelError)) return;
-    const { folder } = this.terminal;
+    const { folder } = this.invocation;
     this.recordTrace(
       buildExceptionTrace(item.name, toErrorData(thrown, folder), thrown.run, createTraceOrigin(folder, item)),
     );
@@ -119,12 +116,12 @@ export class LastFailures {
 
   private setTraces(traces: readonly Trace[]): void {
     this.traces = traces;
-    this.terminal.watch?.recordFailures(traces);
+    this.invocation.watch?.recordFailures(traces);
   }
 
   /** Replays a trace, and returns its failure if it still fails. */
   private retry(item: JobItem, trace: Trace): ReproducedFailure | undefined {
-    const { options } = this;
+    const { options } = this.invocation;
     const path = join(options.out, "traces", formatTraceFileName(trace.model, trace.property, "last"));
     // Give the watchdog the name and the time limit, in case the edited model hangs.
     recordCurrentModel(item.name, options.limits.time);
@@ -142,13 +139,12 @@ export class LastFailures {
 
   /** Prints a trace that still fails. It goes to stderr, like all progress. */
   private show({ name, build }: JobItem, failure: ReproducedFailure): void {
-    const { terminal, options } = this;
+    const { invocation } = this;
     const formatViolation = (violation: StillFailing) => {
       const view = { ...pickParameterFields(build()), ...violation, model: name };
-      return `${renderReplay(view, createLayout(terminal, options))}\n`;
+      return `${renderReplay(view, createLayout(invocation))}\n`;
     };
-    const text =
-      failure instanceof ModelError ? formatExceptionTrace(terminal, options, failure) : formatViolation(failure);
-    terminal.stderr.write(`${text}\nthe last trace of ${toPrintable(name)} still fails; the full report follows\n\n`);
+    const text = failure instanceof ModelError ? formatExceptionTrace(invocation, failure) : formatViolation(failure);
+    invocation.stderr.write(`${text}\nthe last trace of ${toPrintable(name)} still fails; the full report follows\n\n`);
   }
 }

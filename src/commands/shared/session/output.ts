@@ -52,10 +52,11 @@ import { isInDoubt } from "../../../verdict/doubts.ts";
 import { isFileArgument } from "../cli/model-argument.ts";
 import { type CommandOptions, DEFAULT_OUT } from "../cli/options.ts";
 import { StatusLine } from "../cli/status-line.ts";
-import { createLayout, isContinued, printError, type Terminal } from "../cli/terminal.ts";
+import { createLayout, isContinued, printError } from "../cli/terminal.ts";
 import { groupByModel } from "../loading/selection.ts";
 import { Previews } from "./previews.ts";
 import { SessionProgress } from "./progress.ts";
+import type { SessionScope } from "./scope.ts";
 
 /** The maximum width of a column of names. */
 const MAX_NAME_WIDTH = 30;
@@ -78,9 +79,8 @@ const isFixedFailure = ({ result }: SearchOutcome | SimulationOutcome) =>
 export class SessionPrinter {
   readonly previews: Previews;
   readonly progress: SessionProgress;
-  private readonly terminal: Terminal;
+  private readonly scope: SessionScope;
   private readonly options: CommandOptions;
-  private readonly items: readonly JobItem[];
   private readonly layout: TextLayout;
   private readonly status: StatusLine;
   /** The items, grouped by model. */
@@ -97,21 +97,21 @@ export class SessionPrinter {
   /** The form of the last text that was printed, which decides whether a blank line follows it. */
   private lastForm: "line" | "block" | undefined;
 
-  constructor(terminal: Terminal, options: CommandOptions, items: readonly JobItem[], command: "check" | "simulate") {
+  constructor(scope: SessionScope) {
+    const { command, options, chosen: items } = scope;
     const { quiet, verbose, words, coverage } = options;
-    this.terminal = terminal;
+    this.scope = scope;
     this.options = options;
-    this.items = items;
-    this.layout = createLayout(terminal, options);
-    this.groups = groupByModel(items, terminal.folder);
+    this.layout = createLayout(scope);
+    this.groups = groupByModel(items, scope.folder);
     const namesConfiguration = words.some((word) => word.includes("/") && !isFileArgument(word));
     this.isBrief = items.length > 1 && !verbose && !coverage;
     this.isOverview = command === "check" && !verbose && this.groups.length > 1 && !namesConfiguration;
-    this.status = new StatusLine(terminal, quiet);
+    this.status = new StatusLine(scope, quiet);
     this.previews = new Previews(options, this.status, this.layout);
     this.progress = new SessionProgress(this.status, this.previews, items, this.isBrief);
     // A thread that has died has printed these. An earlier round of `--watch` has too, but they are off the screen.
-    const earlier = isContinued(terminal) ? [...(terminal.previous?.found.values() ?? [])] : [];
+    const earlier = isContinued(scope) ? [...(scope.previous?.found.values() ?? [])] : [];
     for (const [first] of this.groupFailures(earlier.filter(isFailure))) if (first) this.markAsPrinted(first);
   }
 
@@ -142,7 +142,7 @@ export class SessionPrinter {
    */
   printIfFirstFailure(outcome: AnyOutcome): void {
     const willContinue =
-      this.progress.finished.size + 1 < this.items.length && this.failures.length < this.options.bail;
+      this.progress.finished.size + 1 < this.scope.chosen.length && this.failures.length < this.options.bail;
     const isFirst = this.groupFailures(this.failures).some(([first]) => first === outcome);
     if (!this.isBrief || !this.options.isText || !willContinue || !isFirst) return;
     this.previews.withdraw();
@@ -170,7 +170,7 @@ export class SessionPrinter {
 
   printWarning(line: string): void {
     this.status.clear();
-    this.terminal.stderr.write(`${line}\n`);
+    this.scope.stderr.write(`${line}\n`);
   }
 
   /** Prints an error. If several configurations share it, it is printed once, and the final summary names them all. */
@@ -180,7 +180,7 @@ export class SessionPrinter {
     if (this.isBrief && this.options.isText && this.printedErrors.has(text)) return;
     this.printedErrors.add(text);
     this.status.clear();
-    printError(this.terminal, this.options, failure, where);
+    printError(this.scope, failure, where);
   }
 
   /** Called when a configuration has finished or was skipped. After a model's last one, prints the model's summary. */
@@ -193,7 +193,7 @@ export class SessionPrinter {
     const ended = group.members.flatMap(({ name }) => findByName(outcomes, name) ?? []);
     const left = group.members.length - ended.length;
     // If this thread has taken over from one that died, that one has printed the summary only if it had every outcome.
-    const isPrinted = left === 0 && ended.every(({ name }) => this.terminal.previous?.found.has(name));
+    const isPrinted = left === 0 && ended.every(({ name }) => this.scope.previous?.found.has(name));
     if (!isPrinted) this.printModel(group.model, ended, left);
   }
 
@@ -248,13 +248,13 @@ export class SessionPrinter {
 
   /** Prints the last line. It follows the other reports, since an error in one of those changes the exit code. */
   printLastLine(summary: FinalSummary): void {
-    const { items, isOverview, options } = this;
+    const { scope, isOverview, options } = this;
     const results = listResults(summary.outcomes);
     const hasTrace = this.failures.length > 0 || results.some(({ verdict }) => verdict === "violated");
     // The command fails although a result looks fine, for example because a report could not be written.
     const isOverruled = summary.exitCode !== 0 && results.some(({ asExpected }) => asExpected);
     const isPass = summary.exitCode === 0 && !summary.isOfShard && !options.quiet;
-    const hasSeveralParts = items.length + (summary.skips?.length ?? 0) > 1;
+    const hasSeveralParts = scope.chosen.length + (summary.skips?.length ?? 0) > 1;
     // In any other case, the report of the single result is its own summary.
     if (isPass || hasSeveralParts || hasTrace || isOverruled || results.some(isInDoubt))
       this.print(renderFinalVerdict({ ...summary, isOverview }, this.layout), "line");
@@ -278,20 +278,20 @@ export class SessionPrinter {
 
   /** Prints what cannot wait for the summary of the model: a full report, and notes on saved failures. */
   private printCompleted(outcome: SearchOutcome | SimulationOutcome): void {
-    const { layout, options, isBrief, terminal } = this;
+    const { layout, options, isBrief, scope } = this;
     const { name, result, kept } = outcome;
     const isSummedUp = isBrief ? result.asExpected || isFailure(outcome) : options.quiet && isCleanPass(outcome);
     if (!isSummedUp && !isFixedFailure(outcome) && !this.repeatsDoubts(outcome)) {
       const covered = options.coverage && "coverage" in result && result.coverage;
       const replay = this.setLatestFailure([outcome]);
       const added = this.collectAddedProperties([outcome]);
-      const next = { download: this.downloadHint, replay: this.items.length === 1 ? replay : undefined };
+      const next = { download: this.downloadHint, replay: this.scope.chosen.length === 1 ? replay : undefined };
       const report = renderResult({ ...outcome, added }, layout, next);
       this.printBlocks([report, covered ? renderCoverage(covered, layout).join("\n") : ""]);
     }
     this.printRegressionTests([...(kept?.values() ?? [])]);
-    const files = findByName(this.items, name) ?? {};
-    const formatNearCheck = (path: string) => formatNearCommand(terminal.formatInvocation("check"), path, files);
+    const files = findByName(this.scope.chosen, name) ?? {};
+    const formatNearCheck = (path: string) => formatNearCommand(scope.formatInvocation("check"), path, files);
     this.print(renderGoneFailures(listGoneFailures(outcome), layout, formatNearCheck), isBrief ? "line" : "block");
     if (isFixedFailure(outcome)) this.print(renderWarnings(result, layout).join("\n"), "line");
   }
@@ -320,7 +320,7 @@ export class SessionPrinter {
   }
 
   private collectAddedProperties(outcomes: readonly AnyOutcome[]) {
-    const items = this.items.filter(({ name }) => includesName(outcomes, name));
+    const items = this.scope.chosen.filter(({ name }) => includesName(outcomes, name));
     const skips = listResults(outcomes).flatMap(({ basis }) => basis?.skips ?? []);
     const skipped = listNames(skips.filter(({ origin }) => origin === "--with"));
     return { names: [...items.flatMap(({ addedNames = [] }) => addedNames), ...skipped], files: this.options.with };
@@ -331,22 +331,22 @@ export class SessionPrinter {
    * outlives the latest failure, so it needs the path.
    */
   private setLatestFailure(outcomes: readonly AnyOutcome[]): string | undefined {
-    const { terminal, options } = this;
+    const { scope, options } = this;
     const { name, path } = findLastTrace(outcomes) ?? {};
     if (path === undefined) return undefined;
     try {
-      recordLatestFailure(terminal.folder, options.out, path, findByName(this.items, name) ?? {});
+      recordLatestFailure(scope.folder, options.out, path, findByName(this.scope.chosen, name) ?? {});
     } catch {
       // The report names the trace instead.
       return undefined;
     }
-    const isShort = this.status.isLive && terminal.stdout.isTTY && options.out === DEFAULT_OUT && !options.verbose;
-    return isShort ? terminal.formatInvocation("replay") : undefined;
+    const isShort = this.status.isLive && scope.stdout.isTTY && options.out === DEFAULT_OUT && !options.verbose;
+    return isShort ? scope.formatInvocation("replay") : undefined;
   }
 
   /** Tells the reader of a CI log where the traces are. */
   private get downloadHint(): string | undefined {
-    const { GITHUB_ACTIONS, GITLAB_CI } = this.terminal.env;
+    const { GITHUB_ACTIONS, GITLAB_CI } = this.scope.env;
     if (GITHUB_ACTIONS !== "true" && GITLAB_CI !== "true") return undefined;
     return `to replay, first download ${this.options.out}/traces/ from this CI run's artifacts`;
   }
@@ -355,7 +355,7 @@ export class SessionPrinter {
   private printRegressionTests(paths: readonly string[]): void {
     const text = paths.map((path) => `saved as a regression test: ${toPrintable(path)}`).join("\n");
     if (this.options.isText) this.print(text, "block");
-    else if (text !== "") this.terminal.stderr.write(`${text}\n`);
+    else if (text !== "") this.scope.stderr.write(`${text}\n`);
   }
 
   private printBlocks(texts: readonly string[]): void {
@@ -367,7 +367,7 @@ export class SessionPrinter {
     if (!this.options.isText || text === "") return;
     this.status.clear();
     const needsBlankLine = this.lastForm !== undefined && (form === "block" || this.lastForm === "block");
-    this.terminal.stdout.write(`${needsBlankLine ? "\n" : ""}${text}\n`);
+    this.scope.stdout.write(`${needsBlankLine ? "\n" : ""}${text}\n`);
     this.lastForm = form;
   }
 

@@ -29,10 +29,11 @@ import {
 import { EXIT } from "../cli/exit.ts";
 import { isFileArgument } from "../cli/model-argument.ts";
 import { COMMANDS_WITH_REPORTS, type CommandOptions } from "../cli/options.ts";
-import type { Terminal } from "../cli/terminal.ts";
+import type { Invocation } from "../cli/terminal.ts";
 import { loadModule } from "../loading/modules.ts";
 import { runWithStdout } from "../threads/reserved-stdout.ts";
 import { runWithCleanUp } from "./file-locks.ts";
+import type { SessionScope } from "./scope.ts";
 import { formatShardFileName, readShard } from "./shard-file.ts";
 
 const BUILT_IN_REPORTERS: ReadonlyMap<string, (run: CommandRun, setting: Setting) => Report> = new Map([
@@ -63,7 +64,7 @@ export type NamedReporter = { readonly name: string; readonly report: Reporter<C
  * Returns every reporter except `text`, which prints during the run. Throws SYN003 for an unknown name and SYN031 for
  * an invalid file.
  */
-export async function loadReporters(command: "check" | "simulate", folder: string, options: CommandOptions) {
+export async function loadReporters({ command, folder, options }: SessionScope) {
   requireSupportedReporters(command, options);
   const names = new Set(options.reporters.filter((each) => each !== "text"));
   const found = await Array.fromAsync(names, async (name) => ({
@@ -122,12 +123,11 @@ async function loadCustomReporter(folder: string, name: string): Promise<Reporte
 export async function runReporter(
   { name, report }: NamedReporter,
   run: CommandRun,
-  terminal: Terminal,
-  { out, reporters }: CommandOptions,
+  invocation: Invocation,
 ): Promise<void> {
-  const { folder, env } = terminal;
+  const { folder, env, options } = invocation;
   const output: unknown = await runWithStdout(() =>
-    report(run, { folder, env, isAlone: reporters.length === 1 }),
+    report(run, { folder, env, isAlone: options.reporters.length === 1 }),
   ).catch((failure: unknown) => {
     throw new SynodError("badReporter", `reporter ${name} threw: ${summariseError(failure)}`, { cause: failure });
   });
@@ -135,17 +135,16 @@ export async function runReporter(
     throw new SynodError("badReporter", `reporter ${name} did not return a report`, {
       hint: "A report is an object with any of the fields `print`, `commands`, `files` and `append`.",
     });
-  writeReport(output, terminal, out);
+  writeReport(output, invocation);
 }
 
 /** Throws SYN030 if a file cannot be written. */
 export function writeReport(
   report: Report,
-  { folder, stdout, commands: toRunner = stdout }: Terminal,
-  out: string,
+  { folder, stdout, commands: toRunner = stdout, options }: Invocation,
 ): void {
   const { print, commands, files = {}, append = {} } = report;
-  for (const [file, text] of Object.entries(files)) writeAtomically(resolve(folder, join(out, file)), text);
+  for (const [file, text] of Object.entries(files)) writeAtomically(resolve(folder, join(options.out, file)), text);
   for (const [path, text] of Object.entries(append)) appendAtomically(resolve(folder, path), text);
   if (print !== undefined) stdout.write(print);
   if (commands !== undefined) toRunner.write(commands);
@@ -184,12 +183,11 @@ const UNFINISHED = new SynodError("unfinished", "this run has not finished: it i
  * are first replaced with an "unfinished" error, and every report shows the actual error if the command throws.
  */
 export async function runWithReports(
-  terminal: Terminal,
+  invocation: Invocation,
   name: string,
-  options: CommandOptions,
   run: () => Promise<number>,
 ): Promise<number> {
-  const { folder, env } = terminal;
+  const { folder, env, options } = invocation;
   // `synod merge` reports a file that cannot be read.
   const mergesMutants =
     name === "merge" && tryOrUndefined(() => readShard(options.words[0] ?? "", folder))?.command === "mutants";
@@ -197,16 +195,16 @@ export async function runWithReports(
     requireSupportedReporters(name, options);
     return await run();
   }
-  replaceReports(folder, name, options, UNFINISHED);
+  replaceReports(invocation, name, UNFINISHED);
   const written = [options.out, join(options.out, "traces"), SAVED_FOLDER].map((each) => resolve(folder, each));
   try {
     return await runWithCleanUp(written, run);
   } catch (failure) {
-    replaceReports(folder, name, options, failure);
+    replaceReports(invocation, name, failure);
     // If JSON is the only reporter, main.ts prints the error in that form. The first error is the one to report.
     if (options.reporters.join() !== "json")
       for (const report of renderFailure(name, options, failure, { folder, env }))
-        tryOrUndefined(() => writeReport(report, terminal, options.out));
+        tryOrUndefined(() => writeReport(report, invocation));
     throw failure;
   }
 }
@@ -234,7 +232,7 @@ function renderFailure(
 }
 
 /** Replaces the existing reports in the `--out` folder with reports that contain an error and no results. */
-function replaceReports(folder: string, name: string, options: CommandOptions, failure: unknown): void {
+function replaceReports({ folder, options }: Invocation, name: string, failure: unknown): void {
   const { shard, out } = options;
   // The new text of each file. An empty text, as for the file of this shard, means that it is deleted.
   const files = shard === undefined ? {} : { [formatShardFileName(getReportedCommand(name, options), shard)]: "" };

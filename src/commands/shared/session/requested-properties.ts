@@ -12,12 +12,12 @@ import { groupByModel } from "../loading/selection.ts";
 import type { SessionScope } from "./scope.ts";
 
 /** Throws SYN025 if the runs of a model would skip a requested property, and none of its searches has it. */
-export function requireRequestedProperties({ command, terminal, options, all }: SessionScope): void {
+export function requireRequestedProperties({ command, folder, options, all }: SessionScope): void {
   const requested = options.properties;
   if (requested.length === 0) return;
   // Leave out the items that only replay a saved failure.
   const configurations = all.filter(({ replays }) => replays === undefined);
-  for (const { members } of groupByModel(configurations, terminal.folder)) {
+  for (const { members } of groupByModel(configurations, folder)) {
     const random = members.filter((each) => command === "simulate" || hasRuns(each));
     const searches = exclude(members, random);
     if (random.length > 0) requireCovered(requested, random, searches);

@@ -2,13 +2,11 @@
 
 import type { JobItem } from "../../../job/job-item.ts";
 import type { SkippedConfigurations } from "../../../report/final-summary.ts";
-import type { CommandOptions } from "../cli/options.ts";
-import type { Terminal } from "../cli/terminal.ts";
+import type { Invocation } from "../cli/terminal.ts";
 
-export interface SessionScope {
+export interface SessionScope extends Invocation {
   readonly command: "check" | "simulate";
-  readonly terminal: Terminal;
-  readonly options: CommandOptions;
+
   readonly all: readonly JobItem[];
   /** The configurations of this shard, or else `all`. */
   readonly chosen: readonly JobItem[];

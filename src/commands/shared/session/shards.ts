@@ -21,13 +21,12 @@ import { formatShardFileName, type MutantsShardFile, type ShardFile, serialiseSh
 /** Returns the reporter that writes a shard's results for `synod merge`, or an empty array without `--shard`. */
 export function createShardReporter({
   command,
-  terminal,
+  folder,
   options,
   all,
   chosen: items,
   skips,
 }: SessionScope): readonly NamedReporter[] {
-  const { folder } = terminal;
   const { shard, set, properties, near, limits, strict } = options;
   if (shard === undefined) return [];
   const { part, of } = shard;

@@ -31,7 +31,7 @@ import type { SkippedConfigurations } from "../../../report/final-summary.ts";
 import { SIMULATE_ONLY } from "../../../report/page/check-page-data.ts";
 import { compact } from "../../../report/parts/layout.ts";
 import type { CommandOptions } from "../cli/options.ts";
-import type { Terminal } from "../cli/terminal.ts";
+import type { Invocation } from "../cli/terminal.ts";
 import { formatValueFlags } from "../loading/recheck.ts";
 
 type SessionCommand = "check" | "simulate";
@@ -40,9 +40,9 @@ type SessionCommand = "check" | "simulate";
 export function describeSkips(
   skipped: readonly SkippedConfiguration[],
   command: SessionCommand,
-  terminal: Terminal,
-  options: CommandOptions,
+  invocation: Invocation,
 ) {
+  const { options } = invocation;
   const filterByReason = (wanted: SkippedConfiguration["reason"]) => skipped.filter(({ reason }) => reason === wanted);
   const unsearchable = filterByReason("simulateOnly");
   // Of the configurations that `--set` or `--draw` has replaced, mention only those that the command would include.
@@ -57,7 +57,7 @@ export function describeSkips(
     { names: listNames(searches), reason: command === "check" ? "searches" : "other configurations" },
     { names: listNames(runs), reason: "random runs" },
   ].filter(({ names }) => names.length > 0);
-  const advice = buildRerunAdvice([...searches, ...runs], command, terminal, options);
+  const advice = buildRerunAdvice([...searches, ...runs], command, invocation);
   const bugs = command === "check" && hasSettings(options) ? filterByReason("seeded bug") : [];
   const hint = formatInclusionHint(unsearchable, options);
   // Without a hint, the model has left them out on purpose.
@@ -103,12 +103,8 @@ function formatInclusionHint(
 }
 
 /** Returns a hint and a command that check the skipped configurations with the user's `--set` and `--draw` values. */
-function buildRerunAdvice(
-  skipped: readonly SkippedConfiguration[],
-  command: SessionCommand,
-  terminal: Terminal,
-  options: CommandOptions,
-) {
+function buildRerunAdvice(skipped: readonly SkippedConfiguration[], command: SessionCommand, invocation: Invocation) {
+  const { options } = invocation;
   const { set, draw, limits, properties } = options;
   const possible = skipped.filter((each) => acceptsValues(each, options));
   if (possible.length === 0) return { hint: "they exclude these values" };
@@ -125,7 +121,7 @@ function buildRerunAdvice(
   const more = `${selected}${formatValueFlags({ runs, depth, seed })}${options.strict ? " --strict" : ""}`;
   return {
     hint: `${describeSkipCause(skipped, options)}; to ${command} ${which} your values:`,
-    command: `${terminal.formatInvocation(command)} ${selection}${flags}${more}`,
+    command: `${invocation.formatInvocation(command)} ${selection}${flags}${more}`,
   };
 }
 
