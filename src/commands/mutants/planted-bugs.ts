@@ -27,6 +27,7 @@ import { StatusLine } from "../shared/cli/status-line.ts";
 import { createLayout, type Invocation } from "../shared/cli/terminal.ts";
 import { createNothingAddedError } from "../shared/loading/additions.ts";
 import { listDistinctModels } from "../shared/loading/selection.ts";
+import { getWorkerLimit } from "../shared/session/runs.ts";
 import { startParallelTasks } from "../shared/threads/parallel.ts";
 
 /** The limits for each planted bug: the states of its search, and the seeds and runs per seed of its random runs. */
@@ -34,9 +35,7 @@ const EFFORT: KillMatrixLimits = { maxStates: 200_000, chances: { seeds: 3, runs
 const FULL_EFFORT: KillMatrixLimits = { maxStates: 2_000_000, chances: { seeds: 20, runs: 100_000 } };
 
 /** What a worker thread needs in order to select the same planted bugs. */
-export interface PlantedBugWorkerInput {
-  readonly folder: string;
-  readonly options: CommandOptions;
+export interface PlantedBugWorkerInput extends Pick<Invocation, "folder" | "options"> {
   readonly share: readonly number[];
   readonly effort: KillMatrixLimits;
 }
@@ -90,12 +89,6 @@ export async function checkPlantedBugs(
   }
   return { seeded: rows, ...(unfinished.length > 0 && { unfinished }) };
 }
-
-/**
- * Returns the number of threads, which is 1 with `--max-memory`. The memory limit applies to the whole process, so
- * concurrent searches would affect each other's results.
- */
-export const getWorkerLimit = ({ workers, limits }: CommandOptions) => (limits.maxMemory === undefined ? workers : 1);
 
 /** Returns a function that prints a row, aligned with the others. */
 export function createRowPrinter(invocation: Invocation, all: readonly { readonly name: string }[]) {

@@ -1,13 +1,21 @@
 /** The steps that `synod check` and `synod simulate` share: they select a job, load its saved failures and run it. */
 
+import { dirname } from "node:path";
+import { isWithin } from "../../../base/paths.ts";
+import { hasKeys } from "../../../base/records.ts";
+import { isProjectFile, listStackFiles } from "../../../base/site.ts";
 import { type ModelJob, warnAboutUncheckedModels } from "../../../job/job.ts";
-import { hasRuns } from "../../../job/job-item.ts";
-import type { ReplayPlan } from "../../../job/replay-plan.ts";
+import { hasRuns, type JobItem } from "../../../job/job-item.ts";
+import { planReplays, type ReplayPlan } from "../../../job/replay-plan.ts";
+import { loadSavedFailures, type SavedFailure } from "../../../job/saved/load.ts";
+import { parseModelArgument } from "../cli/model-argument.ts";
 import type { Invocation } from "../cli/terminal.ts";
-import { loadReplays } from "../loading/saved-failures.ts";
+import { listProjectFiles, loadManifest } from "../loading/manifest.ts";
+import { listModelFiles } from "../loading/models.ts";
 import { findUnlistedModels } from "../loading/unlisted-models.ts";
 import { runWithWatch } from "../loading/watched-files.ts";
 import { loadTrackingChanges } from "../revision/unexecuted-changes.ts";
+import { requireRequestedProperties } from "./requested-properties.ts";
 import { tuneForRandomRuns } from "./runs.ts";
 import type { SessionScope } from "./scope.ts";
 import { runSession, type SessionJob } from "./session.ts";
@@ -25,18 +33,48 @@ export function runJobCommand(
   const { folder, options } = invocation;
   return runWithWatch(invocation, async (onSelected) => {
     const { job, listUnexecuted } = await loadTrackingChanges(invocation, command);
-    const { unreadable, ...replays } = loadReplays(job, folder, options, command);
-    const planned = plan(job, replays);
+    // The errors of the files that are not valid traces.
+    const unreadable: unknown[] = [];
+    const saved = loadSavedFailures(folder, listFilesNearTraces(job.items, folder), (thrown) =>
+      unreadable.push(thrown),
+    );
+    const planned = plan(job, planCommandReplays(job, saved, invocation, command));
     onSelected(planned.chosen);
     if (command === "simulate" || planned.chosen.some(hasRuns)) tuneForRandomRuns();
-    return await runSession({
-      ...invocation,
-      command,
-      ...planned,
-      ...describeSkips(job.skipped, command, invocation),
-      warnings: [...findUnlistedModels(folder, options), ...warnAboutUncheckedModels(job)],
-      unreadable,
-      listUnexecuted,
-    });
+    const scope = { ...invocation, command, ...planned, ...describeSkips(job.skipped, command, invocation) };
+    const warnings = [...findUnlistedModels(folder, options), ...warnAboutUncheckedModels(job)];
+    requireRequestedProperties(scope);
+    return await runSession({ ...scope, warnings, unreadable, listUnexecuted });
   });
+}
+
+/** Plans which of the saved failures in `traces/` are replayed for the selection on the command line. */
+function planCommandReplays(
+  job: ModelJob,
+  all: readonly SavedFailure[],
+  { folder, options }: Invocation,
+  command: SessionScope["command"],
+): ReplayPlan {
+  const words = options.words.map((word) => parseModelArgument(folder, word));
+  const usesProject = words.length === 0 || words.some(({ file }) => file === undefined);
+  const selectsOnlyConfigurations = hasKeys(options.set) || job.models.length === 0;
+  const wholeScope = words.length === 0 ? "project" : "models";
+  return planReplays(job, all, {
+    folder,
+    options,
+    hasOnlyRuns: command === "simulate",
+    listedFiles: usesProject ? listModelFiles(folder, {}) : [],
+    selects: selectsOnlyConfigurations ? "configurations" : wholeScope,
+  });
+}
+
+/**
+ * Returns the files in or above whose directories `traces/` may be. They include the files that define the models,
+ * because a check that is run in a model's own directory saves there.
+ */
+function listFilesNearTraces(items: readonly JobItem[], folder: string): string[] {
+  const project = dirname(loadManifest(folder).path);
+  const defining = items.flatMap(({ file, outline }) => (file === undefined ? listStackFiles(outline?.definedAt) : []));
+  const projectFiles = [...new Set(defining)].filter((file) => isProjectFile(file) && isWithin(file, project));
+  return [...listProjectFiles(items, folder), ...projectFiles];
 }

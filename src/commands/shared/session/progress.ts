@@ -12,7 +12,6 @@ import type { ConfigurationResult } from "../../../job/result/outcome.ts";
 import { listOpenWarnings } from "../../../modelling/define/accepted-warnings.ts";
 import { toPrintable } from "../../../report/parts/layout.ts";
 import { describeGrowth } from "../../../report/result-summary.ts";
-import { getResultStatus } from "../../../report/run.ts";
 import type { StatusLine } from "../cli/status-line.ts";
 import type { Previews } from "./previews.ts";
 import { describeEnd, formatPlanLine } from "./progress-lines.ts";
@@ -62,11 +61,6 @@ export class SessionProgress {
     const total = String(items.length);
     const text = result === undefined ? "stopped by an error" : describeEnd(result);
     this.status.addNote(`[${String(ended.size).padStart(total.length)}/${total}] ${toPrintable(name)}  ${text}`);
-  }
-
-  /** Prints a result that is known early. One without a verdict is not printed yet, because it may be tried again. */
-  showEarlyEnd({ name }: JobItem, result: ConfigurationResult): void {
-    if (getResultStatus(result) !== "open") this.showEnd(name, result);
   }
 
   /** Handles a progress update: refreshes the status line, and prints warnings and advice once a check proves long. */

@@ -47,3 +47,9 @@ export function tuneForRandomRuns(): void {
     clearInterval(watch);
   }, MEMORY_POLL_MS).unref();
 }
+
+/**
+ * Returns the number of threads for a command's tasks, which is 1 with `--max-memory`. The memory limit applies to the
+ * whole process, so concurrent searches would affect each other's results.
+ */
+export const getWorkerLimit = ({ workers, limits }: CommandOptions) => (limits.maxMemory === undefined ? workers : 1);
