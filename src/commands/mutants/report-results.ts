@@ -12,6 +12,7 @@ import { rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { sum } from "../../base/numbers.ts";
 import { toPrintable } from "../../base/printable.ts";
+import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import { SynodError } from "../../errors.ts";
 import { sha256 } from "../../modelling/trace/encoding.ts";
 import { formatJsonDocument } from "../../report/json.ts";
@@ -65,11 +66,8 @@ export function removeStaleReports({ folder, options }: Invocation, hasSource: b
     ...(shard === undefined ? unshardedReports : [formatShardFileName("mutants", shard)]),
     ...(writesJson(options) ? [JSON_REPORT] : []),
   ];
-  try {
-    for (const file of files) rmSync(resolve(folder, out, file), { force: true });
-  } catch {
-    // Writing the new report will fail in the same way and report the error.
-  }
+  // Writing the new report will fail in the same way and report the error.
+  for (const file of files) tryOrUndefined(() => rmSync(resolve(folder, out, file), { force: true }));
 }
 
 /** Returns whether the JSON report goes to a file. If JSON is the only reporter, it is printed instead. */
@@ -109,7 +107,7 @@ function printAddedProperties(invocation: Invocation, run: MutantsRun): void {
     formatAddedProperties(summariseAddedProperties(tried), check, layout),
     invocation.signal.aborted && extent,
   );
-  if (options.isText) for (const part of parts.filter((each) => each !== "")) invocation.stdout.write(`${part}\n`);
+  if (options.isText) for (const part of parts) invocation.stdout.write(`${part}\n`);
   for (const line of formatTrialWarnings(tried, layout)) invocation.stderr.write(`${line}\n`);
   warnOfUnfinished(invocation, run);
 }
@@ -189,32 +187,33 @@ function computeExitCode(run: MutantsRun): number {
 function reportSource(invocation: Invocation, source: SourceMutationRun, followsTable: boolean): void {
   const { stdout, signal, options } = invocation;
   const { isText, quiet, shard, out } = options;
+  const results = listMutantResults(source);
   // A proposal is the source code of an invariant that would catch a survivor.
-  const proposals = listMutantResults(source).flatMap((each) => {
-    if (each.status !== "unnoticed" || !needsAttention(each)) return [];
-    return each.proposal ?? [];
-  });
+  const proposals = results.flatMap((each) =>
+    each.status === "unnoticed" && needsAttention(each) ? (each.proposal ?? []) : [],
+  );
   const getProposalPath = (name: string) => join(PROPOSALS_FOLDER, `${name}.ts`);
   const files = Object.fromEntries(proposals.map(({ name, code }) => [getProposalPath(name), code]));
   const isWhole = shard === undefined && !signal.aborted && options.mutant === undefined;
   writeReport({ files: { ...files, ...(isWhole && { [STRYKER_REPORT]: renderStrykerReport(source) }) } }, invocation);
   // A named mutant has been printed with its trace.
-  if (!isText || (options.mutant !== undefined && listMutantResults(source).length > 0)) return;
+  if (!isText || (options.mutant !== undefined && results.length > 0)) return;
   const text = formatSourceRun(source, createLayout(invocation), (name) => join(out, getProposalPath(name)));
   stdout.write(followsTable ? `\n${text}` : text);
   const total = listShardIndices(source.outcomes.length, shard).length;
-  if (signal.aborted) stdout.write(`interrupted after ${listMutantResults(source).length} of ${total}\n`);
+  if (signal.aborted) stdout.write(`interrupted after ${results.length} of ${total}\n`);
   else if (isWhole && !quiet) stdout.write(`report: ${join(out, STRYKER_REPORT)}\n`);
 }
 
 function toSourceJson(source: SourceMutationRun): object {
   const results = listMutantResults(source);
+  const { configurations, tooLarge, abridged, notRun, partial } = source.plan;
   return {
-    configurations: source.plan.configurations,
-    tooLarge: source.plan.tooLarge,
-    abridged: source.plan.abridged,
-    notRun: source.plan.notRun,
-    partial: source.plan.partial,
+    configurations,
+    tooLarge,
+    abridged,
+    notRun,
+    partial,
     unfinished: source.unfinished,
     counts: countByStatus(results),
     mutants: results.map((each) => ({ ...each, command: formatProofCommand(each) })),
