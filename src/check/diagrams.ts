@@ -7,9 +7,11 @@
  * reported, and a property that fails deeper stays undecided.
  */
 
+import { listNames } from "../base/lists.ts";
 import type { LimitKind } from "../base/long-work.ts";
-import { SynodError } from "../errors.ts";
+import { isErrorOfKind, SynodError } from "../errors.ts";
 import { restoreBuild } from "../modelling/define/builds.ts";
+import { suppressExceptionsByName } from "../modelling/define/ignoring-exceptions.ts";
 import { ThrownAfter } from "../modelling/trace/exception.ts";
 import type { Failure } from "../random/shrink/shrink.ts";
 import { findEventsAlong } from "../search/analysis/counterexample.ts";
@@ -148,4 +150,32 @@ export class DiagramRun<State> implements CheckMethod {
 function createTooManyLevelsError(levels: number): SynodError {
   const problem = `the decision diagrams need ${levels.toLocaleString("en")} levels, more than the stack can hold`;
   return new SynodError("tooLarge", problem, { hint: "Use the explicit engine, or combine variables." });
+}
+
+/** The number of states that the explicit search visits before the diagrams start. */
+export const FIRST_STATES = 5_000;
+
+/**
+ * Runs a search with diagrams, given the findings of an explicit search of the first states in which nothing threw.
+ *
+ * This makes diagrams agree with the explicit search about exceptions. Where model code throws, the order of a search
+ * decides the outcome: a search ends at its first violation, and stops evaluating a property that it has decided.
+ * Diagrams have no such order, so they ignore exceptions in the properties that the explicit search has decided.
+ */
+export async function searchAfterFirstStates<State>(
+  first: SearchFindings,
+  { system, properties }: ReductionInput<State>,
+  search: (part: ReductionInput<State>) => Promise<SearchFindings>,
+): Promise<SearchFindings> {
+  const violated = first.properties.filter(({ status }) => status === "violated");
+  const decided = listNames([...violated, ...first.witnesses.filter(({ reached }) => reached)]);
+  try {
+    return await search({ system, properties: suppressExceptionsByName(decided, properties) });
+  } catch (thrown) {
+    const isModelError = thrown instanceof ThrownAfter || isErrorOfKind(thrown, "tooLarge");
+    // If the explicit search has ended with a violation, it would never have come to this exception, so its findings
+    // stand. Without a violation they cannot, because that search skips the purity audit and the liveness properties.
+    if (isModelError && violated.length > 0 && first.stoppedBy === undefined) return first;
+    throw thrown;
+  }
 }

@@ -2,11 +2,10 @@
  * `synod replay`: runs a saved trace on the current code of its model, and reports whether it still violates its own
  * property or any safety property. Use `--set` to see whether a different parameter value avoids the failure.
  *
- * `synod explain`, `shrink` and `explore` share the helpers here, above all `loadTraceWithModel`, at the end of the
- * file.
+ * `synod explain`, `shrink` and `explore` share the helpers here, above all `loadTraceWithModel`.
  */
 
-import { resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { findByName, includesName } from "../base/lists.ts";
 import { formatWithOptions } from "../base/shell.ts";
 import { isErrorOfKind, SynodError, summariseError } from "../errors.ts";
@@ -30,6 +29,7 @@ import {
   updateVerdict,
 } from "../modelling/trace/exception.ts";
 import { recordExecutions, type StepExecution } from "../modelling/trace/executions.ts";
+import { readLatestFailure } from "../modelling/trace/latest-failure.ts";
 import type { ReplayedStep } from "../modelling/trace/replay.ts";
 import type { EventSequence } from "../modelling/trace/replay-to-violation.ts";
 import { readTrace, type Trace, toSavedSteps } from "../modelling/trace/trace-file.ts";
@@ -48,16 +48,14 @@ import { renderImpossibleRun } from "../report/parts/impossible-run.ts";
 import { compact, toPrintable } from "../report/parts/layout.ts";
 import { formatBriefParameters } from "../report/parts/trace-text.ts";
 import { toErrorData } from "../report/run.ts";
-import { buildExceptionTrace, formatNearCommand } from "../report/trace/build-trace.ts";
+import { buildExceptionTrace, formatNearCommand, formatReplayCommand } from "../report/trace/build-trace.ts";
 import { debugStep } from "./debugger.ts";
 import { EXIT } from "./shared/cli/exit.ts";
 import type { CommandOptions } from "./shared/cli/options.ts";
 import { createLayout, type Invocation, type Terminal } from "./shared/cli/terminal.ts";
 import { applyAdditions, loadAdditions } from "./shared/loading/additions.ts";
-import { defaultToLatestFailure } from "./shared/loading/latest-failure.ts";
-import { getModelByName, loadModels } from "./shared/loading/models.ts";
+import { findFileMismatch, getModelByName, loadModels, requireTraceModel } from "./shared/loading/models.ts";
 import { formatRecheckCommand, isSearchedCompletely } from "./shared/loading/recheck.ts";
-import { findFileMismatch, requireTraceModel } from "./shared/loading/trace-model.ts";
 import { RevisionComparison } from "./shared/revision/comparison.ts";
 import type { FailedRun } from "./shared/revision/covered-run.ts";
 
@@ -369,4 +367,23 @@ function requireAddedProperty({ name, properties }: Checkable, trace: Trace, opt
     throw new SynodError("unknownProperty", `${name} has no property ${trace.property}`, {
       hint: `The trace was saved with more properties. Add${formatWithOptions(trace.with)}`,
     });
+}
+
+/**
+ * If the command line has no arguments, fills in the trace of the latest failure and prints its name. Throws SYN003 if
+ * there is no such failure.
+ */
+export function defaultToLatestFailure(invocation: Invocation): Invocation {
+  const { folder, stderr, options } = invocation;
+  if (options.words.length > 0) return invocation;
+  const latest = readLatestFailure(folder, options.out);
+  if (latest === undefined)
+    throw new SynodError(
+      "unknownOption",
+      `there is no latest failure in ${join(options.out, "/")}, so name a trace or run \`synod check\` first`,
+    );
+  const { trace, file } = latest;
+  const added = options.with.length > 0 ? options.with : [...(latest.with ?? [])];
+  stderr.write(`${toPrintable(formatReplayCommand("latest failure:", trace, { file, with: added }), 1000)}\n`);
+  return { ...invocation, options: { ...options, words: compact(trace, file), with: added } };
 }

@@ -11,13 +11,13 @@ import { checkWithin } from "../check/check.ts";
 import { summariseError } from "../errors.ts";
 import { formatSetFlags } from "../job/job-item.ts";
 import { buildDrawingModelForTrace, findTraceConfiguration } from "../job/saved/drawn-traces.ts";
-import { resolveModelParameters } from "../job/saved/parameters.ts";
-import { instantiateDraw, pickParameterFields } from "../modelling/define/instances.ts";
+import { matchesModel, resolveModelParameters } from "../job/saved/parameters.ts";
+import { getFixedParameters, instantiateDraw, pickParameterFields } from "../modelling/define/instances.ts";
 import type { Checkable } from "../modelling/define/model.ts";
 import type { ParameterValues } from "../modelling/define/parameters.ts";
 import { finaliseProperties } from "../modelling/define/property-list.ts";
 import { computeShortDigest } from "../modelling/trace/encoding.ts";
-import { reevaluate } from "../modelling/trace/exception.ts";
+import { reevaluate, resolveTraceSubject } from "../modelling/trace/exception.ts";
 import { recordLatestFailure } from "../modelling/trace/latest-failure.ts";
 import { serialiseEvents } from "../modelling/trace/replay-to-violation.ts";
 import { readTrace, type Trace, writeTrace } from "../modelling/trace/trace-file.ts";
@@ -39,12 +39,17 @@ import {
 } from "../report/parts/trace-text.ts";
 import { toErrorData } from "../report/run.ts";
 import { buildTrace, formatReplayCommand } from "../report/trace/build-trace.ts";
-import { addRevisionComparison, loadTraceWithModel, printRemark, type TraceWithModel, toFailedRun } from "./replay.ts";
+import {
+  addRevisionComparison,
+  defaultToLatestFailure,
+  loadTraceWithModel,
+  printRemark,
+  type TraceWithModel,
+  toFailedRun,
+} from "./replay.ts";
 import { awaitSignal, EXIT, getSignalExitCode } from "./shared/cli/exit.ts";
 import { createLayout, type Invocation } from "./shared/cli/terminal.ts";
-import { defaultToLatestFailure } from "./shared/loading/latest-failure.ts";
 import { formatRecheckCommand } from "./shared/loading/recheck.ts";
-import { hasBetterTrace } from "./shared/session/better-trace.ts";
 import { explainTrace, savePage, toPagePath } from "./shared/session/traces.ts";
 
 export async function shrinkCommand(given: Invocation): Promise<number> {
@@ -270,4 +275,29 @@ function describeMinimality(
     return `a shorter trace may exist (${smaller}${isOutOfWork ? "pass a long --time" : "raise --max-states"})`;
   const reasons = { time: "stopped by the time limit (--time)", memory: "stopped by the memory limit" };
   return `${stoppedBy === "interrupted" ? stoppedBy : reasons[stoppedBy]}: a shorter trace may exist`;
+}
+
+/**
+ * Returns whether the file at `path` has a trace that still fails in the same way as `candidate`, and has fewer steps
+ * or a lower value for a parameter that the model draws at random, such as the number of servers.
+ */
+function hasBetterTrace(path: string, model: Checkable, candidate: Trace): boolean {
+  try {
+    const existing = readTrace(path);
+    if (
+      existing.property !== candidate.property ||
+      !matchesModel(existing, { name: model.name, ...getFixedParameters(model) })
+    )
+      return false;
+    const isLower = (name: string) => Number(existing.parameters[name]) < Number(candidate.parameters[name]);
+    const isBetter =
+      existing.steps.length < candidate.steps.length || Object.keys(model.draws?.values ?? {}).some(isLower);
+    if (!isBetter) return false;
+    const instance = instantiateDraw(model, { ...candidate.parameters, ...existing.parameters });
+    const { evidence, exception } = reevaluate(instance, resolveTraceSubject(instance, existing), existing);
+    return (candidate.verdict === "violated" ? evidence : exception) !== undefined;
+  } catch {
+    // The file is missing or unreadable, or its run is no longer possible.
+    return false;
+  }
 }

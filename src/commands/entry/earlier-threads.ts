@@ -6,8 +6,8 @@
 
 import { SynodError } from "../../errors.ts";
 import type { AnyOutcome } from "../../report/run.ts";
+import type { PreviousResults } from "../shared/cli/terminal.ts";
 import { findAddressSpaceHint } from "../shared/loading/address-space.ts";
-import type { PreviousResults } from "../shared/threads/previous-results.ts";
 import type { CommandThreadInput, OutcomeMessage, ThreadLoss } from "./supervisor.ts";
 
 /**

@@ -15,10 +15,9 @@ import { pickParameterFields, requireFixed } from "../../modelling/define/instan
 import { readLatestFailure } from "../../modelling/trace/latest-failure.ts";
 import { formatBriefParameters } from "../../report/parts/trace-text.ts";
 import { resolveLimits } from "../../search/engine/limits.ts";
-import { loadTraceWithModel } from "../replay.ts";
+import { defaultToLatestFailure, loadTraceWithModel } from "../replay.ts";
 import { EXIT, getSignalExitCode } from "../shared/cli/exit.ts";
 import type { Invocation } from "../shared/cli/terminal.ts";
-import { defaultToLatestFailure } from "../shared/loading/latest-failure.ts";
 import { selectItems } from "../shared/loading/selection.ts";
 import { Explorer } from "./explorer.ts";
 import { exploreInTerminal } from "./repl.ts";

@@ -42,8 +42,7 @@ import { type ModelArgument, parseModelArgument } from "../cli/model-argument.ts
 import type { CommandOptions } from "../cli/options.ts";
 import { applyAdditions, createNothingAddedError, findUnexportedWarnings, loadAdditions } from "./additions.ts";
 import { hasModels } from "./manifest.ts";
-import { getModelByName, loadModels } from "./models.ts";
-import { findFileMismatch, requireTraceModel } from "./trace-model.ts";
+import { findFileMismatch, getModelByName, loadModels, requireTraceModel } from "./models.ts";
 
 /** Resolves the command-line arguments, defaulting to all models. Throws SYN001 or SYN005. */
 export async function loadEntries(

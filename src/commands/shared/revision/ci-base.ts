@@ -10,7 +10,7 @@ import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
 import type { Terminal } from "../cli/terminal.ts";
 import { isCode } from "./copy.ts";
 import { findCommit, isShallow, type Revision, readRecords, readRevision } from "./git.ts";
-import { isLockFile } from "./lock-file.ts";
+import { isLockFile } from "./repository.ts";
 import { type NamedRevision, resolveRevision } from "./revision-name.ts";
 
 export interface CiJob {

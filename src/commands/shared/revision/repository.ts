@@ -1,10 +1,20 @@
 /** Lists the files of a revision and of its submodules, finds those that have changed since, and checks them out. */
 
 import { existsSync, lstatSync } from "node:fs";
-import { dirname, join, posix, resolve } from "node:path";
+import { basename, dirname, join, posix, relative, resolve } from "node:path";
+import { isWithin } from "../../../base/paths.ts";
 import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
 import { CannotCompareError } from "./comparison-errors.ts";
-import { findCommit, findRemote, formatFetchHint, type Revision, readRecords, readRevision, runGit } from "./git.ts";
+import {
+  findCommit,
+  findRemote,
+  formatFetchHint,
+  queryGit,
+  type Revision,
+  readRecords,
+  readRevision,
+  runGit,
+} from "./git.ts";
 
 export interface StoredFile {
   /** Git's file mode, which also distinguishes links and submodules. */
@@ -111,4 +121,20 @@ export async function checkOut(revision: Revision, files: readonly StoredFile[],
   const input = files.map(({ mode, hash, name }) => `${mode} ${hash}\t${name}\0`).join("");
   await readRevision(revision, [...options, "update-index", "-z", "--index-info"], { env, input });
   await readRevision(revision, [...options, "checkout-index", "--all", "--force"], { env });
+}
+
+const LOCK_FILES = ["package-lock.json", "npm-shrinkwrap.json", "pnpm-lock.yaml", "yarn.lock", "bun.lock", "bun.lockb"];
+
+export const isLockFile = (path: string): boolean => LOCK_FILES.includes(basename(path));
+
+/** Returns the path within its repository of a changed lock file beside or above `entry`, the model's file. */
+export async function findChangedLockFile(repositories: readonly Repository[], entry: string) {
+  const isOfModel = (path: string) => isLockFile(path) && isWithin(entry, dirname(path));
+  for (const { root, changed, files } of repositories)
+    for (const path of changed.filter(isOfModel)) {
+      // An installation touches the file even if it changes nothing.
+      const hash = await queryGit(root, ["hash-object", "--", path]);
+      if (hash !== files.find((file) => file.path === path)?.hash) return relative(root, path);
+    }
+  return undefined;
 }
