@@ -11,12 +11,13 @@ import { checkWithin } from "../check/check.ts";
 import { summariseError } from "../errors.ts";
 import { formatSetFlags } from "../job/job-item.ts";
 import { buildDrawingModelForTrace, findTraceConfiguration } from "../job/saved/drawn-traces.ts";
-import { instantiateDraw, pickParameterFields } from "../modelling/define/instances.ts";
+import { matchesModel, resolveModelParameters } from "../job/saved/parameters.ts";
+import { getFixedParameters, instantiateDraw, pickParameterFields } from "../modelling/define/instances.ts";
 import type { Checkable } from "../modelling/define/model.ts";
-import { type ParameterValues, resolveParameters } from "../modelling/define/parameters.ts";
+import type { ParameterValues } from "../modelling/define/parameters.ts";
 import { finaliseProperties } from "../modelling/define/property-list.ts";
 import { computeShortDigest } from "../modelling/trace/encoding.ts";
-import { reevaluate } from "../modelling/trace/exception.ts";
+import { reevaluate, resolveTraceSubject } from "../modelling/trace/exception.ts";
 import { recordLatestFailure } from "../modelling/trace/latest-failure.ts";
 import { serialiseEvents } from "../modelling/trace/replay-to-violation.ts";
 import { readTrace, type Trace, writeTrace } from "../modelling/trace/trace-file.ts";
@@ -38,20 +39,24 @@ import {
 } from "../report/parts/trace-text.ts";
 import { toErrorData } from "../report/run.ts";
 import { buildTrace, formatReplayCommand } from "../report/trace/build-trace.ts";
-import { addRevisionComparison, loadTraceWithModel, printRemark, type TraceWithModel, toFailedRun } from "./replay.ts";
+import {
+  addRevisionComparison,
+  defaultToLatestFailure,
+  loadTraceWithModel,
+  printRemark,
+  type TraceWithModel,
+  toFailedRun,
+} from "./replay.ts";
 import { awaitSignal, EXIT, getSignalExitCode } from "./shared/cli/exit.ts";
-import type { CommandOptions } from "./shared/cli/options.ts";
-import { createLayout, type Terminal } from "./shared/cli/terminal.ts";
-import { defaultToLatestFailure } from "./shared/loading/latest-failure.ts";
+import { createLayout, type Invocation } from "./shared/cli/terminal.ts";
 import { formatRecheckCommand } from "./shared/loading/recheck.ts";
-import { hasBetterTrace } from "./shared/session/better-trace.ts";
 import { explainTrace, savePage, toPagePath } from "./shared/session/traces.ts";
 
-export async function shrinkCommand(terminal: Terminal, givenOptions: CommandOptions): Promise<number> {
-  const options = defaultToLatestFailure(terminal, givenOptions);
-  const { folder, signal, stdout, stderr } = terminal;
-  const loaded = await loadTraceWithModel("shrink", folder, options);
-  printRemark(loaded, terminal);
+export async function shrinkCommand(given: Invocation): Promise<number> {
+  const invocation = defaultToLatestFailure(given);
+  const { folder, signal, stdout, stderr, options } = invocation;
+  const loaded = await loadTraceWithModel("shrink", invocation);
+  printRemark(loaded, invocation);
   const { trace } = loaded;
   const { model, property, verdict } = trace;
   const failure = { ...trace, parameters: loaded.whole.parameters };
@@ -84,16 +89,16 @@ export async function shrinkCommand(terminal: Terminal, givenOptions: CommandOpt
   const cluster = smallerClusters.find((each) => sameValue(each.parameters, shrunk?.parameters));
   const whole = cluster ?? instantiateDraw(configured, shrunk?.parameters ?? failure.parameters);
   const { parameters } = whole;
-  const layout = createLayout(terminal, options);
+  const layout = createLayout(invocation);
   if (shrunk === undefined) {
-    await requireFailureGone(loaded, signal, options);
+    await requireFailureGone(loaded, invocation);
     const gone = trace.wasFine ? "this trace has no failure" : "this trace no longer fails";
     const run = { steps: [], model, parameters, property, evidence: undefined };
-    const recheck = trace.wasFine ? undefined : formatRecheckCommand(loaded, terminal, options);
+    const recheck = trace.wasFine ? undefined : formatRecheckCommand(loaded, invocation);
     const next = renderCommand("to confirm the fix", recheck, layout.width);
     const line = layout.style.green(`✓ ${toPrintable(property)}  ${toPrintable(model)}  ${gone}`);
     stdout.write(
-      options.isText ? `${[line, ...next].join("\n")}\n` : formatReplayJson("shrink", EXIT.held, run, terminal.folder),
+      options.isText ? `${[line, ...next].join("\n")}\n` : formatReplayJson("shrink", EXIT.held, run, folder),
     );
     return EXIT.held;
   }
@@ -118,17 +123,17 @@ export async function shrinkCommand(terminal: Terminal, givenOptions: CommandOpt
   const isEarlierShorter =
     isEarlierBetter && readTrace(resolve(folder, defaultPath)).steps.length < shrunk.steps.length;
   // Without arguments, the command has shrunk the latest failure. The shorter trace now takes its place.
-  if (givenOptions.words.length === 0 && (isNew || isEarlierShorter))
+  if (given.options.words.length === 0 && (isNew || isEarlierShorter))
     recordLatestFailure(folder, options.out, isEarlierShorter ? defaultPath : path, loaded);
 
   // Report the result: as JSON, as the earlier trace if that is shorter, or as the new trace.
   await awaitSignal(signal);
   const failureExitCode = verdict === "violated" ? EXIT.violated : EXIT.error;
   const exitCode = shrunk.stoppedBy === "interrupted" ? getSignalExitCode(signal.reason) : failureExitCode;
-  const replay = isNew ? formatReplayCommand(terminal.formatInvocation("replay"), path, loaded) : undefined;
+  const replay = isNew ? formatReplayCommand(invocation.formatInvocation("replay"), path, loaded) : undefined;
   const basePageData = explainTrace(() => whole, shrunkTrace, shrunk.steps);
   const explained =
-    basePageData && (await addRevisionComparison(basePageData, terminal, options, { ...loaded, whole }, shrunkTrace));
+    basePageData && (await addRevisionComparison(basePageData, invocation, { ...loaded, whole }, shrunkTrace));
   const page = explained && isNew ? { ...explained, replay, traces: [path] } : undefined;
   const finish = (report: string) => {
     stdout.write(report);
@@ -138,7 +143,7 @@ export async function shrinkCommand(terminal: Terminal, givenOptions: CommandOpt
   if (!options.isText) {
     if (shrinkingError !== undefined) stderr.write(`warning: ${toPrintable(formatShrinkingError(shrinkingError))}\n`);
     const run = { ...shrunk, model, parameters, property, evidence: shrunkTrace.evidence };
-    return finish(formatReplayJson("shrink", exitCode, run, terminal.folder, shrunk, isNew ? path : undefined));
+    return finish(formatReplayJson("shrink", exitCode, run, folder, shrunk, isNew ? path : undefined));
   }
   const { subject: about, verb } = getHeadingWords(verdict, shrunk.property);
   const effort = `${pluralise(shrunk.tries, "run")} tried in ${formatSeconds(shrunk.seconds)}`;
@@ -148,9 +153,7 @@ export async function shrinkCommand(terminal: Terminal, givenOptions: CommandOpt
   if (isEarlierShorter) {
     const attempt = `this attempt reached ${pluralise(shrunk.steps.length, "step")}${isNew ? ` (${path})` : ""}`;
     const notes = [attempt, effort, minimality, formatShrinkingError(shrinkingError)];
-    return finish(
-      `${renderTrace(await buildEarlierTraceView(defaultPath, loaded, terminal, options, notes), layout)}\n`,
-    );
+    return finish(`${renderTrace(await buildEarlierTraceView(defaultPath, loaded, invocation, notes), layout)}\n`);
   }
   const view: TraceView = {
     ...shrunk,
@@ -187,7 +190,7 @@ function listSmallerClusters(
   const isPlantedBug = configuration?.expect !== undefined;
   const isFromSearch = trace.random === undefined && !configuration?.simulateOnly;
   if (isPlantedBug || isFromSearch) return [];
-  const defaults = resolveParameters(model.modelName, model.parameters, (configuration?.set ?? {}) as ParameterValues);
+  const defaults = resolveModelParameters(model, configuration?.set);
   const changed = Object.keys(defaults).filter((name) => defaults[name] !== configured.parameters[name]);
   return buildSmallerClusters(model, configured, [...changed, ...Object.keys(set)]);
 }
@@ -196,11 +199,14 @@ function listSmallerClusters(
 async function buildEarlierTraceView(
   path: string,
   { file }: TraceWithModel,
-  terminal: Terminal,
-  options: CommandOptions,
+  invocation: Invocation,
   notes: readonly string[],
 ): Promise<TraceView> {
-  const earlier = await loadTraceWithModel("shrink", terminal.folder, { ...options, words: compact(path, file) });
+  const { options } = invocation;
+  const earlier = await loadTraceWithModel("shrink", {
+    ...invocation,
+    options: { ...options, words: compact(path, file) },
+  });
   const reevaluated = reevaluate(earlier.whole, earlier.subject, earlier.trace);
   const { subject, verb } = getHeadingWords(earlier.trace.verdict, earlier.trace.property);
   const { run, evidence } = reevaluated;
@@ -208,8 +214,7 @@ async function buildEarlierTraceView(
   return {
     ...(await addRevisionComparison(
       { ...run, evidence, explanation },
-      terminal,
-      options,
+      invocation,
       earlier,
       toFailedRun(earlier, reevaluated),
     )),
@@ -218,7 +223,7 @@ async function buildEarlierTraceView(
     model: earlier.trace.model,
     ending: `${verb}${formatRunLength(run)}, as shrunk earlier`,
     context: [...notes, formatBriefParameters(pickParameterFields(earlier.whole))],
-    commands: { replay: formatReplayCommand(terminal.formatInvocation("replay"), path, earlier) },
+    commands: { replay: formatReplayCommand(invocation.formatInvocation("replay"), path, earlier) },
   };
 }
 
@@ -236,11 +241,7 @@ const CONFIRMATION_LIMITS = { maxStates: 100_000, time: 10 };
  * A trace that no longer replays counts as fixed only if no other run fails. Throws SYN022 if that cannot be
  * established.
  */
-async function requireFailureGone(
-  loaded: TraceWithModel,
-  signal: AbortSignal,
-  { limits }: CommandOptions,
-): Promise<void> {
+async function requireFailureGone(loaded: TraceWithModel, { signal, options: { limits } }: Invocation): Promise<void> {
   const { whole, subject, trace } = loaded;
   try {
     const { exception } = reevaluate(whole, subject, trace);
@@ -274,4 +275,29 @@ function describeMinimality(
     return `a shorter trace may exist (${smaller}${isOutOfWork ? "pass a long --time" : "raise --max-states"})`;
   const reasons = { time: "stopped by the time limit (--time)", memory: "stopped by the memory limit" };
   return `${stoppedBy === "interrupted" ? stoppedBy : reasons[stoppedBy]}: a shorter trace may exist`;
+}
+
+/**
+ * Returns whether the file at `path` has a trace that still fails in the same way as `candidate`, and has fewer steps
+ * or a lower value for a parameter that the model draws at random, such as the number of servers.
+ */
+function hasBetterTrace(path: string, model: Checkable, candidate: Trace): boolean {
+  try {
+    const existing = readTrace(path);
+    if (
+      existing.property !== candidate.property ||
+      !matchesModel(existing, { name: model.name, ...getFixedParameters(model) })
+    )
+      return false;
+    const isLower = (name: string) => Number(existing.parameters[name]) < Number(candidate.parameters[name]);
+    const isBetter =
+      existing.steps.length < candidate.steps.length || Object.keys(model.draws?.values ?? {}).some(isLower);
+    if (!isBetter) return false;
+    const instance = instantiateDraw(model, { ...candidate.parameters, ...existing.parameters });
+    const { evidence, exception } = reevaluate(instance, resolveTraceSubject(instance, existing), existing);
+    return (candidate.verdict === "violated" ? evidence : exception) !== undefined;
+  } catch {
+    // The file is missing or unreadable, or its run is no longer possible.
+    return false;
+  }
 }

@@ -7,7 +7,7 @@
  */
 
 import { dedupeWith, findByName } from "../base/lists.ts";
-import { filterKeys } from "../base/records.ts";
+import { computeOnce } from "../base/memo.ts";
 import { tryOrUndefined } from "../base/try-or-undefined.ts";
 import { stripConfiguration } from "../modelling/define/configuration.ts";
 import { type Checkable, listAddedNames } from "../modelling/define/model.ts";
@@ -19,8 +19,14 @@ import { narrowModel } from "./only-properties.ts";
 import type { JobOptions } from "./options.ts";
 import { buildDrawingModelForTrace } from "./saved/drawn-traces.ts";
 import type { SavedFailure } from "./saved/load.ts";
-import { findModelFiles, type ModelFiles } from "./saved/origin.ts";
-import { agreesWith, buildForTrace, completeParameters, matchesModel } from "./saved/parameters.ts";
+import { findModelFiles } from "./saved/origin.ts";
+import {
+  agreesWith,
+  buildForTrace,
+  completeParameters,
+  keepKnownParameters,
+  matchesModel,
+} from "./saved/parameters.ts";
 import { replayMatching } from "./saved/replay.ts";
 import {
   type ModelSelection,
@@ -101,15 +107,12 @@ function stillFails({ build, replays }: JobItem): boolean {
 /** Returns each model of the job once, in the form that `resolveOwners` needs. Its files are looked up lazily. */
 function listSelectedModels(items: readonly JobItem[], models: readonly ModelEntry[], request: ReplayRequest) {
   const select = (name: string, file: string | undefined, build: SelectedModel["build"]): SelectedModel => {
-    let files: ModelFiles | undefined;
     const exporting = file === undefined ? (request.listedFiles ?? []) : [file];
-    const findFiles = () => (files ??= findModelFiles(name, () => build({}), exporting, request.folder));
+    const findFiles = computeOnce(() => findModelFiles(name, () => build({}), exporting, request.folder));
     return { name, file, build, findFiles };
   };
   const selectEntry = ({ model, file }: ModelEntry) =>
-    select(model.modelName, file, (values) =>
-      model(filterKeys(values, (name) => Object.hasOwn(model.parameters, name))),
-    );
+    select(model.modelName, file, (values) => model(keepKnownParameters(model, values)));
   const selectItem = ({ name, file, entry, build, whole = build }: JobItem) =>
     entry === undefined ? select(stripConfiguration(name), file, whole) : selectEntry(entry);
   const all = [...models.map(selectEntry), ...items.map(selectItem)];

@@ -7,69 +7,33 @@
 import { listNames } from "../../base/lists.ts";
 import { createWarning } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
-import { warnAboutUncheckedModels } from "../../job/job.ts";
 import { hasRuns } from "../../job/job-item.ts";
 import { requireNoDoubt } from "../../verdict/doubts.ts";
-import type { CommandOptions } from "../shared/cli/options.ts";
-import { isContinued, type Terminal } from "../shared/cli/terminal.ts";
-import { loadReplays } from "../shared/loading/saved-failures.ts";
-import { selectJob } from "../shared/loading/selection.ts";
-import { findUnlistedModels } from "../shared/loading/unlisted-models.ts";
-import { runWithWatch, type SelectionListener } from "../shared/loading/watched-files.ts";
-import { loadTrackingChanges } from "../shared/revision/unexecuted-changes.ts";
+import { type Invocation, isContinued } from "../shared/cli/terminal.ts";
+import { runJobCommand } from "../shared/session/job-command.ts";
 import { choosePreviewScope } from "../shared/session/previews.ts";
 import { needsStatistics } from "../shared/session/reporters.ts";
-import { tuneForRandomRuns } from "../shared/session/runs.ts";
-import { runSession, type SessionDisplays } from "../shared/session/session.ts";
 import { assignToShard, readShardWeights } from "../shared/session/shards.ts";
-import { describeSkips } from "../shared/session/skips.ts";
 import { CheckSource } from "./source.ts";
 
-export function checkCommand(terminal: Terminal, options: CommandOptions): Promise<number> {
-  return runWithWatch(terminal, options, (onSelected) => checkOnce(terminal, options, onSelected));
-}
-
-async function checkOnce(terminal: Terminal, options: CommandOptions, onSelected: SelectionListener): Promise<number> {
-  const { folder } = terminal;
+export function checkCommand(invocation: Invocation): Promise<number> {
+  const { folder, options } = invocation;
   const { shard, weightsFile } = options;
-  const { job, listUnexecuted } = await loadTrackingChanges(terminal, options, () =>
-    selectJob(folder, options, "check"),
-  );
-  const { items: configurations, skipped } = job;
-  if (!configurations.some(hasRuns)) warnAboutRunOptions(terminal, options);
-  // A replay is a job item that replays saved failures. `unreadable` reports the traces that could not be loaded.
-  const { saved, replays, unreadable } = loadReplays(job, folder, options, "check");
-  const all = [...configurations, ...replays];
-  const names = listNames(all);
-  const shardIndices = shard && assignToShard(names, readShardWeights(folder, weightsFile), shard);
-  const items = shardIndices ? shardIndices.flatMap((at) => all[at] ?? []) : all;
-  // With `--watch`, this starts watching the files of these items.
-  await onSelected(items);
-  if (items.some(hasRuns)) tuneForRandomRuns();
-  function createSource(displays: SessionDisplays) {
+  // A replay is a job item that replays saved failures.
+  return runJobCommand("check", invocation, ({ items }, { saved, replays }) => {
+    if (!items.some(hasRuns)) warnAboutRunOptions(invocation);
+    const all = [...items, ...replays];
+    const shardIndices = shard && assignToShard(listNames(all), readShardWeights(folder, weightsFile), shard);
+    const chosen = shardIndices?.flatMap((at) => all[at] ?? []) ?? all;
     const request = {
       folder,
       options,
       saved,
       // A preview announces a violation before the result of its configuration is printed.
-      previewed: choosePreviewScope(items.filter((each) => !each.replays).length, options),
+      previewed: choosePreviewScope(chosen.filter((each) => !each.replays).length, options),
       statistics: needsStatistics(options),
     };
-    return new CheckSource(terminal, request, items, displays);
-  }
-  const skips = describeSkips(skipped, "check", terminal, options);
-  const warnings = [...findUnlistedModels(folder, options), ...warnAboutUncheckedModels(job)];
-  return await runSession({
-    command: "check",
-    terminal,
-    options,
-    all,
-    chosen: items,
-    unreadable,
-    ...skips,
-    warnings,
-    listUnexecuted,
-    createSource,
+    return { all, chosen, createSource: (displays) => new CheckSource(invocation, request, chosen, displays) };
   });
 }
 
@@ -77,7 +41,8 @@ async function checkOnce(terminal: Terminal, options: CommandOptions, onSelected
  * Warns that the options for random runs are ignored. With `--strict`, it also throws SYN007. For `--depth`, which is
  * probably meant for the search, it throws SYN003 instead.
  */
-function warnAboutRunOptions(terminal: Terminal, { limits, shrinkTime, strict }: CommandOptions): void {
+function warnAboutRunOptions(invocation: Invocation): void {
+  const { limits, shrinkTime, strict } = invocation.options;
   if (limits.depth !== undefined)
     throw new SynodError("unknownOption", "synod check has no option --depth unless it makes random runs", {
       hint: "Did you mean --max-depth?",
@@ -91,6 +56,6 @@ function warnAboutRunOptions(terminal: Terminal, { limits, shrinkTime, strict }:
     `synod check ignores ${ignoredFlags.join(", ")} unless it makes random runs`,
   );
   // A thread that replaces a crashed one must not repeat its warning.
-  if (!isContinued(terminal)) terminal.stderr.write(`warning: ${sentence}\n`);
+  if (!isContinued(invocation)) invocation.stderr.write(`warning: ${sentence}\n`);
   requireNoDoubt([sentence], strict);
 }

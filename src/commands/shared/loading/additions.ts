@@ -13,6 +13,7 @@ import { loadSyntaxTree } from "../../../base/rewrite/source-files.ts";
 import { listDefiningSites } from "../../../base/site.ts";
 import { createWarning } from "../../../base/warning.ts";
 import { SynodError } from "../../../errors.ts";
+import { resolveModelParameters } from "../../../job/saved/parameters.ts";
 import type { Addition } from "../../../modelling/define/added-properties.ts";
 import {
   collectCreatedAsync,
@@ -23,7 +24,7 @@ import {
 import type { PropertyMetadata } from "../../../modelling/define/evidence.ts";
 import { isProperty } from "../../../modelling/define/misplaced-options.ts";
 import { isModel, type Model } from "../../../modelling/define/model.ts";
-import { type Parameters, type ParameterValues, resolveParameters } from "../../../modelling/define/parameters.ts";
+import type { Parameters, ParameterValues } from "../../../modelling/define/parameters.ts";
 import { loadNamedExports } from "./modules.ts";
 
 export interface LoadedAdditions {
@@ -38,11 +39,9 @@ export interface LoadedAdditions {
 /** Returns the properties that the files export. Throws SYN005 if a file has none. */
 export async function loadAdditions(folder: string, files: readonly string[]): Promise<LoadedAdditions> {
   // One file may import another, which then creates its properties while the first is loading.
-  const { result: loaded, created } = await collectCreatedAsync(async () => {
-    const all: AdditionsModule[] = [];
-    for (const file of files) all.push(await loadAdditionsModule(folder, file));
-    return all;
-  });
+  const { result: loaded, created } = await collectCreatedAsync(() =>
+    Array.fromAsync(files, (file) => loadAdditionsModule(folder, file)),
+  );
   const all = loaded.map(collectExportedAdditions);
   const listCreatedProperties = (path: string) =>
     created.filter(({ definedAt }) => definedAt?.().some(({ file }) => file === path));
@@ -118,17 +117,16 @@ function collectFactoryProperties(
   additions: LoadedAdditions["additions"],
   set: ParameterValues,
 ): PropertyMetadata[] {
-  const { modelName, parameters, configurations } = model;
-  const settings = [set, ...configurations.map((each) => ({ ...each.set, ...set }) as ParameterValues)];
+  const settings = [set, ...model.configurations.map((each) => ({ ...each.set, ...set }) as ParameterValues)];
   return additions
     .filter((addition) => typeof addition === "function")
     .flatMap((addition) =>
-      collectReturnedProperties((each) => addition(resolveParameters(modelName, parameters, each)), settings),
+      collectReturnedProperties((each) => addition(resolveModelParameters(model, each)), settings),
     );
 }
 
 export const createNothingAddedError = (hint?: string): SynodError =>
-  new SynodError("noModels", "--with adds no property to the selected configurations", hint ? { hint } : {});
+  new SynodError("noModels", "--with adds no property to the selected configurations", { hint });
 
 const FACTORY_RULE = "only the default export may be a function that returns properties";
 
@@ -150,11 +148,12 @@ function collectExportedAdditions({ file, path, exports }: AdditionsModule): Omi
   const ignored = others
     .filter(([name, value]) => flattenGroups(value).some(isIgnored) && !isHelper(name, path))
     .map(([name]) => name);
-  const problems = ignored.length === 0 ? [] : [`--with ignores ${ignored.join(", ")} in ${file}: ${FACTORY_RULE}`];
-  const warnings = problems.map((problem) => createWarning("unchecked-property", [ignored.join(", ")], problem));
-  if (additions.length > 0) return { additions, warnings };
+  const names = ignored.join(", ");
+  const problem = names && `--with ignores ${names} in ${file}: ${FACTORY_RULE}`;
+  if (additions.length > 0)
+    return { additions, warnings: problem ? [createWarning("unchecked-property", [names], problem)] : [] };
   throw new SynodError("noModels", `${file} exports no properties`, {
-    hint: problems[0] ?? 'Export each one, as in: export const mine = always("mine", …).',
+    hint: problem || 'Export each one, as in: export const mine = always("mine", …).',
   });
 }
 

@@ -9,7 +9,8 @@
 
 import { resolve } from "node:path";
 import { dedupe, dedupeWith, listNames } from "../../../base/lists.ts";
-import { filterKeys } from "../../../base/records.ts";
+import { toProjectPath } from "../../../base/paths.ts";
+import { filterKeys, mapValues } from "../../../base/records.ts";
 import { formatWithOptions } from "../../../base/shell.ts";
 import { SynodError } from "../../../errors.ts";
 import { asksForSearch, hasSettings, type JobPurpose, planJob } from "../../../job/job.ts";
@@ -22,7 +23,6 @@ import {
   getUniqueName,
   type JobItem,
   type ModelEntry,
-  toProjectPath,
   UNCOUNTED_RUNS,
 } from "../../../job/job-item.ts";
 import { findSkipHint, listAllProperties, narrowJobItems } from "../../../job/only-properties.ts";
@@ -32,17 +32,17 @@ import {
   resolveDraw,
   tryBuildDrawingModel,
 } from "../../../job/saved/drawn-traces.ts";
+import { keepKnownParameters, resolveModelParameters } from "../../../job/saved/parameters.ts";
 import { stripConfiguration } from "../../../modelling/define/configuration.ts";
 import { listAddedProperties, type Model } from "../../../modelling/define/model.ts";
 import { suggestName } from "../../../modelling/define/names.ts";
-import { type ParameterValues, resolveParameters } from "../../../modelling/define/parameters.ts";
+import type { ParameterValue } from "../../../modelling/define/parameters.ts";
 import { readTrace, type Trace } from "../../../modelling/trace/trace-file.ts";
 import { type ModelArgument, parseModelArgument } from "../cli/model-argument.ts";
 import type { CommandOptions } from "../cli/options.ts";
 import { applyAdditions, createNothingAddedError, findUnexportedWarnings, loadAdditions } from "./additions.ts";
 import { hasModels } from "./manifest.ts";
-import { getModelByName, loadModels } from "./models.ts";
-import { findFileMismatch, requireTraceModel } from "./trace-model.ts";
+import { findFileMismatch, getModelByName, loadModels, requireTraceModel } from "./models.ts";
 
 /** Resolves the command-line arguments, defaulting to all models. Throws SYN001 or SYN005. */
 export async function loadEntries(
@@ -135,7 +135,7 @@ export async function selectJob(folder: string, options: CommandOptions, purpose
   if (options.with.length > 0 && items.length > 0 && items.every((each) => addsNothing(each, options, purpose)))
     throw createNothingAddedError(findSkipHint(items, ({ isAdded }) => isAdded === true));
   if (items.length === 0) throw createNothingSelectedError(options, purpose);
-  return { items: properties.length === 0 ? items : narrowJobItems(items, properties), models, skipped };
+  return { items: narrowJobItems(items, properties), models, skipped };
 }
 
 function createNothingSelectedError(options: CommandOptions, purpose: JobPurpose): SynodError {
@@ -166,7 +166,7 @@ function includeUnnamedBug(entry: ModelEntry, options: CommandOptions): ModelEnt
  * Selects the models for `--near`. The default is the trace's own, and one without a configuration gets the parameters
  * of the trace, as in `synod replay`.
  */
-async function selectNearItems(folder: string, options: CommandOptions, path: string): Promise<JobItem[]> {
+async function selectNearItems(folder: string, options: CommandOptions, path: string): Promise<readonly JobItem[]> {
   const { words, properties } = options;
   const trace = readTrace(resolve(folder, path));
   if (words.length === 0) requireTraceModel(trace, await loadModels(folder, { name: trace.model }), "before --near");
@@ -185,7 +185,7 @@ async function selectNearItems(folder: string, options: CommandOptions, path: st
     const name = hasNameOfTrace ? trace.model : getUniqueName(entries, entry, folder);
     return createItemForTrace(entry, name, trace, options);
   });
-  return properties.length === 0 ? items : narrowJobItems(items, properties);
+  return narrowJobItems(items, properties);
 }
 
 /**
@@ -195,10 +195,12 @@ async function selectNearItems(folder: string, options: CommandOptions, path: st
 function createItemForTrace(entry: ModelEntry, name: string, trace: Trace, options: CommandOptions): JobItem {
   const { model } = entry;
   const configuration = findConfiguration(entry);
-  const defaults = resolveParameters(name, model.parameters, { ...configuration?.set } as ParameterValues);
+  const defaults = resolveModelParameters(model, configuration?.set);
   const draw = resolveDraw(model, configuration, trace);
-  const drawn = Object.keys(draw).map((each) => [each, trace.parameters[each] ?? defaults[each]]);
-  const values = configuration === undefined ? listChangedParameters(trace, model) : Object.fromEntries(drawn);
+  const values =
+    configuration === undefined
+      ? filterKeys(keepKnownParameters(model, trace.parameters), (each, value) => value !== defaults[each])
+      : mapValues(draw, (_, each) => (trace.parameters[each] ?? defaults[each]) as ParameterValue);
   const item = { ...createJobItem(entry, name, options, values), runs: UNCOUNTED_RUNS };
   // The item has fixed values. If the trace was found with drawn ones, it also keeps the model that draws them.
   const draws =
@@ -208,14 +210,6 @@ function createItemForTrace(entry: ModelEntry, name: string, trace: Trace, optio
   if (draws === undefined) return item;
   const buildDraws = () => ({ ...draws, name });
   return { ...item, buildDraws, drawn: createDrawnOrigin(model, buildDraws(), trace.drawn?.overrides ?? {}) };
-}
-
-/** Returns the parameters of a trace that the model has, and that differ from its defaults. */
-function listChangedParameters(trace: Trace, { parameters }: Model): CommandOptions["set"] {
-  return filterKeys(
-    trace.parameters,
-    (name, value) => Object.hasOwn(parameters, name) && parameters[name]?.default !== value,
-  );
 }
 
 /**

@@ -5,7 +5,10 @@
  *
  * The cause is the step that a planted bug, or an edit since a git revision, has changed.
  */
-import { dirname, join, resolve } from "node:path";
+
+import { dirname, resolve } from "node:path";
+import { dedupe } from "../../../base/lists.ts";
+import { isWithin } from "../../../base/paths.ts";
 import { summariseError } from "../../../errors.ts";
 import {
   addOmission,
@@ -16,9 +19,9 @@ import {
 } from "../../../job/result/code.ts";
 import type { FailureExplanation } from "../../../job/result/explanation.ts";
 import type { CoveredRun } from "./covered-run.ts";
-import { type ChangeEvidence, type FileHunk, findExecutedChanges } from "./executed-changes.ts";
+import { type ChangeEvidence, type FileHunk, findExecutedChanges, isStep } from "./executed-changes.ts";
 import { readHunks } from "./hunks.ts";
-import type { Repository } from "./repository.ts";
+import { listStoredPaths, type Repository } from "./repository.ts";
 import { readSourceLines } from "./script-map.ts";
 
 interface SourceProject {
@@ -59,18 +62,18 @@ export async function addExecutedCode(
     }
   const ran = decisive.map(({ when, functions }) => ({ when, functions }));
   // In a new model every line has changed, so that says nothing.
-  const isNew = !repositories.some(({ files }) => files.some(({ path }) => sources.includes(path)));
+  const isNew = !listStoredPaths(repositories).some((path) => sources.includes(path));
   const evidence = { ...listWritingSteps(explanation, run), ...given };
   const { differing } = evidence;
   const found = await findExecutedChanges(isNew && differing.length === 0 ? [] : hunks, run, evidence);
   if (differing.length > 0 && found.changes.length === 0) omission ??= "no changed line ran in the steps that differ";
-  const steps = executed.filter(({ when }) => when !== "setup" && when !== "property");
+  const steps = executed.filter(isStep);
   // The files of the decisive steps come first, since the page has room for only so much source.
   const files = [...decisive, ...steps].flatMap(({ lines }) => Object.keys(lines));
   // A page may be shared, so code from elsewhere, such as a linked package, is only named.
   const projectFolders = [folder, ...sources.map((file) => dirname(file))];
   const projectFiles = files.filter((file) =>
-    projectFolders.some((projectFolder) => resolve(folder, file).startsWith(join(projectFolder, "/"))),
+    projectFolders.some((projectFolder) => isWithin(resolve(folder, file), projectFolder)),
   );
   return {
     explanation: addOmission({ ...explanation, ran, ...found }, omission),
@@ -91,7 +94,7 @@ function selectDecisiveSteps({ cause, breaks }: FailureExplanation, run: Covered
   const afterLastStep = findStep("afterwards");
   const lastSender = findStep(senders.at(-1));
   const all = [causeStep, ...violatingSteps, afterLastStep ?? lastSender];
-  return [...new Set(all)].filter((each) => each !== undefined);
+  return dedupe(all).filter((each) => each !== undefined);
 }
 
 const findUserStep = ({ executed }: CoveredRun, moment: ExecutionMoment | undefined) =>
@@ -138,7 +141,7 @@ function moveHandlerFirst(functions: readonly FunctionPlace[], { trigger }: Exec
   const normalise = (name: string) => name.toLowerCase().replaceAll(/^(?:on|handle)|[-_ ]/g, "");
   const named = functions.filter(({ name }) => trigger !== undefined && normalise(name) === normalise(trigger));
   const [handler] = named.sort((a, b) => countLines(b) - countLines(a));
-  return handler === undefined ? functions : [...new Set([handler, ...functions])];
+  return handler === undefined ? functions : dedupe([handler, ...functions]);
 }
 
 function readSourcesToEmbed(folder: string, names: ReadonlySet<string>): PageSource["files"] {

@@ -1,8 +1,20 @@
 /** Lists the files of a revision and of its submodules, finds those that have changed since, and checks them out. */
+
 import { existsSync, lstatSync } from "node:fs";
-import { dirname, join, posix } from "node:path";
+import { basename, dirname, join, posix, relative, resolve } from "node:path";
+import { isWithin } from "../../../base/paths.ts";
+import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
 import { CannotCompareError } from "./comparison-errors.ts";
-import { findCommit, findRemote, formatFetchHint, type Revision, readRevision, runGit } from "./git.ts";
+import {
+  findCommit,
+  findRemote,
+  formatFetchHint,
+  queryGit,
+  type Revision,
+  readRecords,
+  readRevision,
+  runGit,
+} from "./git.ts";
 
 export interface StoredFile {
   /** Git's file mode, which also distinguishes links and submodules. */
@@ -25,19 +37,11 @@ export interface Repository extends Revision {
 
 const SUBMODULE_MODE = "160000";
 
-/** Runs a command whose records end with a null byte. */
-const readRecords = async (revision: Revision, args: readonly string[]) =>
-  (await readRevision(revision, args)).split("\0").slice(0, -1);
+export const listStoredPaths = (repositories: readonly Repository[]): string[] =>
+  repositories.flatMap(({ files }) => files.map(({ path }) => path));
 
 /** Unlike `existsSync`, this is also true of a link that leads nowhere. */
-export function isPresent(path: string): boolean {
-  try {
-    lstatSync(path);
-    return true;
-  } catch {
-    return false;
-  }
-}
+export const isPresent = (path: string): boolean => tryOrUndefined(() => lstatSync(path)) !== undefined;
 
 /** Returns the repository, followed by the submodules that are checked out, each at the commit that it records. */
 export async function readRepositories(revision: Revision): Promise<Repository[]> {
@@ -94,10 +98,13 @@ export async function listUnfetchedFiles({ root, commit, files, skipped }: Repos
 }
 
 /** Returns the files that git does not track. A directory without tracked files is listed as one entry. */
-export async function listUntrackedFiles(revision: Revision, which: "ignored" | "new"): Promise<string[]> {
+export async function listUntrackedFiles(revisions: readonly Revision[], which: "ignored" | "new"): Promise<string[]> {
   const args = ["ls-files", "--others", "--exclude-standard", "--directory", "-z"];
-  const names = await readRecords(revision, which === "ignored" ? [...args, "--ignored"] : args);
-  return names.map((name) => join(revision.root, name.replace(/\/$/, "")));
+  if (which === "ignored") args.push("--ignored");
+  const paths: string[] = [];
+  for (const revision of revisions)
+    for (const name of await readRecords(revision, args)) paths.push(resolve(revision.root, name));
+  return paths;
 }
 
 /**
@@ -114,4 +121,20 @@ export async function checkOut(revision: Revision, files: readonly StoredFile[],
   const input = files.map(({ mode, hash, name }) => `${mode} ${hash}\t${name}\0`).join("");
   await readRevision(revision, [...options, "update-index", "-z", "--index-info"], { env, input });
   await readRevision(revision, [...options, "checkout-index", "--all", "--force"], { env });
+}
+
+const LOCK_FILES = ["package-lock.json", "npm-shrinkwrap.json", "pnpm-lock.yaml", "yarn.lock", "bun.lock", "bun.lockb"];
+
+export const isLockFile = (path: string): boolean => LOCK_FILES.includes(basename(path));
+
+/** Returns the path within its repository of a changed lock file beside or above `entry`, the model's file. */
+export async function findChangedLockFile(repositories: readonly Repository[], entry: string) {
+  const isOfModel = (path: string) => isLockFile(path) && isWithin(entry, dirname(path));
+  for (const { root, changed, files } of repositories)
+    for (const path of changed.filter(isOfModel)) {
+      // An installation touches the file even if it changes nothing.
+      const hash = await queryGit(root, ["hash-object", "--", path]);
+      if (hash !== files.find((file) => file.path === path)?.hash) return relative(root, path);
+    }
+  return undefined;
 }

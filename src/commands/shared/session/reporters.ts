@@ -3,8 +3,10 @@
  * finished. A reporter is a function from the results to a `Report`, which has files to write and text to print. It is
  * either built in, or exported by a user's file.
  */
+
 import { existsSync, rmSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
+import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
 import { SynodError, summariseError } from "../../../errors.ts";
 import { SAVED_FOLDER } from "../../../job/saved/folders.ts";
 import { suggestName } from "../../../modelling/define/names.ts";
@@ -27,30 +29,25 @@ import {
 import { EXIT } from "../cli/exit.ts";
 import { isFileArgument } from "../cli/model-argument.ts";
 import { COMMANDS_WITH_REPORTS, type CommandOptions } from "../cli/options.ts";
-import type { Terminal } from "../cli/terminal.ts";
+import type { Invocation } from "../cli/terminal.ts";
 import { loadModule } from "../loading/modules.ts";
 import { runWithStdout } from "../threads/reserved-stdout.ts";
 import { runWithCleanUp } from "./file-locks.ts";
+import type { SessionScope } from "./scope.ts";
 import { formatShardFileName, readShard } from "./shard-file.ts";
 
-interface BuiltInReporter {
-  readonly report: (run: CommandRun, setting: Setting) => Report;
-  /** Set if the reporter supports only `check`. It is the hint shown when `simulate` is asked to use it. */
-  readonly simulateHint?: string;
-}
+const BUILT_IN_REPORTERS: ReadonlyMap<string, (run: CommandRun, setting: Setting) => Report> = new Map([
+  ["html", createHtmlReport],
+  ["json", createJsonReport],
+  ["junit", createJunitReport],
+  ["github", createGithubReport],
+  ["costs", reportWeights],
+]);
 
-const BUILT_IN_REPORTERS: ReadonlyMap<string, BuiltInReporter> = new Map([
-  ["html", { report: createHtmlReport, simulateHint: "Each failure already gets an HTML report next to its trace." }],
-  ["json", { report: createJsonReport }],
-  ["junit", { report: createJunitReport }],
-  ["github", { report: createGithubReport }],
-  [
-    "costs",
-    {
-      report: reportWeights,
-      simulateHint: "Simulation shards need no weights, since each performs the same number of runs.",
-    },
-  ],
+/** The reporters that `simulate` does not support, each with the hint for a user who asks for it. */
+const SIMULATE_HINTS = new Map([
+  ["html", "Each failure already gets an HTML report next to its trace."],
+  ["costs", "Simulation shards need no weights, since each performs the same number of runs."],
 ]);
 
 /** The reporters whose readers are people. Programs may read any field of the others, and of a shard's file. */
@@ -67,40 +64,39 @@ export type NamedReporter = { readonly name: string; readonly report: Reporter<C
  * Returns every reporter except `text`, which prints during the run. Throws SYN003 for an unknown name and SYN031 for
  * an invalid file.
  */
-export async function loadReporters(command: "check" | "simulate", folder: string, options: CommandOptions) {
+export async function loadReporters({ command, folder, options }: SessionScope) {
   requireSupportedReporters(command, options);
-  const found: NamedReporter[] = [];
-  for (const name of new Set(options.reporters.filter((each) => each !== "text"))) {
-    const report = BUILT_IN_REPORTERS.get(name)?.report ?? (await loadCustomReporter(folder, name));
-    found.push({ name, report });
-  }
+  const names = new Set(options.reporters.filter((each) => each !== "text"));
+  const found = await Array.fromAsync(names, async (name) => ({
+    name,
+    report: BUILT_IN_REPORTERS.get(name) ?? (await loadCustomReporter(folder, name)),
+  }));
   // The verdict reporters come last, because they show the exit code, which depends on whether the other reports could
   // be written. Among them, those that may print come last, since printing cannot be taken back.
-  // Any other reporter has the rank -1.
-  const getRank = ({ name }: NamedReporter) => VERDICT_REPORTERS.indexOf(name);
-  return found.sort((a, b) => getRank(a) - getRank(b));
+  // Any other reporter has the index -1.
+  return found.sort((a, b) => VERDICT_REPORTERS.indexOf(a.name) - VERDICT_REPORTERS.indexOf(b.name));
 }
 
 /** The reporters that must show a failure exactly if the exit code is not 0. */
 export const VERDICT_REPORTERS = ["html", "junit", "github", "json"];
 
-/** Returns the built-in reporters that a command supports, other than `text`. */
-function listSupportedReporters(command: string): readonly (readonly [string, BuiltInReporter])[] {
-  if (command === "mutants") return [...BUILT_IN_REPORTERS].filter(([name]) => name === "json" || name === "github");
-  if (!COMMANDS_WITH_REPORTS.includes(command)) return [...BUILT_IN_REPORTERS].filter(([name]) => name === "json");
-  return [...BUILT_IN_REPORTERS].filter(([, { simulateHint }]) => command !== "simulate" || simulateHint === undefined);
+/** Returns the names of the built-in reporters that a command supports, other than `text`. */
+function listSupportedReporters(command: string): string[] {
+  if (!COMMANDS_WITH_REPORTS.includes(command)) return command === "mutants" ? ["json", "github"] : ["json"];
+  return [...BUILT_IN_REPORTERS.keys()].filter((name) => command !== "simulate" || !SIMULATE_HINTS.has(name));
 }
 
 /** Throws SYN003 if the command does not support one of the reporters. */
 export function requireSupportedReporters(command: string, { reporters }: CommandOptions): void {
-  const names = ["text", ...listSupportedReporters(command).map(([name]) => name)];
+  const names = ["text", ...listSupportedReporters(command)];
   const acceptsFiles = COMMANDS_WITH_REPORTS.includes(command);
   const isSupported = (name: string) => names.includes(name) || (acceptsFiles && isFileArgument(name));
   const unknown = reporters.find((name) => !isSupported(name));
   if (unknown === undefined) return;
-  const builtIn = BUILT_IN_REPORTERS.get(unknown);
-  const problem = builtIn ? `${command} has no reporter ${unknown}` : `unknown reporter ${JSON.stringify(unknown)}`;
-  const hint = (command === "simulate" && builtIn?.simulateHint) || suggestName(unknown, names);
+  const problem = BUILT_IN_REPORTERS.has(unknown)
+    ? `${command} has no reporter ${unknown}`
+    : `unknown reporter ${JSON.stringify(unknown)}`;
+  const hint = (command === "simulate" && SIMULATE_HINTS.get(unknown)) || suggestName(unknown, names);
   throw new SynodError("unknownOption", problem, { hint });
 }
 
@@ -127,12 +123,11 @@ async function loadCustomReporter(folder: string, name: string): Promise<Reporte
 export async function runReporter(
   { name, report }: NamedReporter,
   run: CommandRun,
-  terminal: Terminal,
-  { out, reporters }: CommandOptions,
+  invocation: Invocation,
 ): Promise<void> {
-  const { folder, env } = terminal;
+  const { folder, env, options } = invocation;
   const output: unknown = await runWithStdout(() =>
-    report(run, { folder, env, isAlone: reporters.length === 1 }),
+    report(run, { folder, env, isAlone: options.reporters.length === 1 }),
   ).catch((failure: unknown) => {
     throw new SynodError("badReporter", `reporter ${name} threw: ${summariseError(failure)}`, { cause: failure });
   });
@@ -140,17 +135,16 @@ export async function runReporter(
     throw new SynodError("badReporter", `reporter ${name} did not return a report`, {
       hint: "A report is an object with any of the fields `print`, `commands`, `files` and `append`.",
     });
-  writeReport(output, terminal, out);
+  writeReport(output, invocation);
 }
 
 /** Throws SYN030 if a file cannot be written. */
 export function writeReport(
   report: Report,
-  { folder, stdout, commands: toRunner = stdout }: Terminal,
-  out: string,
+  { folder, stdout, commands: toRunner = stdout, options }: Invocation,
 ): void {
   const { print, commands, files = {}, append = {} } = report;
-  for (const [file, text] of Object.entries(files)) writeAtomically(resolve(folder, join(out, file)), text);
+  for (const [file, text] of Object.entries(files)) writeAtomically(resolve(folder, join(options.out, file)), text);
   for (const [path, text] of Object.entries(append)) appendAtomically(resolve(folder, path), text);
   if (print !== undefined) stdout.write(print);
   if (commands !== undefined) toRunner.write(commands);
@@ -189,72 +183,60 @@ const UNFINISHED = new SynodError("unfinished", "this run has not finished: it i
  * are first replaced with an "unfinished" error, and every report shows the actual error if the command throws.
  */
 export async function runWithReports(
-  terminal: Terminal,
+  invocation: Invocation,
   name: string,
-  options: CommandOptions,
   run: () => Promise<number>,
 ): Promise<number> {
-  const { folder } = terminal;
-  const mergesMutants = name === "merge" && isShardOfMutants(folder, options.words[0] ?? "");
+  const { folder, env, options } = invocation;
+  // `synod merge` reports a file that cannot be read.
+  const mergesMutants =
+    name === "merge" && tryOrUndefined(() => readShard(options.words[0] ?? "", folder))?.command === "mutants";
   if (!COMMANDS_WITH_REPORTS.includes(name) || mergesMutants) {
     requireSupportedReporters(name, options);
     return await run();
   }
-  replaceReports(folder, name, options, UNFINISHED);
+  replaceReports(invocation, name, UNFINISHED);
   const written = [options.out, join(options.out, "traces"), SAVED_FOLDER].map((each) => resolve(folder, each));
   try {
     return await runWithCleanUp(written, run);
   } catch (failure) {
-    replaceReports(folder, name, options, failure);
-    reportFailure(terminal, name, options, failure);
+    replaceReports(invocation, name, failure);
+    // If JSON is the only reporter, main.ts prints the error in that form. The first error is the one to report.
+    if (options.reporters.join() !== "json")
+      for (const report of renderFailure(name, options, failure, { folder, env }))
+        tryOrUndefined(() => writeReport(report, invocation));
     throw failure;
   }
 }
 
-function isShardOfMutants(folder: string, path: string): boolean {
-  try {
-    return readShard(path, folder).command === "mutants";
-  } catch {
-    // `synod merge` will report the problem.
-    return false;
-  }
-}
-
-/** Returns the input for reporters that consists of an error and no results. */
-function createFailedRun(name: string, { words }: CommandOptions, failure: unknown) {
+/** Returns the command whose results are reported. For a merge, the names of its files show that. */
+function getReportedCommand(name: string, { words }: CommandOptions) {
   const isShardOfRuns = (path: string) => name === "merge" && basename(path).startsWith("simulate-");
-  const command = name === "simulate" || words.some(isShardOfRuns) ? "simulate" : "check";
-  const error = toErrorData(failure);
-  return { command, tool: TOOL, exitCode: EXIT.error, seconds: 0, outcomes: [], left: [], error } as const;
+  return name === "simulate" || words.some(isShardOfRuns) ? "simulate" : "check";
 }
 
-/** Writes reports with the error of a command that has thrown. main.ts prints that error, as text or as JSON. */
-function reportFailure(terminal: Terminal, name: string, options: CommandOptions, failure: unknown): void {
-  const { reporters, out } = options;
-  const run = createFailedRun(name, options, failure);
-  const isAlone = reporters.length === 1;
-  for (const [reporter, { report }] of listSupportedReporters(run.command)) {
-    if (!reporters.includes(reporter) || !VERDICT_REPORTERS.includes(reporter)) continue;
-    // If JSON is the only reporter, main.ts prints the error in that form.
-    if (reporter === "json" && isAlone) continue;
-    try {
-      writeReport(report(run, { folder: terminal.folder, env: terminal.env, isAlone }), terminal, out);
-    } catch {
-      // The first error is the one to report.
-    }
-  }
+/** Returns the requested reports that show a verdict, with an error and no results. */
+function renderFailure(
+  name: string,
+  options: CommandOptions,
+  failure: unknown,
+  setting: Omit<Setting, "isAlone">,
+): Report[] {
+  const { reporters } = options;
+  const command = getReportedCommand(name, options);
+  const error = toErrorData(failure);
+  const run = { command, tool: TOOL, exitCode: EXIT.error, seconds: 0, outcomes: [], left: [], error } as const;
+  return listSupportedReporters(command)
+    .filter((each) => reporters.includes(each) && VERDICT_REPORTERS.includes(each))
+    .flatMap((each) => BUILT_IN_REPORTERS.get(each)?.(run, { ...setting, isAlone: reporters.length === 1 }) ?? []);
 }
 
 /** Replaces the existing reports in the `--out` folder with reports that contain an error and no results. */
-function replaceReports(folder: string, name: string, options: CommandOptions, failure: unknown): void {
-  const { reporters, shard, out } = options;
-  const run = createFailedRun(name, options, failure);
-  const { command } = run;
+function replaceReports({ folder, options }: Invocation, name: string, failure: unknown): void {
+  const { shard, out } = options;
   // The new text of each file. An empty text, as for the file of this shard, means that it is deleted.
-  const files = shard === undefined ? {} : { [formatShardFileName(command, shard.part, shard.of)]: "" };
-  for (const [reporter, { report }] of listSupportedReporters(command))
-    if (reporters.includes(reporter) && reporter !== "costs")
-      Object.assign(files, report(run, { folder, env: {}, isAlone: reporters.length === 1 }).files);
+  const files = shard === undefined ? {} : { [formatShardFileName(getReportedCommand(name, options), shard)]: "" };
+  for (const report of renderFailure(name, options, failure, { folder, env: {} })) Object.assign(files, report.files);
   for (const [file, text] of Object.entries(files)) {
     const path = resolve(folder, out, file);
     try {

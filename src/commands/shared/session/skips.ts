@@ -8,6 +8,7 @@
  */
 
 import { dedupe, listNames } from "../../../base/lists.ts";
+import { hasKeys } from "../../../base/records.ts";
 import { formatWithOptions, quoteForShell } from "../../../base/shell.ts";
 import { SEED } from "../../../check/random-runs.ts";
 import { SynodError } from "../../../errors.ts";
@@ -30,7 +31,8 @@ import type { SkippedConfigurations } from "../../../report/final-summary.ts";
 import { SIMULATE_ONLY } from "../../../report/page/check-page-data.ts";
 import { compact } from "../../../report/parts/layout.ts";
 import type { CommandOptions } from "../cli/options.ts";
-import type { Terminal } from "../cli/terminal.ts";
+import type { Invocation } from "../cli/terminal.ts";
+import { formatValueFlags } from "../loading/recheck.ts";
 
 type SessionCommand = "check" | "simulate";
 
@@ -38,9 +40,9 @@ type SessionCommand = "check" | "simulate";
 export function describeSkips(
   skipped: readonly SkippedConfiguration[],
   command: SessionCommand,
-  terminal: Terminal,
-  options: CommandOptions,
+  invocation: Invocation,
 ) {
+  const { options } = invocation;
   const filterByReason = (wanted: SkippedConfiguration["reason"]) => skipped.filter(({ reason }) => reason === wanted);
   const unsearchable = filterByReason("simulateOnly");
   // Of the configurations that `--set` or `--draw` has replaced, mention only those that the command would include.
@@ -55,7 +57,7 @@ export function describeSkips(
     { names: listNames(searches), reason: command === "check" ? "searches" : "other configurations" },
     { names: listNames(runs), reason: "random runs" },
   ].filter(({ names }) => names.length > 0);
-  const advice = buildRerunAdvice([...searches, ...runs], command, terminal, options);
+  const advice = buildRerunAdvice([...searches, ...runs], command, invocation);
   const bugs = command === "check" && hasSettings(options) ? filterByReason("seeded bug") : [];
   const hint = formatInclusionHint(unsearchable, options);
   // Without a hint, the model has left them out on purpose.
@@ -69,7 +71,7 @@ export function describeSkips(
     { names: listNames(bugs), reason: "planted bugs, to which --set does not apply" },
   ];
   return {
-    simulateOnly: listNames([...unsearchable, ...runs]),
+    simulateOnly: command === "check" ? listNames([...unsearchable, ...runs]) : undefined,
     skips: skips.filter(({ names }) => names.length > 0),
   };
 }
@@ -101,12 +103,8 @@ function formatInclusionHint(
 }
 
 /** Returns a hint and a command that check the skipped configurations with the user's `--set` and `--draw` values. */
-function buildRerunAdvice(
-  skipped: readonly SkippedConfiguration[],
-  command: SessionCommand,
-  terminal: Terminal,
-  options: CommandOptions,
-) {
+function buildRerunAdvice(skipped: readonly SkippedConfiguration[], command: SessionCommand, invocation: Invocation) {
+  const { options } = invocation;
   const { set, draw, limits, properties } = options;
   const possible = skipped.filter((each) => acceptsValues(each, options));
   if (possible.length === 0) return { hint: "they exclude these values" };
@@ -119,15 +117,11 @@ function buildRerunAdvice(
   const { runs, depth, seed = needsSeed ? SEED : undefined } = limits;
   const selection = possible.map(({ entry }) => quoteForShell(formatSelector(entry))).join(" ");
   const flags = formatSetFlags(set) + formatDrawFlags(draw) + formatWithOptions(options.with);
-  const line = compact(
-    `${terminal.formatInvocation(command)} ${selection}${flags}`,
-    ...properties.map((name) => `--property ${quoteForShell(name)}`),
-    ...Object.entries({ runs, depth, seed }).map(([name, value]) => value !== undefined && `--${name} ${value}`),
-    options.strict && "--strict",
-  );
+  const selected = properties.map((name) => ` --property ${quoteForShell(name)}`).join("");
+  const more = `${selected}${formatValueFlags({ runs, depth, seed })}${options.strict ? " --strict" : ""}`;
   return {
     hint: `${describeSkipCause(skipped, options)}; to ${command} ${which} your values:`,
-    command: line.join(" "),
+    command: `${invocation.formatInvocation(command)} ${selection}${flags}${more}`,
   };
 }
 
@@ -135,7 +129,7 @@ function describeSkipCause(skipped: readonly SkippedConfiguration[], options: Co
   const configured = dedupe(skipped.flatMap(({ entry }) => listConfiguredParameters(options.set, entry.model)));
   if (configured.length > 0) return `a configuration sets or draws ${configured.join(", ")}`;
   if (asksForSearch(options)) return "--set with --engine starts from the defaults";
-  return `${Object.keys(options.draw).length > 0 ? "--draw" : "--set"} starts from the defaults`;
+  return `${hasKeys(options.draw) ? "--draw" : "--set"} starts from the defaults`;
 }
 
 /**
