@@ -11,6 +11,7 @@ import { Random } from "../walk/random.ts";
 import { drawStepOutcome } from "../walk/step.ts";
 import type { CandidateRun, CandidateRunner, ShrinkStep } from "./candidate-runner.ts";
 import { isBetter, listPermutations, renameNodes } from "./lower-numbers.ts";
+import type { ShrinkCoroutine } from "./shorter-run.ts";
 
 /** The number of steps after which the search ends if it has not led to a shorter run, and in any case. */
 const MAX_STEPS_WITHOUT_GAIN = 45_000;
@@ -50,50 +51,34 @@ const RECIPES: readonly { readonly weight: number; readonly edits: readonly Sche
 ];
 const WEIGHTS = RECIPES.map(({ weight }) => weight);
 
-type SpentWork = Pick<CandidateRunner<unknown>, "stepsTried" | "objectWork">;
-
-const getSpentWork = ({ stepsTried, objectWork }: SpentWork): SpentWork => ({ stepsTried, objectWork });
-
-export class VariationSearch<State> {
-  best: CandidateRun<State>;
-  /** The failing run that the next edits start from. It may be slightly longer than the best. */
-  private current: readonly ShrinkStep[];
-  private readonly runs: CandidateRunner<State>;
-  private readonly random = new Random(1);
-  /** What had been spent at the start and when the best run was found. */
-  private readonly startedAt: SpentWork;
-  private improvedAt: SpentWork;
-
-  constructor(runs: CandidateRunner<State>, original: CandidateRun<State>) {
-    this.runs = runs;
-    this.best = original;
-    this.current = original.steps;
-    this.startedAt = getSpentWork(runs);
-    this.improvedAt = this.startedAt;
-  }
-
-  get hasWorkLeft(): boolean {
-    const { length } = this.best.steps;
-    const patience = Math.min(MAX_STEPS_WITHOUT_GAIN, PATIENCE_FACTOR * length ** 2);
-    const isWithin = (since: SpentWork, steps: number, work: number) =>
-      this.runs.stepsTried < since.stepsTried + steps && this.runs.objectWork < since.objectWork + work;
-    return (
-      length > 1 &&
-      isWithin(this.improvedAt, patience, OBJECT_WORK_LIMITS.patience) &&
-      isWithin(this.startedAt, MAX_STEPS, OBJECT_WORK_LIMITS.most)
-    );
-  }
-
-  /** Tries one variation. */
-  tryVariation(): void {
-    const { runs, random, current, best } = this;
+/** Returns the best variation of a failing run, which may be the run itself. */
+export function* searchVariations(
+  runs: CandidateRunner<unknown>,
+  original: CandidateRun<unknown>,
+): ShrinkCoroutine<CandidateRun<unknown>> {
+  const random = new Random(1);
+  /** Returns a test of whether less than some steps and some work have been spent from now on. */
+  const startLimit = (steps: number, work: number) => {
+    const { stepsTried, objectWork } = runs;
+    return () => runs.stepsTried < stepsTried + steps && runs.objectWork < objectWork + work;
+  };
+  const startPatience = ({ steps }: CandidateRun<unknown>) =>
+    startLimit(Math.min(MAX_STEPS_WITHOUT_GAIN, PATIENCE_FACTOR * steps.length ** 2), OBJECT_WORK_LIMITS.patience);
+  const hasWorkLeft = startLimit(MAX_STEPS, OBJECT_WORK_LIMITS.most);
+  let hasPatience = startPatience(original);
+  let best = original;
+  // The failing run that the next edits start from. It may be slightly longer than the best.
+  let current = original.steps;
+  while (best.steps.length > 1 && hasPatience() && hasWorkLeft()) {
+    if (yield) break;
     const { edits } = RECIPES[random.pickWeightedIndex(WEIGHTS)]!;
     const found = runs.runGuarded(() => runs.run(edits.reduce((steps, edit) => edit(steps, random, runs), current)));
-    if (found === undefined || found.steps.length > best.steps.length + MAX_EXTRA_STEPS) return;
-    if (found.steps.length <= current.length || random.chance(UPHILL_CHANCE)) this.current = found.steps;
-    if (isBetter(found.steps, best.steps)) this.best = found;
-    if (found.steps.length < best.steps.length) this.improvedAt = getSpentWork(runs);
+    if (found === undefined || found.steps.length > best.steps.length + MAX_EXTRA_STEPS) continue;
+    if (found.steps.length <= current.length || random.chance(UPHILL_CHANCE)) current = found.steps;
+    if (found.steps.length < best.steps.length) hasPatience = startPatience(found);
+    if (isBetter(found.steps, best.steps)) best = found;
   }
+  return best;
 }
 
 function remove(steps: readonly ShrinkStep[], random: Random): readonly ShrinkStep[] {
