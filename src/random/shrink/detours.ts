@@ -3,8 +3,8 @@
  * *detour* is a part of a run between two equal states, and a *shortcut* is another, shorter run to the same last
  * state.
  */
-import { computeFingerprint, isSameState, listOutcomes } from "../walk/step.ts";
-import { copyPosition, type RandomWalk, toSchedule, type WalkPosition } from "../walk/walk.ts";
+import { computeFingerprint, isSameState } from "../walk/step.ts";
+import { copyPosition, toSchedule, type WalkPosition } from "../walk/walk.ts";
 import type { CandidateRunner, ShrinkStep } from "./candidate-runner.ts";
 
 /** Returns the steps, which must be enabled, without the parts between equal states. It executes them only once. */
@@ -24,12 +24,13 @@ export function removeDetours(runs: CandidateRunner<unknown>, steps: readonly Sh
 
 /**
  * Searches breadth-first for a shortest run to the last state of the given steps, and returns it if it is shorter.
- * Yields the number of steps that it has taken from each state, and leaves any limit to the caller.
+ * * Gives up after `maxSteps` steps.
  */
-export function* searchShortcut(
+export function searchShortcut(
   runs: CandidateRunner<unknown>,
   steps: readonly ShrinkStep[],
-): Generator<number, ShrinkStep[] | undefined> {
+  maxSteps: number,
+): ShrinkStep[] | undefined {
   const { walk } = runs;
   const goal = runs.runGuarded(() => runs.collectStates(steps).at(-1));
   if (goal === undefined) return undefined;
@@ -37,29 +38,27 @@ export function* searchShortcut(
   const queue = [copyPosition(walk)];
   // A collision of fingerprints can only make the search miss a shortcut.
   const seen = new Set([walk.fingerprint]);
+  let taken = 0;
   for (const position of queue) {
-    if (position.depth + 1 >= steps.length) break;
-    const successors = runs.runGuarded(() => listSuccessors(walk, position)) ?? [];
+    if (position.depth + 1 >= steps.length || taken >= maxSteps) break;
+    const successors = runs.runGuarded(() => listSuccessors(runs, position)) ?? [];
     for (const successor of successors) {
       if (isSameState(successor.cells, goal)) return runs.internSteps(toSchedule(successor).steps);
       const { size } = seen;
       if (seen.add(computeFingerprint(successor.cells)).size > size) queue.push(successor);
     }
-    yield successors.length;
+    taken += successors.length;
   }
   return undefined;
 }
 
-function listSuccessors(walk: RandomWalk<unknown>, position: WalkPosition): WalkPosition[] {
-  const successors: WalkPosition[] = [];
+function listSuccessors({ walk, matcher }: CandidateRunner<unknown>, position: WalkPosition): WalkPosition[] {
   walk.resume(position);
-  walk.someMove((_, group, index) => {
-    const step = walk.getStep(group, index);
-    for (const outcome of step === null ? [] : listOutcomes(step)) {
-      walk.take(group, index, outcome);
-      successors.push(copyPosition(walk));
+  return matcher
+    .listEnabled(() => true)
+    .map(({ group, index, outcome }) => {
       walk.resume(position);
-    }
-  });
-  return successors;
+      walk.take(group, index, outcome);
+      return copyPosition(walk);
+    });
 }
