@@ -17,7 +17,6 @@ import { RunLivenessChecker, type RunProperty } from "../simulate/checking/liven
 import { WalkEvaluator } from "../walk/evaluator.ts";
 import type { InternedEvent } from "../walk/interned-event.ts";
 import { WALK_PRICE } from "../walk/prices.ts";
-import type { WalkCells } from "../walk/step.ts";
 import { type EnabledWalkStep, StepMatcher } from "../walk/step-matcher.ts";
 import { RandomWalk } from "../walk/walk.ts";
 
@@ -195,7 +194,7 @@ export class CandidateRunner<State> {
     let before: ShrinkStep[] = [];
     for (const [at, step] of steps.entries()) {
       if (at === steps.length - 1) before = enabled();
-      this.take(step);
+      walk.repeat(step);
     }
     return { before, now: enabled() };
   }
@@ -208,21 +207,9 @@ export class CandidateRunner<State> {
       // `plain` is the event without its outcome, such as the values that it has chosen.
       const { plain } = walk.toMove(step.event);
       const outcomes = this.matcher.listEnabled((event) => walk.toMove(event).plain === plain, step.event);
-      this.take(step);
+      walk.repeat(step);
       return outcomes.map((each) => this.toCanonicalStep(each));
     });
-  }
-
-  /** Executes steps, which must be enabled. Returns the states, starting with the initial one. */
-  collectStates(steps: readonly ShrinkStep[]): WalkCells[] {
-    const { walk } = this;
-    walk.start(this.initial);
-    const states = [walk.cells];
-    for (const step of steps) {
-      this.take(step);
-      states.push(walk.cells);
-    }
-    return states;
   }
 
   /** Executes steps, which must be enabled. Returns copies that are linked to their causes. */
@@ -232,16 +219,11 @@ export class CandidateRunner<State> {
     const senders = new Map<InternedEvent, CausedStep[]>();
     walk.start(this.initial);
     return steps.map((step) => {
-      this.take(step);
+      walk.repeat(step);
       const caused = { ...step, cause: senders.get(walk.last!)?.shift() };
       for (const delivery of walk.sent) senders.getOrInsert(delivery, []).push(caused);
       return caused;
     });
-  }
-
-  private take(step: ShrinkStep): void {
-    const { group, index, outcome } = this.matcher.findExact(step)!;
-    this.walk.take(group, index, outcome);
   }
 
   private toCanonicalStep({ event, choice }: EnabledWalkStep): ShrinkStep {

@@ -8,8 +8,8 @@ import { copyPosition, toSchedule, type WalkPosition } from "../walk/walk.ts";
 import type { CandidateRunner, ShrinkStep } from "./candidate-runner.ts";
 
 /** Returns the steps, which must be enabled, without the parts between equal states. It executes them only once. */
-export function removeDetours(runs: CandidateRunner<unknown>, steps: readonly ShrinkStep[]): ShrinkStep[] {
-  const states = runs.collectStates(steps);
+export function removeDetours({ walk, initial }: CandidateRunner<unknown>, steps: readonly ShrinkStep[]): ShrinkStep[] {
+  const states = walk.listStates({ initial, steps });
   const fingerprints = states.map(computeFingerprint);
   const lastVisits = new Map(fingerprints.map((fingerprint, at) => [fingerprint, at]));
   const directSteps: ShrinkStep[] = [];
@@ -31,10 +31,10 @@ export function searchShortcut(
   steps: readonly ShrinkStep[],
   maxSteps: number,
 ): ShrinkStep[] | undefined {
-  const { walk } = runs;
-  const goal = runs.runGuarded(() => runs.collectStates(steps).at(-1));
+  const { walk, initial } = runs;
+  const goal = runs.runGuarded(() => walk.listStates({ initial, steps }).at(-1));
   if (goal === undefined) return undefined;
-  walk.start(runs.initial);
+  walk.start(initial);
   const queue = [copyPosition(walk)];
   // A collision of fingerprints can only make the search miss a shortcut.
   const seen = new Set([walk.fingerprint]);

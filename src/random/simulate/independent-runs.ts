@@ -36,15 +36,8 @@ export class IndependentRuns<State> {
   }
 
   /** Returns the states of a run, by repeating its memoised steps if necessary. Throws SYN023 if one is not enabled. */
-  listStates({ initial, steps }: Schedule): readonly WalkCells[] {
-    const { walk } = this.runner.checked;
+  listStates(schedule: Schedule): readonly WalkCells[] {
     this.runner.clearCachesIfFull();
-    walk.start(initial);
-    const states = [walk.cells];
-    for (const step of steps) {
-      walk.repeat(step);
-      states.push(walk.cells);
-    }
-    return states;
+    return this.runner.checked.walk.listStates(schedule);
   }
 }

@@ -16,6 +16,7 @@
  * fields would avoid that, but no object would then have the order that its author wrote.
  */
 
+import { sendHeartbeat } from "../../base/thread-status.ts";
 import { IMPURITY_HINT, SynodError } from "../../errors.ts";
 import { restoreBuild } from "../../modelling/define/builds.ts";
 import type { Event } from "../../modelling/define/event.ts";
@@ -204,6 +205,8 @@ export class RandomWalk<State> implements WalkPosition {
 
   /** Takes a step that was taken in the same state before. Throws SYN023 if it is no longer enabled. */
   repeat(step: TraceStep): void {
+    // Tells the supervising thread that this one is not stuck.
+    sendHeartbeat();
     const place = this.findStep(step);
     if (place === undefined)
       throw new SynodError(
@@ -212,6 +215,17 @@ export class RandomWalk<State> implements WalkPosition {
         IMPURITY_HINT,
       );
     this.take(...place);
+  }
+
+  /** Repeats a run, and returns its states, starting with the initial one. */
+  listStates({ initial, steps }: Schedule): WalkCells[] {
+    this.start(initial);
+    const states = [this.cells];
+    for (const step of steps) {
+      this.repeat(step);
+      states.push(this.cells);
+    }
+    return states;
   }
 
   /** Returns the number of earlier pending moves with the same event, which identifies a step in a trace. */
