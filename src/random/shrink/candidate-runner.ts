@@ -143,6 +143,13 @@ export class CandidateRunner<State> {
     return failure !== undefined || this.wants === "any" ? { ...failure, steps: taken } : undefined;
   }
 
+  /** Replays a given run exactly, or else with similar steps in place of those that are not enabled. */
+  replay({ initial, steps }: EventSequence): CandidateRun<State> | undefined {
+    this.initial = initial;
+    const internedSteps = this.internSteps(steps);
+    return this.run(internedSteps, "exact") ?? this.run(internedSteps);
+  }
+
   /** Like `run`, but for a schedule that the shrinker has made up, in which the model may throw. */
   tryCandidate(steps: Iterable<CausedStep>, matching: StepMatching = "similar"): CandidateRun<State> | undefined {
     return this.runGuarded(() => this.run(steps, matching));

@@ -116,8 +116,7 @@ function findExceptionIdentity(
 ): string | undefined {
   if (model.system.initial[initial] === undefined) return undefined;
   const runs = new CandidateRunner(model.system.fresh(), listShrinkableProperties(model), initial);
-  const internedSteps = runs.internSteps(steps);
-  const run = runs.run(internedSteps, "exact") ?? runs.run(internedSteps);
+  const run = runs.replay({ initial, steps });
   if (run === undefined) return undefined;
   const { evidence } = reproduceViolation(model.system.fresh(), property, { ...run, initial });
   return computeExceptionKey(evidence.details.thrown);
