@@ -21,11 +21,12 @@ import {
 import type { EventSequence } from "../../modelling/trace/replay-to-violation.ts";
 import type { Trace } from "../../modelling/trace/trace-file.ts";
 import { reproduceViolation } from "../../search/analysis/counterexample.ts";
+import { runToCompletion } from "../../search/engine/coroutine.ts";
 import { CandidateRunner, ignoreException } from "./candidate-runner.ts";
 import { listShrinkableProperties } from "./candidates.ts";
 import { shrinkInTurns } from "./parameter-shrinker.ts";
 import { createCountedLimits, type Failure, type ShrinkEffort, type ShrinkOptions, type Shrunk } from "./shrink.ts";
-import { finishTurns, type Turns } from "./turns.ts";
+import { type Turns, toAsync } from "./turns.ts";
 
 /** A run whose last step throws, or at whose end a property throws. */
 type ThrowingRun = Failure & Pick<Trace, "verdict">;
@@ -34,15 +35,11 @@ type ThrowingRun = Failure & Pick<Trace, "verdict">;
  * Returns an error like the given one, with a shrunk run. It never throws, because that would hide the exception:
  * if shrinking fails, it returns the given error.
  */
-export const shrinkException = <State>(...inputs: Parameters<typeof shrinkExceptionInTurns<State>>) =>
-  finishTurns(shrinkExceptionInTurns(...inputs));
+export const shrinkException = toAsync(shrinkExceptionInTurns);
 
 /** Like `shrinkException`, but synchronous. Its work is counted, so its result is always the same. */
 export function shrinkExceptionSync<State>(model: Checkable<State>, error: ModelError): ModelError {
-  const turns = shrinkExceptionInTurns(model, error, createCountedLimits());
-  let next = turns.next();
-  while (!next.done) next = turns.next();
-  return next.value;
+  return runToCompletion(shrinkExceptionInTurns(model, error, createCountedLimits()));
 }
 
 function* shrinkExceptionInTurns<State>(
@@ -70,8 +67,7 @@ function* shrinkExceptionInTurns<State>(
 }
 
 /** Shrinks a run that ends in an exception. Returns undefined if it no longer does. */
-export const shrinkThrowing = <State>(...inputs: Parameters<typeof shrinkThrowingInTurns<State>>) =>
-  finishTurns(shrinkThrowingInTurns(...inputs));
+export const shrinkThrowing = toAsync(shrinkThrowingInTurns);
 
 function shrinkThrowingInTurns<State>(
   model: Checkable<State>,

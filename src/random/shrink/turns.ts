@@ -12,14 +12,17 @@ export type Turns<Result> = Generator<void, Result, void>;
 /** How many milliseconds to work before yielding to the event loop, so that interrupts can be delivered. */
 const SLICE_MS = 30;
 
-/** Does all the work, and lets the event loop run now and then. */
-export async function finishTurns<Result>(turns: Turns<Result>): Promise<Result> {
-  let lastYieldAt = performance.now();
-  for (;;) {
-    const next = turns.next();
-    if (next.done) return next.value;
-    if (performance.now() - lastYieldAt <= SLICE_MS) continue;
-    await new Promise(setImmediate);
-    lastYieldAt = performance.now();
-  }
+/** Returns a function that does all the work of a coroutine, and lets the event loop run now and then. */
+export function toAsync<Inputs extends unknown[], Result>(begin: (...inputs: Inputs) => Turns<Result>) {
+  return async (...inputs: Inputs): Promise<Result> => {
+    const turns = begin(...inputs);
+    let lastYieldAt = performance.now();
+    for (;;) {
+      const next = turns.next();
+      if (next.done) return next.value;
+      if (performance.now() - lastYieldAt <= SLICE_MS) continue;
+      await new Promise(setImmediate);
+      lastYieldAt = performance.now();
+    }
+  };
 }

@@ -3,7 +3,7 @@
  * steps is passed as the number of its root node (store.ts).
  */
 
-import type { Coroutine } from "./coroutine.ts";
+import type { Coroutine } from "../coroutine.ts";
 import { NodeHandle } from "./gc-roots.ts";
 import type { StateSets } from "./state-sets.ts";
 import { EMPTY } from "./store.ts";

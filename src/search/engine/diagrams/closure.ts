@@ -4,7 +4,7 @@
  * saturation.ts recorded while it built the set.
  */
 
-import type { Coroutine } from "./coroutine.ts";
+import type { Coroutine } from "../coroutine.ts";
 import type { NodeHandle } from "./gc-roots.ts";
 import { ImageOperator, TARGETS } from "./image.ts";
 import { StepRelation } from "./relation.ts";

@@ -15,7 +15,7 @@
  */
 
 import { sum } from "../../../base/numbers.ts";
-import type { Coroutine } from "./coroutine.ts";
+import type { Coroutine } from "../coroutine.ts";
 import { NodeHandle } from "./gc-roots.ts";
 import { KnownSteps } from "./known-steps.ts";
 import type { EncodedRun } from "./layers.ts";

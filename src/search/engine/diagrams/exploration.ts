@@ -11,7 +11,7 @@
  * A set is the number of its root node. It survives garbage collection only in a handle that is given to `runHolding`.
  */
 
-import type { Coroutine } from "./coroutine.ts";
+import type { Coroutine } from "../coroutine.ts";
 import { NodeHandle } from "./gc-roots.ts";
 import { BreadthFirstLayers } from "./layers.ts";
 import { Saturation } from "./saturation.ts";

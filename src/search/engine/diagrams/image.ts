@@ -19,9 +19,10 @@
  * The methods take the edge that the walk is at as `position`, `label` and `child`. They build a node by pushing its
  * edges onto a second stack, the store's, from which `store.make(base)` or `store.makeSorted(base)` takes them.
  */
+
+import type { Coroutine } from "../coroutine.ts";
 import { growArray } from "../memory.ts";
 import { NONE } from "./changes.ts";
-import type { Coroutine } from "./coroutine.ts";
 import { type MessagePicker, NO_CHAIN, type RelationStep, type SourceCursor, type StepRelation } from "./relation.ts";
 import { type DiagramStore, EDGES, EMPTY, END, MISS } from "./store.ts";
 import type { BottomUpSweep } from "./sweep.ts";

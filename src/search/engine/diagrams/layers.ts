@@ -4,7 +4,7 @@
  * shortest runs. Every set is the number of its root node (store.ts).
  */
 
-import type { Coroutine } from "./coroutine.ts";
+import type { Coroutine } from "../coroutine.ts";
 import { type GcRoot, NodeHandle } from "./gc-roots.ts";
 import type { StateSets } from "./state-sets.ts";
 import { EMPTY } from "./store.ts";

@@ -14,9 +14,9 @@ import type { Ending, Eventual, Possible } from "../../../modelling/define/liven
 import { isEnding, isLiveness, type Property, sometimes } from "../../../modelling/define/property.ts";
 import { listCutOffs } from "../../../modelling/define/system.ts";
 import { hasIdleSteps, TerminalStateDetector } from "../../../modelling/trace/terminal-states.ts";
+import type { Coroutine } from "../coroutine.ts";
 import { PropertyEvaluator } from "../evaluation/evaluator.ts";
 import { findStatesUnableToReach } from "./backwards.ts";
-import type { Coroutine } from "./coroutine.ts";
 import type { NodeHandle } from "./gc-roots.ts";
 import { findShortestRunInto } from "./layers.ts";
 import { FairEvents } from "./liveness/fair-events.ts";

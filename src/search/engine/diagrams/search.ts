@@ -19,13 +19,13 @@ import { hasObjects } from "../../../modelling/define/host.ts";
 import type { Ending, Eventual, Possible } from "../../../modelling/define/liveness.ts";
 import { isEnding, isEvaluable, type Property } from "../../../modelling/define/property.ts";
 import type { System } from "../../../modelling/define/system.ts";
+import type { Coroutine } from "../coroutine.ts";
 import { CostModel } from "../costs.ts";
 import { PropertyEvaluator } from "../evaluation/evaluator.ts";
 import { forecastSize } from "../forecast.ts";
 import { LimitReached } from "../limits.ts";
 import { StateSpace } from "../state-space.ts";
 import { isClosed } from "./closure.ts";
-import type { Coroutine } from "./coroutine.ts";
 import {
   collectViolatingRuns,
   isViolation,

@@ -8,7 +8,7 @@
  * which multiplies the work.
  */
 import { sum } from "../../../base/numbers.ts";
-import type { Coroutine } from "./coroutine.ts";
+import type { Coroutine } from "../coroutine.ts";
 import type { DiagramLevel } from "./levels.ts";
 import { type DiagramStore, EDGES } from "./store.ts";
 import { copyLayer, LevelSwapper, type SiftingLayer } from "./swapper.ts";

@@ -11,10 +11,10 @@
 import { type Effect, findZoneComponent } from "../../../modelling/define/system.ts";
 import { listEnabledSteps } from "../../../modelling/trace/interpret.ts";
 import { hasIdleSteps, mayBeIdle } from "../../../modelling/trace/terminal-states.ts";
+import { type Coroutine, runToCompletion } from "../coroutine.ts";
 import { MAX_WIDTH, RowLayout } from "../layout.ts";
 import type { ExpansionStatistics, StateSpace } from "../state-space.ts";
 import { type GroupExpander, type LevelTransition, TransitionCache } from "./changes.ts";
-import { type Coroutine, runToCompletion } from "./coroutine.ts";
 import { type GcRoot, NodeHandle } from "./gc-roots.ts";
 import { type ImageLabelling, ImageOperator, SOURCES, TARGETS } from "./image.ts";
 import { DiagramLevels } from "./levels.ts";

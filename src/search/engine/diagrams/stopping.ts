@@ -2,8 +2,8 @@
 import { performance } from "node:perf_hooks";
 import type { LimitKind } from "../../../base/long-work.ts";
 import { isStopRequested } from "../../../base/thread-status.ts";
+import type { Coroutine } from "../coroutine.ts";
 import { createLimitCheck, LimitReached, type ResolvedLimits } from "../limits.ts";
-import type { Coroutine } from "./coroutine.ts";
 
 /** The grace period in milliseconds. It must be shorter than the time after which the watchdog stops a thread. */
 const GRACE_MS = 2000;

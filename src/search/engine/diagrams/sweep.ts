@@ -3,7 +3,7 @@
  * *diagram sweep* can pause and collect garbage between any two nodes. Images (image.ts) are computed in this way.
  */
 
-import type { Coroutine } from "./coroutine.ts";
+import type { Coroutine } from "../coroutine.ts";
 import type { GcRoot } from "./gc-roots.ts";
 import { type DiagramStore, EMPTY, END } from "./store.ts";
 

@@ -3,6 +3,8 @@
  * properties share the result (liveness.ts). A *transition* is one step of the model, taken from every state that has
  * the values which it reads (changes.ts). An *assumption* is the name of a fair timer or action, as reports show it.
  */
+
+import type { Coroutine } from "../../coroutine.ts";
 import {
   createEventTable,
   type EventTable,
@@ -10,7 +12,6 @@ import {
   getFairnessAssumption,
 } from "../../event-attributes.ts";
 import type { LevelTransition, TransitionCache } from "../changes.ts";
-import type { Coroutine } from "../coroutine.ts";
 import type { StateSets } from "../state-sets.ts";
 import { LevelMoves } from "./moves.ts";
 import { findReversibleTransitions } from "./reversible.ts";

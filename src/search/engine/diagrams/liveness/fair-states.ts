@@ -18,10 +18,11 @@
  * nothing is encoded like its state (pairs.ts), so intersecting steps with states selects exactly the steps that change
  * nothing.
  */
+
+import type { Coroutine } from "../../coroutine.ts";
 import { type EventWithFairness, getFairnessAssumption } from "../../event-attributes.ts";
 import { findStatesUnableToReach } from "../backwards.ts";
 import type { LevelTransition } from "../changes.ts";
-import type { Coroutine } from "../coroutine.ts";
 import type { NodeHandle } from "../gc-roots.ts";
 import { SOURCES } from "../image.ts";
 import type { StateSets } from "../state-sets.ts";

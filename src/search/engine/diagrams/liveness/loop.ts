@@ -12,8 +12,8 @@
  *   is an *idle option*: an option of a handler's choice, which the handler could choose forever.
  */
 import type { Event } from "../../../../modelling/define/event.ts";
+import type { Coroutine } from "../../coroutine.ts";
 import { findStatesUnableToReach } from "../backwards.ts";
-import type { Coroutine } from "../coroutine.ts";
 import { findLowestState } from "../descent.ts";
 import { NodeHandle } from "../gc-roots.ts";
 import type { StateSets } from "../state-sets.ts";

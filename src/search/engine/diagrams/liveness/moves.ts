@@ -6,9 +6,10 @@
  * The closure check (../closure.ts) has taken every step, so these moves include all that occur between reachable
  * states.
  */
+
+import type { Coroutine } from "../../coroutine.ts";
 import { ZoneDomain } from "../../zones.ts";
 import { type LevelChange, type LevelTransition, NONE } from "../changes.ts";
-import type { Coroutine } from "../coroutine.ts";
 import type { DiagramLevel } from "../levels.ts";
 import type { StateSets } from "../state-sets.ts";
 

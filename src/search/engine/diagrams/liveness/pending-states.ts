@@ -4,7 +4,7 @@
  * is *pending* if some run is waiting in it. Every set is a decision diagram.
  */
 
-import type { Coroutine } from "../coroutine.ts";
+import type { Coroutine } from "../../coroutine.ts";
 import { findAnyRunTo, findLowestState } from "../descent.ts";
 import { NodeHandle } from "../gc-roots.ts";
 import { KnownSteps } from "../known-steps.ts";

@@ -6,8 +6,9 @@
  * can undo each of its changes. Discarding some transitions exposes more: first those that spend a fault budget, then
  * those that only a crash undoes, then deliveries of messages that nothing sends again.
  */
+
+import type { Coroutine } from "../../coroutine.ts";
 import type { LevelTransition } from "../changes.ts";
-import type { Coroutine } from "../coroutine.ts";
 import type { LabelMove, LevelMoves, SharedChange } from "./moves.ts";
 
 export function* findReversibleTransitions(moves: LevelMoves): Coroutine<Set<LevelTransition>> {
