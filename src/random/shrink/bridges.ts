@@ -7,7 +7,7 @@
  * cluster carries on undisturbed across the gap, and the rest of the run follows with its nodes permuted.
  */
 import type { InternedEvent } from "../walk/interned-event.ts";
-import { Random } from "../walk/random.ts";
+import type { Random } from "../walk/random.ts";
 import { getSimilarityKey } from "../walk/similarity.ts";
 import type { CandidateRun, CandidateRunner, ShrinkStep } from "./candidate-runner.ts";
 import { listPermutations, renameNodes } from "./lower-numbers.ts";
@@ -21,95 +21,83 @@ export type BridgeLengthRange = readonly [least: number, most: number];
 /** Returns whether a step happens without a message, as a timeout, an action or a fault does. */
 export const isSpontaneous = ({ event }: ShrinkStep): boolean => event.kind !== "deliver";
 
-export class BridgeSearch<State> {
-  private readonly runs: CandidateRunner<State>;
-  private readonly random = new Random(1);
-
-  constructor(runs: CandidateRunner<State>) {
-    this.runs = runs;
-  }
-
-  /** Tries one replacement. The result fails, but has redundant deliveries and may be longer than the given run. */
-  tryBridge(steps: readonly ShrinkStep[], [min, max]: BridgeLengthRange): CandidateRun<State> | undefined {
-    const { runs, random } = this;
-    // The gap runs from `start` to just before `end`. Both prefer to lie at a timeout, an action or a fault.
-    const cuts = [...steps.keys()].filter((at) => isSpontaneous(steps[at]!));
-    // The last of those steps are the most likely to matter: going backwards, each is chosen with a chance of 2 in 3.
-    const end = cuts.findLast(() => !random.oneIn(3)) ?? random.below(steps.length);
-    const start = random.oneIn(2) ? 0 : random.pick([random.below(end + 1), ...cuts.filter((at) => at < end)]);
-    const names = random.pick([new Map(), ...listPermutations(runs, steps)]);
-    const rest = renameNodes(runs, steps.slice(end), names);
-    const length = Math.ceil((end - start) * min * (max / min) ** random.fraction());
-    return runs.tryCandidate(this.generateBridgedSteps(steps, start, length, rest));
-  }
-
-  /**
-   * Yields the steps before `start`, a bridge of up to `length` deliveries, and then `rest`. It is lazy: each step is
-   * chosen only after the runner has taken the previous ones.
-   */
-  private *generateBridgedSteps(
-    steps: readonly ShrinkStep[],
-    start: number,
-    length: number,
-    rest: readonly ShrinkStep[],
-  ): Generator<ShrinkStep> {
-    const { walk } = this.runs;
-    const types = new Set(steps.map(({ event }) => walk.toMove(event).eventType));
+/** Tries one replacement. The result fails, but has redundant deliveries and may be longer than the given run. */
+export function tryBridge<State>(
+  runs: CandidateRunner<State>,
+  random: Random,
+  steps: readonly ShrinkStep[],
+  [min, max]: BridgeLengthRange,
+): CandidateRun<State> | undefined {
+  // The gap runs from `start` to just before `end`. Both prefer to lie at a timeout, an action or a fault.
+  const cuts = [...steps.keys()].filter((at) => isSpontaneous(steps[at]!));
+  // The last of those steps are the most likely to matter: going backwards, each is chosen with a chance of 2 in 3.
+  const end = cuts.findLast(() => !random.oneIn(3)) ?? random.below(steps.length);
+  const start = random.oneIn(2) ? 0 : random.pick([random.below(end + 1), ...cuts.filter((at) => at < end)]);
+  const names = random.pick([new Map(), ...listPermutations(runs, steps)]);
+  const rest = renameNodes(runs, steps.slice(end), names);
+  const length = Math.ceil((end - start) * min * (max / min) ** random.fraction());
+  const { walk } = runs;
+  const types = new Set(steps.map(({ event }) => walk.toMove(event).eventType));
+  // This is lazy: each step is chosen only after the runner has taken the previous ones.
+  function* generateSteps(): Generator<ShrinkStep> {
     yield* steps.slice(0, start);
-    yield* this.generateDeliveries(length, types, "in order");
-    yield* this.random.oneIn(3) ? rest : this.substituteOldMessages(rest);
-    yield* this.generateDeliveries(MAX_TRAILING_DELIVERIES, types, "newest first");
+    yield* generateDeliveries(runs, random, length, types, "in order");
+    yield* random.oneIn(3) ? rest : substituteOldMessages(runs, random, rest);
+    yield* generateDeliveries(runs, random, MAX_TRAILING_DELIVERIES, types, "newest first");
   }
+  return runs.tryCandidate(generateSteps());
+}
 
-  /**
-   * Yields the steps, but swaps each message that was sent before them for a random one of its kind, since the bridge
-   * has changed the history.
-   */
-  private *substituteOldMessages(steps: readonly ShrinkStep[]): Generator<ShrinkStep> {
-    const { runs, random } = this;
-    const sent = new Set<string>();
-    for (const step of steps) {
-      const others =
-        isSpontaneous(step) || sent.has(getSimilarityKey(step.event)) ? [] : runs.matcher.listSimilar(step);
-      yield others.length === 0 ? step : random.pick(others);
-      for (const { event } of runs.walk.sent) sent.add(getSimilarityKey(event));
-    }
+/**
+ * Yields the steps, but swaps each message that was sent before them for a random one of its kind, since the bridge
+ * has changed the history.
+ */
+function* substituteOldMessages(
+  runs: CandidateRunner<unknown>,
+  random: Random,
+  steps: readonly ShrinkStep[],
+): Generator<ShrinkStep> {
+  const sent = new Set<string>();
+  for (const step of steps) {
+    const others = isSpontaneous(step) || sent.has(getSimilarityKey(step.event)) ? [] : runs.matcher.listSimilar(step);
+    yield others.length === 0 ? step : random.pick(others);
+    for (const { event } of runs.walk.sent) sent.add(getSimilarityKey(event));
   }
+}
 
-  /** Delivers messages of the given types. A random node may get none, since many failures need one that lags. */
-  private *generateDeliveries(
-    maxCount: number,
-    types: ReadonlySet<string>,
-    order: "in order" | "newest first",
-  ): Generator<ShrinkStep> {
-    const { random } = this;
-    const { walk } = this.runs;
-    // The component index of the node that gets no messages. An index that is no node's leaves nobody out.
-    const lagging = random.below(walk.tables.mailboxes.size + 1);
-    const isWanted = (move: InternedEvent) =>
-      move.event.kind === "deliver" && move.actor !== lagging && types.has(move.eventType);
-    const queue: InternedEvent[] = [];
-    walk.someMove((move) => {
-      if (isWanted(move)) queue.push(move);
-    });
-    const end = walk.depth + maxCount;
-    const ignored: InternedEvent[] = [];
-    let retriedAt = walk.depth;
-    while (walk.depth < end && queue.length > 0) {
-      const move = order === "in order" ? queue.shift()! : removeMostlyNewest(queue, random);
-      const step = { event: move.event, choice: 0 };
-      if (walk.findStep(step) === undefined) ignored.push(move);
-      else {
-        yield step;
-        // By now the runner has taken the step, so `walk.sent` holds the messages that it has sent.
-        queue.push(...walk.sent.filter(isWanted));
-      }
-      if (queue.length > 0 || retriedAt === walk.depth) continue;
-      // The queue is empty, but steps have been taken since the last retry. A node may by now be ready for a message
-      // that came too early.
-      queue.push(...ignored.splice(0));
-      retriedAt = walk.depth;
+/** Delivers messages of the given types. A random node may get none, since many failures need one that lags. */
+function* generateDeliveries(
+  { walk }: CandidateRunner<unknown>,
+  random: Random,
+  maxCount: number,
+  types: ReadonlySet<string>,
+  order: "in order" | "newest first",
+): Generator<ShrinkStep> {
+  // The component index of the node that gets no messages. An index that is no node's leaves nobody out.
+  const lagging = random.below(walk.tables.mailboxes.size + 1);
+  const isWanted = (move: InternedEvent) =>
+    move.event.kind === "deliver" && move.actor !== lagging && types.has(move.eventType);
+  const queue: InternedEvent[] = [];
+  walk.someMove((move) => {
+    if (isWanted(move)) queue.push(move);
+  });
+  const end = walk.depth + maxCount;
+  const ignored: InternedEvent[] = [];
+  let retriedAt = walk.depth;
+  while (walk.depth < end && queue.length > 0) {
+    const move = order === "in order" ? queue.shift()! : removeMostlyNewest(queue, random);
+    const step = { event: move.event, choice: 0 };
+    if (walk.findStep(step) === undefined) ignored.push(move);
+    else {
+      yield step;
+      // By now the runner has taken the step, so `walk.sent` holds the messages that it has sent.
+      queue.push(...walk.sent.filter(isWanted));
     }
+    if (queue.length > 0 || retriedAt === walk.depth) continue;
+    // The queue is empty, but steps have been taken since the last retry. A node may by now be ready for a message
+    // that came too early.
+    queue.push(...ignored.splice(0));
+    retriedAt = walk.depth;
   }
 }
 

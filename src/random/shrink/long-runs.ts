@@ -3,7 +3,9 @@
  * alternating between two techniques: *pruning*, which removes events with their consequences (consequences.ts), and
  * bridges (bridges.ts).
  */
-import { type BridgeLengthRange, BridgeSearch, isSpontaneous } from "./bridges.ts";
+
+import { Random } from "../walk/random.ts";
+import { type BridgeLengthRange, isSpontaneous, tryBridge } from "./bridges.ts";
 import type { CandidateRun, CandidateRunner } from "./candidate-runner.ts";
 import { removeCausalChains } from "./consequences.ts";
 import type { ShrinkCoroutine } from "./shorter-run.ts";
@@ -33,13 +35,13 @@ export function* shortenHistory<State>(
     const rough = yield* removeCausalChains(runs, run, "brief");
     return rough.steps.length > MAX_FULL_PASS_LENGTH ? rough : yield* removeCausalChains(runs, rough, "full");
   }
-  const bridges = new BridgeSearch(runs);
+  const random = new Random(1);
   let best = yield* prune(original);
   for (const { patience, lengthRange } of ROUNDS) {
     for (let misses = 0; misses < patience && best.steps.length > MAX_SHORT_LENGTH; misses++) {
       // Pauses. The caller resumes with true if the pass must finish.
       if (yield) return best;
-      const found = bridges.tryBridge(best.steps, lengthRange);
+      const found = tryBridge(runs, random, best.steps, lengthRange);
       if (found === undefined) continue;
       const other = yield* prune(found);
       misses = other.steps.length < best.steps.length ? 0 : misses + PRUNING_COST;
