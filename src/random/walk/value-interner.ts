@@ -44,8 +44,6 @@ const NOT_A_VALUE = new Error("the value cannot be part of a state");
 
 /** A trie of field names in the order of insertion. */
 interface FieldNameTrie {
-  readonly parent: FieldNameTrie | undefined;
-  readonly name: string;
   readonly next: Map<string, FieldNameTrie>;
   shape: InternedShape | undefined;
 }
@@ -64,7 +62,7 @@ export class ValueInterner {
   /** The arrays, objects, Maps and Sets, in a hash table with linear probing that is kept under half full. */
   private slots = new Array<InternedValue | undefined>(1 << 10).fill(undefined);
   private count = 0;
-  private readonly shapeTrie: FieldNameTrie = { parent: undefined, name: "", next: new Map(), shape: undefined };
+  private readonly shapeTrie: FieldNameTrie = { next: new Map(), shape: undefined };
   /** The `keys` array that all shapes with the same field names share, by those names in sorted order. */
   private readonly keysByText = new Map<string, readonly InternedValue[]>();
 
@@ -167,20 +165,19 @@ export class ValueInterner {
     let node = this.shapeTrie;
     for (const name in fields)
       if (fields[name] !== undefined) node = node.next.get(name) ?? this.extendTrie(node, name);
-    node.shape ??= this.createShape(node);
+    node.shape ??= this.createShape(fields);
     return node.shape;
   }
 
   private extendTrie(parent: FieldNameTrie, name: string): FieldNameTrie {
-    const child = { parent, name, next: new Map(), shape: undefined };
+    const child = { next: new Map(), shape: undefined };
     parent.next.set(name, child);
     this.bytes += VALUE_BYTES;
     return child;
   }
 
-  private createShape(last: FieldNameTrie): InternedShape {
-    const names: string[] = [];
-    for (let each = last; each.parent !== undefined; each = each.parent) names.unshift(each.name);
+  private createShape(fields: ValueRecord): InternedShape {
+    const names = Object.keys(fields).filter((name) => fields[name] !== undefined);
     const sorted = names.map((name) => this.intern(name)).sort(compareKeys);
     const keys = this.keysByText.getOrInsertComputed(JSON.stringify(names.toSorted()), () => sorted);
     const placeByName = new Map(keys.map(({ value }, place) => [value as string, place]));
