@@ -13,9 +13,8 @@ import { attachSelection, type Effect, type EventFilter } from "../../modelling/
 import { createAuditMismatchError } from "../../modelling/values/purity/diagnosis.ts";
 import { runWithFullAudits } from "../../modelling/values/purity/sampling.ts";
 import type { Value } from "../../modelling/values/value.ts";
-import { drawOutcome } from "./draw-outcome.ts";
 import type { InternedEvent } from "./interned-event.ts";
-import type { Random } from "./random.ts";
+import { type Random, SEED_LIMIT } from "./random.ts";
 import { ReadTree } from "./read-tree.ts";
 import { listOutcomes, NOTHING, type WalkCells, type WalkStep } from "./step.ts";
 import { createMoveFilter, type WalkTables } from "./tables.ts";
@@ -36,6 +35,8 @@ export interface WalkStepSource {
 
 /** The rough size in bytes of a step that chooses, without its outcomes. */
 const CHOOSING_STEP_BYTES = 1000;
+/** If bounds cut off this many draws in a row, it is cheaper to list the few outcomes that are left. */
+const MAX_DRAWS = 64;
 
 /**
  * Computes a step with the system's own `expand` function. Returns null if the move does nothing. A step that chooses
@@ -98,8 +99,13 @@ export class ChoosingStep implements WalkStep {
     return this.allOutcomes;
   }
 
+  /** Draws a seed, which determines the option that each choice takes. All options are equally likely. */
   draw(random: Random): WalkStep {
-    return drawOutcome(random, (seed) => (seed === undefined ? this.outcomes : this.getOutcomesForSeed(seed)));
+    for (let remaining = MAX_DRAWS; remaining > 0; remaining--) {
+      const outcomes = this.getOutcomesForSeed(random.below(SEED_LIMIT));
+      if (outcomes.length > 0) return random.pick(outcomes);
+    }
+    return random.pick(this.outcomes);
   }
 
   /** Returns the outcomes that may have the event of `wanted`, which includes the options that were chosen. */
