@@ -23,8 +23,8 @@ export const nearFaults: readonly CaughtByTest[] = [
   {
     what: "the runs near a trace did not follow it",
     file: "src/random/simulate/guided/campaign.ts",
-    right: "options.near && new NearTraceRuns",
-    wrong: "undefined && new NearTraceRuns",
+    right: "this.near = options.near;",
+    wrong: "this.near = undefined;",
     test,
     name: "only the trace leads to",
   },

@@ -21,7 +21,7 @@ import { Corpora } from "./corpora.ts";
 import { GuidedFocus } from "./focus.ts";
 import { ForgottenStates } from "./forgotten-state.ts";
 import { Inversions } from "./inversions.ts";
-import { NearTraceRuns } from "./near-trace.ts";
+import { playNearTrace } from "./near-trace.ts";
 import { Propagation } from "./propagation.ts";
 import { type GuidedCheckpoint, GuidedRun, type GuidedRunLimits } from "./run.ts";
 import { sweep } from "./sweeps.ts";
@@ -60,7 +60,7 @@ export class Campaign<State> {
   private readonly inversions: Inversions;
   private readonly forgottenStates: ForgottenStates;
   private readonly focus: GuidedFocus;
-  private readonly nearTrace: NearTraceRuns | undefined;
+  private readonly near: EventSequence | undefined;
   /** The steps that each activity has taken. */
   private readonly steps = { runs: 0, sweeps: 0, focuses: 0, near: 0 };
   /** The number of waves that the current run has left. `recordStep` may raise it during a wave. */
@@ -78,7 +78,7 @@ export class Campaign<State> {
     this.inversions = new Inversions(run);
     this.forgottenStates = new ForgottenStates(run, comparisons);
     this.focus = new GuidedFocus(this.propagation, this.forgottenStates);
-    this.nearTrace = options.near && new NearTraceRuns(this.propagation, this.waves, options.near);
+    this.near = options.near;
   }
 
   /** The number of states that have been found unusual. */
@@ -93,12 +93,13 @@ export class Campaign<State> {
 
   /** Plays one run, one sweep, or a piece of a focus. */
   play(random: Random): void {
-    const { run, propagation, focus, nearTrace } = this;
+    const { run, propagation, focus, waves, near } = this;
     propagation.random = random;
     // A focus replaces this callback with its own, so it is set again each time.
     run.onStep = this.recordStep;
     if (focus.isActive) return this.runAndCharge("focuses", () => focus.play());
-    if (nearTrace && this.hasStepsLeft("near")) return this.runAndCharge("near", () => nearTrace.play());
+    if (near && this.hasStepsLeft("near"))
+      return this.runAndCharge("near", () => playNearTrace(propagation, waves, near));
     const forgottenState = this.mayFocus ? this.forgottenStates.pick() : undefined;
     if (forgottenState !== undefined) return this.runAndCharge("focuses", () => focus.begin(forgottenState));
     const inverted = this.hasStepsLeft("sweeps") ? this.inversions.pick() : undefined;

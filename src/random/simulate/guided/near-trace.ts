@@ -14,48 +14,30 @@ import type { Waves } from "./waves.ts";
 const MAX_DETOURS = 2;
 const MAX_WAVES = 2;
 
-export class NearTraceRuns {
-  private readonly propagation: Propagation;
-  private readonly waves: Waves;
-  private readonly steps: EventSequence["steps"];
-  private readonly matcher: TraceMatcher;
-
-  constructor(propagation: Propagation, waves: Waves, trace: EventSequence) {
-    this.propagation = propagation;
-    this.waves = waves;
-    this.steps = trace.steps;
-    this.matcher = new TraceMatcher(propagation.run.walk, trace);
+/** Follows the trace from its start to its end, and goes a little further. */
+export function playNearTrace(propagation: Propagation, waves: Waves, trace: EventSequence): void {
+  const { steps } = trace;
+  const { run, random } = propagation;
+  const matcher = new TraceMatcher(run.walk, trace);
+  const detours = Array.from({ length: random.below(MAX_DETOURS + 1) }, () => random.below(steps.length + 1));
+  run.start(matcher.initial);
+  waves.begin();
+  for (const [at, step] of steps.entries()) {
+    if (detours.includes(at)) makeDetour(propagation, waves);
+    if (!run.isOpen) return;
+    const found = matcher.findStep(step);
+    if (found !== undefined) run.tryStep(found.group, found.index, found.outcome);
   }
+  makeDetour(propagation, waves);
+}
 
-  /** Follows the trace from its start to its end, and goes a little further. */
-  play(): void {
-    const { steps, matcher } = this;
-    const { run, random } = this.propagation;
-    const detours = Array.from({ length: random.below(MAX_DETOURS + 1) }, () => random.below(steps.length + 1));
-    run.start(matcher.initial);
-    this.waves.begin();
-    for (const [at, step] of steps.entries()) {
-      if (detours.includes(at)) this.makeDetour();
-      if (!run.isOpen) return;
-      const found = matcher.findStep(step);
-      if (found !== undefined) run.tryStep(found.group, found.index, found.outcome);
-    }
-    this.makeDetour();
-  }
-
-  /** Plays a few waves. In half of the detours, every message arrives, as it does in normal operation. */
-  private makeDetour(): void {
-    const { run, random } = this.propagation;
-    const deliversAll = random.oneIn(2);
-    if (deliversAll) this.deliverAll();
-    for (let left = random.below(MAX_WAVES) + 1; left > 0 && run.isOpen; left--) {
-      this.waves.play();
-      if (deliversAll) this.deliverAll();
-    }
-  }
-
-  private deliverAll(): void {
-    this.propagation.nextHop = this.propagation.listInFlight(() => true);
-    this.propagation.settle();
+/** Plays a few waves. In half of the detours, every message arrives, as it does in normal operation. */
+function makeDetour(propagation: Propagation, waves: Waves): void {
+  const { run, random } = propagation;
+  const deliversAll = random.oneIn(2);
+  if (deliversAll) propagation.deliverAll();
+  for (let left = random.below(MAX_WAVES) + 1; left > 0 && run.isOpen; left--) {
+    waves.play();
+    if (deliversAll) propagation.deliverAll();
   }
 }

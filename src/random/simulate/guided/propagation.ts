@@ -111,6 +111,12 @@ export class Propagation {
     for (let hop = 0; hop < MAX_HOPS && this.nextHop.length > 0 && this.run.isOpen; hop++) this.deliverHop(members);
   }
 
+  /** Delivers the messages in flight, old and new, with all that follows from them. */
+  deliverAll(): void {
+    this.nextHop = this.listInFlight(() => true);
+    this.settle();
+  }
+
   /** Delivers a message, if it is still in flight. On an ordered network, the messages before it go first. */
   private deliver(pending: PendingMove): void {
     const { group, move } = pending;

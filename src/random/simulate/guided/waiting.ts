@@ -23,7 +23,6 @@ const MAX_TICKS = 1024;
 
 const isTimer = ({ event: { kind } }: InternedEvent) => kind === "timeout" || kind === "expire";
 const isAction = ({ event: { kind } }: InternedEvent) => kind === "act";
-const acceptAll = () => true;
 
 /** Returns whether a link is cut or a node is paused. */
 function isInFault({ system, cells }: RandomWalk<unknown>): boolean {
@@ -55,8 +54,8 @@ export function wait(propagation: Propagation): boolean {
   let remaining = time.drawDuration(random);
   for (let ticks = 0; remaining > 0 && ticks < MAX_TICKS && run.isOpen; ticks++) {
     // With a bounded delay, any message in flight holds up the timers.
-    if (hasDelay) propagation.nextHop = propagation.listInFlight(acceptAll);
-    propagation.settle();
+    if (hasDelay) propagation.deliverAll();
+    else propagation.settle();
     // If a state recurs, heartbeats keep resetting the timeouts, and more waiting is useless. `isCrowded` means that
     // too many messages with deadlines have piled up.
     if (seen.has(walk.fingerprint) || time.isCrowded) break;
