@@ -13,7 +13,7 @@ import { groupNodesByRole } from "./participants.ts";
 import type { GuidedRun } from "./run.ts";
 
 /** The most hops by which the consequences of a step are followed. */
-export const MAX_HOPS = 12;
+const MAX_HOPS = 12;
 
 /**
  * The probability that a message is lost or duplicated. On an unordered network it is low, because a delay or a
@@ -97,7 +97,7 @@ export class Propagation {
   }
 
   /** Delivers the consequences of the current hop in a random order, to all nodes or to the given ones. */
-  deliverHop(members?: readonly boolean[]): void {
+  private deliverHop(members?: readonly boolean[]): void {
     const { nextHop } = this;
     this.nextHop = [];
     while (nextHop.length > 0) {
@@ -106,9 +106,10 @@ export class Propagation {
     }
   }
 
-  /** Delivers all consequences, and theirs in turn. */
-  settle(members?: readonly boolean[]): void {
-    for (let hop = 0; hop < MAX_HOPS && this.nextHop.length > 0 && this.run.isOpen; hop++) this.deliverHop(members);
+  /** Delivers all consequences, and theirs in turn, for as long as `goesOn` returns true before each hop. */
+  settle(members?: readonly boolean[], goesOn = () => true): void {
+    for (let hop = 0; hop < MAX_HOPS && this.nextHop.length > 0 && this.run.isOpen && goesOn(); hop++)
+      this.deliverHop(members);
   }
 
   /** Delivers the messages in flight, old and new, with all that follows from them. */

@@ -7,7 +7,7 @@
 
 import type { InternedEvent, PendingMove } from "../../walk/interned-event.ts";
 import { drawNodeGroup, getMajoritySize } from "../majority.ts";
-import { MAX_HOPS, type Propagation } from "./propagation.ts";
+import type { Propagation } from "./propagation.ts";
 import { shouldWait, wait } from "./waiting.ts";
 
 /** The most draws for the first step of a wave. */
@@ -68,7 +68,7 @@ export class Waves {
       this.members[actor] = true;
       if (run.isOpen && random.chance(CHANCE.oldMessages)) this.addOldMessagesTo(actor);
     }
-    this.spread();
+    this.propagation.settle(roles.length === 0 ? undefined : this.members, () => !random.chance(CHANCE.end));
     return true;
   }
 
@@ -80,16 +80,6 @@ export class Waves {
     const { nextHop } = this.propagation;
     const isOld = (move: InternedEvent) => move.actor === node && !nextHop.some((pending) => pending.move === move);
     nextHop.push(...this.propagation.listInFlight(isOld));
-  }
-
-  /** Delivers the consequences of the first step within the group, hop by hop, and may stop at random before each. */
-  private spread(): void {
-    const { propagation } = this;
-    const { random, run, roles } = propagation;
-    for (let hop = 0; hop < MAX_HOPS && propagation.nextHop.length > 0 && run.isOpen; hop++) {
-      if (random.chance(CHANCE.end)) return;
-      propagation.deliverHop(roles.length === 0 ? undefined : this.members);
-    }
   }
 
   /** Draws a group that includes a node: usually a bare majority of each role, or else any number. */
