@@ -23,7 +23,7 @@ import { ForgottenStates } from "./forgotten-state.ts";
 import { Inversions } from "./inversions.ts";
 import { playNearTrace } from "./near-trace.ts";
 import { Propagation } from "./propagation.ts";
-import { type GuidedCheckpoint, GuidedRun, type GuidedRunLimits } from "./run.ts";
+import { GuidedRun, type GuidedRunLimits } from "./run.ts";
 import { sweep } from "./sweeps.ts";
 import { Waves } from "./waves.ts";
 
@@ -109,10 +109,8 @@ export class Campaign<State> {
 
   /** Converts the saved states after the walk has discarded its caches. The current run cannot go on. */
   migrateStates(migrate: CellMigration): void {
-    const migrated = new Map<GuidedCheckpoint, GuidedCheckpoint>();
-    const replace = (saved: GuidedCheckpoint) =>
-      migrated.getOrInsertComputed(saved, () => ({ ...saved, cells: saved.cells.map(migrate) }));
-    for (const holder of [this.corpora, this.inversions, this.focus]) holder.replaceAll(replace);
+    for (const saved of new Set([...this.corpora.saved, ...this.inversions.saved, ...this.focus.roots]))
+      saved.cells = saved.cells.map(migrate);
     this.forgottenStates.migrateStates(migrate);
   }
 

@@ -71,7 +71,7 @@ export class Corpora {
   /** The last lead of the current run. The next call of `choose` moves it to `leads`. */
   private lead: GuidedCheckpoint | undefined;
   /** A stack in which each lead appears once for each run that it is still owed. */
-  private leads: GuidedCheckpoint[] = [];
+  private readonly leads: GuidedCheckpoint[] = [];
   /**
    * `offer` sets these three for the state that it is offering, and `offerKey` and its callers use them: the state's
    * level, a hash of its history and violations, and whether it has shown a new key.
@@ -134,11 +134,9 @@ export class Corpora {
     return chosen;
   }
 
-  /** Replaces each saved state with an equivalent one, after the walk has discarded its caches. */
-  replaceAll(replace: (saved: GuidedCheckpoint) => GuidedCheckpoint): void {
-    for (const corpus of this.all) corpus.replaceAll(replace);
-    this.leads = this.leads.map(replace);
-    this.lead &&= replace(this.lead);
+  /** All saved states, some of them several times. */
+  get saved(): GuidedCheckpoint[] {
+    return this.all.flatMap(({ saved }) => saved).concat(this.leads, this.lead ?? []);
   }
 
   /** Returns whether the run's state is one of the recent ones, and records it as recent. */

@@ -106,9 +106,8 @@ export class Corpus<Saved extends CorpusState> {
     return entry.saved;
   }
 
-  /** Replaces each saved state with an equivalent one. */
-  replaceAll(replace: (saved: Saved) => Saved): void {
-    for (const entry of this.entries) entry.saved = replace(entry.saved);
+  get saved(): Saved[] {
+    return this.entries.map(({ saved }) => saved);
   }
 
   /**

@@ -22,7 +22,7 @@ export class GuidedFocus {
   private readonly propagation: Propagation;
   private readonly forgottenStates: ForgottenStates;
   /** The states just after a forgetting step, and how many of them have been tried for further forgetting steps. */
-  private roots: GuidedCheckpoint[] = [];
+  roots: GuidedCheckpoint[] = [];
   private triedRoots = 0;
   private runsLeft = 0;
 
@@ -55,11 +55,6 @@ export class GuidedFocus {
     run.onStep = undefined;
     run.resume(propagation.random.pick(roots));
     playPhases(propagation);
-  }
-
-  /** Replaces each saved state with an equivalent one. */
-  replaceAll(replace: (saved: GuidedCheckpoint) => GuidedCheckpoint): void {
-    this.roots = this.roots.map(replace);
   }
 
   /** Delivers each message of the node that has just forgotten, and then tries each next step of its receiver. */

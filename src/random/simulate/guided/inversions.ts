@@ -32,7 +32,7 @@ export class Inversions {
   private readonly run: GuidedRun;
   /** For each pair of numbers, how often the first has been lower, and how often higher. */
   private readonly counts = new Uint32Array(2 << PAIR_BITS);
-  private readonly waiting: { saved: GuidedCheckpoint; readonly frequency: number }[] = [];
+  private readonly waiting: { readonly saved: GuidedCheckpoint; readonly frequency: number }[] = [];
   /**
    * Scratch space for one step, which `collectNumbers` fills and `countOrders` reads. The first `count` entries hold
    * each number's path, its value, and its value before the step (NaN if there was none).
@@ -71,9 +71,8 @@ export class Inversions {
     return waiting.splice(frequencies.indexOf(Math.min(...frequencies)), 1)[0]?.saved;
   }
 
-  /** Replaces each saved state with an equivalent one. */
-  replaceAll(replace: (saved: GuidedCheckpoint) => GuidedCheckpoint): void {
-    for (const each of this.waiting) each.saved = replace(each.saved);
+  get saved(): GuidedCheckpoint[] {
+    return this.waiting.map(({ saved }) => saved);
   }
 
   /** Counts the pairs in which the step has changed a number. Returns the frequency of the rarest order that is new. */

@@ -4,7 +4,7 @@
  */
 import type { PendingMove } from "../../walk/interned-event.ts";
 import type { Random } from "../../walk/random.ts";
-import { drawStepOutcome, type WalkStep } from "../../walk/step.ts";
+import { drawStepOutcome, type WalkCells, type WalkStep } from "../../walk/step.ts";
 import type { RandomWalk } from "../../walk/walk.ts";
 import type { CheckedWalk, Checkpoint } from "../checking/checked-walk.ts";
 import type { ModelTime } from "../checking/model-time.ts";
@@ -23,6 +23,8 @@ export interface GuidedRunLimits {
 
 /** A saved state, with all that is needed to continue the run from it. */
 export interface GuidedCheckpoint extends Checkpoint, CorpusState {
+  /** These are replaced by equal ones when the walk discards its caches. */
+  cells: WalkCells;
   /** The node that took the last step, or -1. */
   readonly actor: number;
   readonly handled: HandledEvent | undefined;
