@@ -6,7 +6,7 @@ import { incrementCount } from "../../../base/counts.ts";
 import { pluralise } from "../../../base/numbers.ts";
 import { createWarning } from "../../../base/warning.ts";
 import type { GoalTimes } from "../../../verdict/result.ts";
-import { mergeGoalTimes, summariseGoalTimes } from "../results/result.ts";
+import { summariseGoalTimes } from "../results/result.ts";
 
 export interface WaitStatistics extends GoalTimes {
   /** The fewest steps for which a run had been waiting when it ended. It is 0 if one ended without a wait. */
@@ -39,9 +39,9 @@ const LONG_WAIT_STEPS = 20;
  * Returns a warning if every run ended during a wait that was far longer than any completed one. Runs cannot prove that
  * a goal never comes if their states never repeat, but being stuck in every run suggests it.
  */
-export function listLongWaitWarnings(property: string, parts: readonly WaitStatistics[]): string[] {
-  const all = mergeGoalTimes(parts);
-  const least = Math.min(...parts.map(({ leastAtEnd }) => leastAtEnd));
+export function listLongWaitWarnings(property: string, all: WaitStatistics | undefined): string[] {
+  if (all === undefined) return [];
+  const least = all.leastAtEnd;
   const longest = summariseGoalTimes(all)?.longest;
   const threshold = Math.max(LONG_WAIT_STEPS, LONG_WAIT_FACTOR * (longest ?? 0));
   if (all.open === 0 || least < threshold) return [];

@@ -3,8 +3,7 @@
  * its own first failure. Rounds after the earliest failure are discarded, so the result is the same as if a single
  * thread had executed all runs in order.
  *
- * Each of the `parts` is the findings of one thread or shard. A failure is *decisive* if it stops the simulation. The
- * result keeps tentative warnings in `doubts`.
+ * A failure is *decisive* if it stops the simulation. The result keeps tentative warnings in `doubts`.
  */
 
 import { dedupe, dedupeBy, exclude, listNames } from "../../../base/lists.ts";
@@ -19,14 +18,11 @@ import {
   toResultWarnings,
 } from "../../../modelling/define/accepted-warnings.ts";
 import type { DrawsResult } from "../../../modelling/define/draws.ts";
-import { NEVER_WAITED } from "../../../modelling/define/fault-free-tally.ts";
 import { pickParameterFields } from "../../../modelling/define/instances.ts";
-import { NEVER_TRIGGERED } from "../../../modelling/define/liveness.ts";
 import type { StoppedTimer } from "../../../modelling/define/system.ts";
 import { createTriggeredFact, mergeSeenFacts } from "../../../modelling/define/tentative-warnings.ts";
 import { listUncheckedProperties } from "../../../modelling/define/unchecked.ts";
 import { NEVER_EVALUATED } from "../../../search/analysis/conclusion.ts";
-import { DISCARDED_VIOLATION } from "../../../search/analysis/discarded-violations.ts";
 import { describeVacuity } from "../../../search/analysis/idle-actions.ts";
 import { examineCompanions, warnAboutUntriggered, warnIfAllEmpty } from "../../../search/analysis/unexercised.ts";
 import type { Inconclusive, PropertyResult, VerdictBasis } from "../../../verdict/result.ts";
@@ -86,11 +82,11 @@ interface SimulationOutline
 export function buildSimulationResult(
   outline: SimulationOutline,
   totals: readonly RoundTotals[],
-  parts: readonly RunFindings[],
+  findings: RunFindings,
 ): SimulationResult {
   const { name, expected, seed, strategy, shard, depth, seconds, skips, leavesOut = [] } = outline;
   const { startsFrom, withoutSimulator, draws, assumedViews, faked } = outline;
-  const sums = aggregate(outline, totals, mergeFindings(parts));
+  const sums = aggregate(outline, totals, findings);
   const { runs, steps, cut, failures, properties, witnesses, rounds, furthest } = sums;
   const { part, doubts = [], seen: stateFacts = [] } = outline.basis ?? {};
 
@@ -180,9 +176,10 @@ function aggregate(outline: SimulationOutline, totals: readonly RoundTotals[], f
     // After a failure, the findings of some parts may include runs that do not count. The details below are then left
     // out.
     const isComplete = !decisiveFailure && !violated && extent.runs > 0;
-    const isEmpty = isComplete && findings.empty.has(name);
+    const isEmpty = isComplete && findings.isEmpty.get(name);
+    const vacuityReason = findings.saysNothing.get(name);
     const details = omitUndefined({
-      saysNothing: findVacuityReason(name, findings),
+      saysNothing: vacuityReason === undefined ? NEVER_DRAWN : (vacuityReason ?? undefined),
       examined: findings.examined.get(name),
       undecided: findUndecidedReason(property, findings),
       undecidedRun: findings.undecidedRuns.get(name),
@@ -233,24 +230,13 @@ function findUndecidedReason(
   { name, kind, isRecovery }: SimulationInventory["properties"][number],
   findings: RunFindings,
 ): string | undefined {
-  const needsEvaluation = (kind === "always" || kind === "eventually") && !isRecovery && !findings.empty.has(name);
+  const needsEvaluation = (kind === "always" || kind === "eventually") && !isRecovery && !findings.isEmpty.get(name);
   const hasCheckedRuns = (findings.examined.get(name)?.runs ?? 0) > 0;
   const isOverlooked = needsEvaluation && hasCheckedRuns && findings.evaluations.get(name) === 0;
   return isOverlooked ? NEVER_EVALUATED : findings.undecided.get(name);
 }
 
 const NEVER_DRAWN = "no random run had this property";
-
-/** Returns why the runs show nothing about a property although none violated it, or undefined if they do. */
-function findVacuityReason(
-  name: string,
-  { evaluations, losing, neverWaiting, untriggered }: RunFindings,
-): string | undefined {
-  if (!evaluations.has(name)) return NEVER_DRAWN;
-  if (losing.has(name)) return DISCARDED_VIOLATION;
-  if (neverWaiting.has(name)) return NEVER_WAITED;
-  return untriggered.has(name) ? NEVER_TRIGGERED : undefined;
-}
 
 /** Returns the failures that stop a simulation: those of the expected property, or all if none is expected. */
 export function selectDecisiveFailures(
@@ -375,7 +361,7 @@ export function mergeShardResults(parts: readonly [SimulationResult, ...Simulati
     seconds: sum(parts.map(({ seconds }) => seconds)),
     memory: Math.max(...parts.map(({ memory }) => memory)),
   };
-  return buildSimulationResult(outline, parts.flatMap(toRoundTotals), parts.map(toFindings));
+  return buildSimulationResult(outline, parts.flatMap(toRoundTotals), mergeFindings(parts.map(toFindings)));
 }
 
 /** Reconstructs the totals of a shard's rounds from its result. Shards take rounds in turn. */
@@ -392,17 +378,14 @@ function toRoundTotals({ shard, runs, rounds }: SimulationResult): RoundTotals[]
 
 /**
  * Reconstructs a shard's findings from its result. A property is vacuous only if it is so in every shard, so a shard
- * without runs lists all of its properties as vacuous, which leaves the decision to the others.
+ * * without runs leaves the decision to the others.
  */
 function toFindings({ runs, properties: all, witnesses, rounds, furthest = {} }: SimulationResult): RunFindings {
   const properties = all.filter(({ saysNothing }) => saysNothing !== NEVER_DRAWN);
-  const collectNames = (isWanted: (property: PropertyResult) => boolean | undefined) =>
-    new Set(listNames(properties.filter(isWanted)));
+  const examined = runs === 0 ? [] : properties;
   return {
-    empty: collectNames(({ isEmpty }) => isEmpty || runs === 0),
-    losing: collectNames(({ saysNothing }) => saysNothing === DISCARDED_VIOLATION),
-    untriggered: collectNames(({ saysNothing }) => saysNothing === NEVER_TRIGGERED || runs === 0),
-    neverWaiting: collectNames(({ saysNothing }) => saysNothing === NEVER_WAITED || runs === 0),
+    isEmpty: new Map(examined.map(({ name, isEmpty = false }) => [name, isEmpty])),
+    saysNothing: new Map(examined.map(({ name, saysNothing = null }) => [name, saysNothing])),
     undecided: indexField(properties, "undecided"),
     undecidedRuns: indexField(properties, "undecidedRun"),
     evaluations: indexField(properties, "evaluations"),

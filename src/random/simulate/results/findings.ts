@@ -3,6 +3,7 @@
  * draw has its own findings. conclusion.ts turns the merged findings into the result.
  */
 import { sum } from "../../../base/numbers.ts";
+import { DISCARDED_VIOLATION } from "../../../search/analysis/discarded-violations.ts";
 import type { GoalTimes, PropertyExamination, PropertyResult } from "../../../verdict/result.ts";
 import type { WaitStatistics } from "../checking/waits.ts";
 import { mergeGoalTimes } from "./result.ts";
@@ -14,16 +15,11 @@ export interface RunFindings {
   readonly evaluations: ReadonlyMap<string, number>;
   readonly examined: ReadonlyMap<string, PropertyExamination | undefined>;
   readonly goalTimes: ReadonlyMap<string, GoalTimes | undefined>;
-  /** The properties that quantify over an array that was empty in every run. */
-  readonly empty: ReadonlySet<string>;
-  /**
-   * The properties that discarded a violation (created one but did not return it), and the liveness properties that no
-   * run triggered.
-   */
-  readonly losing: ReadonlySet<string>;
-  readonly untriggered: ReadonlySet<string>;
-  /** The `recovers` properties whose goal was always true, and why a fault-free run left a property undecided. */
-  readonly neverWaiting: ReadonlySet<string>;
+  /** Whether a property quantifies over an array that was empty in every run. */
+  readonly isEmpty: ReadonlyMap<string, boolean>;
+  /** Why the runs show nothing about a property even if none violated it, or null if they do show something. */
+  readonly saysNothing: ReadonlyMap<string, string | null>;
+  /** Why a fault-free run left a `recovers` property undecided. */
   readonly undecided: ReadonlyMap<string, string | undefined>;
   readonly undecidedRuns: ReadonlyMap<string, UndecidedRun | undefined>;
   /** The first run (1-based) that reached each witness, and the first round that enabled each action. */
@@ -50,28 +46,20 @@ export function mergeFindings(parts: readonly RunFindings[]): ThreadFindings {
     getMap: (part: RunFindings) => ReadonlyMap<string, Value | undefined>,
     join: (values: Value[]) => Joined,
   ) => {
-    const names = new Set(parts.flatMap((part) => [...getMap(part).keys()]));
-    const collectValues = (name: string) =>
-      parts.map((part) => getMap(part).get(name)).filter((each) => each !== undefined);
-    return new Map(
-      [...names].filter((name) => collectValues(name).length > 0).map((name) => [name, join(collectValues(name))]),
-    );
+    const values = new Map<string, Value[]>();
+    for (const [name, value] of parts.flatMap((part) => [...getMap(part)]))
+      if (value !== undefined) values.getOrInsert(name, []).push(value);
+    return new Map(values.entries().map(([name, all]) => [name, join(all)]));
   };
-  const listInAny = (field: "losing" | "empty" | "untriggered" | "neverWaiting") =>
-    parts.flatMap((part) => [...part[field]]);
-  // Keeps the names that are in this set in every part, apart from the parts that lack the property.
-  const collectInAll = (field: Parameters<typeof listInAny>[0]) =>
-    new Set(
-      listInAny(field).filter((name) => parts.every((part) => part[field].has(name) || !part.evaluations.has(name))),
-    );
   return {
     evaluations: mergeByName((part) => part.evaluations, sum),
     examined: mergeByName((part) => part.examined, mergeExaminations),
     goalTimes: mergeByName((part) => part.goalTimes, mergeWaits),
-    empty: collectInAll("empty"),
-    losing: new Set(listInAny("losing")),
-    untriggered: collectInAll("untriggered"),
-    neverWaiting: collectInAll("neverWaiting"),
+    isEmpty: mergeByName(
+      (part) => part.isEmpty,
+      (all) => all.every(Boolean),
+    ),
+    saysNothing: mergeByName((part) => part.saysNothing, mergeVacuityReasons),
     undecided: mergeByName((part) => part.undecided, findFirstSorted),
     undecidedRuns: mergeByName((part) => part.undecidedRuns, findEarliestRun),
     reached: mergeByName((part) => part.reached, findMin),
@@ -85,6 +73,12 @@ const findMin = (numbers: readonly number[]) => Math.min(...numbers);
 const findMax = (numbers: readonly number[]) => Math.max(...numbers);
 const findEarliestRun = (runs: readonly UndecidedRun[]) => runs.toSorted((a, b) => a.run! - b.run!)[0];
 const findFirstSorted = (texts: readonly string[]) => texts.toSorted()[0];
+
+/** A discarded violation counts if any part has seen one. Any other reason must be that of all parts. */
+function mergeVacuityReasons(all: readonly (string | null)[]): string | null {
+  if (all.includes(DISCARDED_VIOLATION)) return DISCARDED_VIOLATION;
+  return all.reduce((common, each) => (each === common ? common : null));
+}
 
 function mergeExaminations(all: readonly PropertyExamination[]): PropertyExamination {
   return {
