@@ -37,8 +37,8 @@ interface LivenessMonitor<State> {
   readonly property: RunProperty<State>;
   /** Evaluates the property's three predicates, which have the indices `GOAL`, `EXEMPT` and `TRIGGERED`. */
   readonly evaluator: WalkEvaluator<State>;
-  /** The pending wait for the goal, with the depth at which it began. */
-  wait?: { readonly since: number } | undefined;
+  /** The depth at which the pending wait for the goal began, if there is one. */
+  waitingSince?: number | undefined;
   /**
    * Maps the fingerprint of each state of this wait to the depth of its first visit. For a persistent goal it covers
    * the earlier waits of the run too, because a cycle may pass through the goal.
@@ -108,14 +108,13 @@ export class RunLivenessChecker<State> {
 
   /** For each monitor, the depth since which its goal has been pending, if it is. */
   get waits(): WaitStartDepths {
-    return this.monitors.length === 0 ? NO_WAITS : this.monitors.map(({ wait }) => wait?.since);
+    return this.monitors.length === 0 ? NO_WAITS : this.monitors.map(({ waitingSince }) => waitingSince);
   }
 
   /** Continues from a saved state. Only the cycles that begin after this point are noticed. */
   resume(waits: WaitStartDepths): void {
     for (const [at, monitor] of this.monitors.entries()) {
-      const since = waits[at];
-      monitor.wait = since === undefined ? undefined : { since };
+      monitor.waitingSince = waits[at];
       monitor.visits.clear();
       monitor.waitLengths = [];
     }
@@ -155,21 +154,21 @@ export class RunLivenessChecker<State> {
     const { depth } = this.walk;
     const beginWait = () => {
       if (!property.isPersistent) monitor.visits.clear();
-      return { since: depth };
+      return depth;
     };
     if (depth === 0) {
       // A new run begins.
       monitor.visits.clear();
       monitor.waitLengths = [];
-      monitor.wait = property.from === undefined ? beginWait() : undefined;
+      monitor.waitingSince = property.from === undefined ? beginWait() : undefined;
     }
     const isGoal = evaluator.decides(GOAL);
-    if (isGoal && monitor.wait !== undefined) monitor.waitLengths.push(depth - monitor.wait.since);
+    if (isGoal && monitor.waitingSince !== undefined) monitor.waitLengths.push(depth - monitor.waitingSince);
     const isExempt = !isGoal && evaluator.decides(EXEMPT);
     monitor.isTriggered ||= !isExempt && (property.from === undefined ? depth === 0 : evaluator.decides(TRIGGERED));
-    if (isGoal || isExempt) monitor.wait = undefined;
-    else if (monitor.wait === undefined && evaluator.decides(TRIGGERED)) monitor.wait = beginWait();
-    return monitor.wait !== undefined;
+    if (isGoal || isExempt) monitor.waitingSince = undefined;
+    else if (monitor.waitingSince === undefined && evaluator.decides(TRIGGERED)) monitor.waitingSince = beginWait();
+    return monitor.waitingSince !== undefined;
   }
 
   /**
@@ -188,12 +187,12 @@ export class RunLivenessChecker<State> {
   }
 
   /** Returns the violation of a property whose goal is unmet, or undefined if the goal may still be reached. */
-  private findViolation({ property, wait, visits }: LivenessMonitor<State>): WalkViolation<State> | undefined {
+  private findViolation({ property, waitingSince, visits }: LivenessMonitor<State>): WalkViolation<State> | undefined {
     const { walk, states } = this;
     const { depth, cells, system } = walk;
     // Without a wait, this is an `endsOnlyWhen` property in a terminal state. That is a violation, unless the state is
     // terminal only because a model bound cuts off an event.
-    if (wait === undefined) return listCutOffs(system, toValues(cells)).length === 0 ? { property } : undefined;
+    if (waitingSince === undefined) return listCutOffs(system, toValues(cells)).length === 0 ? { property } : undefined;
     // If no fair event is enabled, the run may stay in this state for ever. The first test is a quick way to rule that
     // out.
     if (!walk.canChange(isFair) && this.getFairMoves(states[depth]!).size === 0) return { property, loop: depth };
