@@ -103,7 +103,7 @@ export const simulatorFaults: readonly CaughtByTest[] = [
   {
     what: "in the simulator, a run that did not repeat was dropped silently",
     file: "src/random/simulate/simulator/simulator.ts",
-    right: "if (this.isUnrepeatable(run, settings))",
+    right: "if (this.isUnrepeatable(run))",
     wrong: "if (false)",
     test,
     name: "is a warning, in any shard",

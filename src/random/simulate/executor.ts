@@ -181,7 +181,7 @@ function executeRun<State>(runner: RandomRunner<State>, number: number): Execute
     outcome = { end: "thrown", thrown };
   }
   const isOnlySimulated = runner.chooserOnWalk === undefined && outcome.end === "finished";
-  const simulated = sumSimulatedRuns([simulatorTotals.extent, { runs: 0, steps: 0, alone: Number(isOnlySimulated) }]);
+  const simulated = sumSimulatedRuns([simulatorTotals.extent, { alone: Number(isOnlySimulated) }]);
   return {
     ...outcome,
     steps: checked.steps - before.steps + simulated.steps,

@@ -48,12 +48,11 @@ export function replayHistory<State>(
  * numbers. It then takes the one most like the simulator's.
  */
 function findClosestStep<State>(walk: RandomWalk<State>, event: Event, outcome: LiveStepOutcome | undefined) {
-  let best = walk.findStep({ event, choice: 0 });
-  if (best === undefined || outcome === undefined) return best;
-  let bestSimilarity = computeSimilarity(walk, best[2], outcome);
-  for (let choice = 1; ; choice++) {
+  let best: ReturnType<typeof walk.findStep>;
+  let bestSimilarity = -1;
+  for (let choice = 0; ; choice++) {
     const place = walk.findStep({ event, choice });
-    if (place === undefined) return best;
+    if (place === undefined || outcome === undefined) return place ?? best;
     const similarity = computeSimilarity(walk, place[2], outcome);
     if (similarity > bestSimilarity) [best, bestSimilarity] = [place, similarity];
   }
