@@ -8,7 +8,7 @@ import { groupBy } from "../../base/group-by.ts";
 import { formatCount } from "../../base/numbers.ts";
 import { toDisplayedEvent, tryToDisplay } from "../../modelling/define/display.ts";
 import type { Address, Event } from "../../modelling/define/event.ts";
-import type { EvidenceSection } from "../../modelling/define/evidence.ts";
+import type { Evidence, EvidenceSection, Finding } from "../../modelling/define/evidence.ts";
 import { describeEvent } from "../../modelling/trace/describe.ts";
 import { describeFinalNodes } from "../../modelling/trace/final-nodes.ts";
 import { canonicalText, type Value } from "../../modelling/values/value.ts";
@@ -34,17 +34,10 @@ export interface MissedRun {
   readonly isEditable: boolean;
 }
 
-export interface MissExplanation {
-  readonly message: string;
-  readonly isStuckForGood: boolean;
-  /** The steps before those that repeat (prefix.ts). */
-  readonly stem: EvidenceSection | undefined;
-  readonly sections: readonly EvidenceSection[];
-}
-
-/** Returns the explanation of a missed goal. `reason` is the message that the option `missing` has returned. */
-export function explainMiss(miss: MissedRun, reason: string | undefined): MissExplanation {
-  const { run, isGoal, isUndecided } = miss;
+/** Returns the explanation of a missed goal. `missing` is what the option of that name has returned. */
+export function explainMiss(miss: MissedRun, missing: Finding): Evidence {
+  const { run, isGoal, isUndecided, down } = miss;
+  const reason = missing?.message;
   const { runner, runState } = run;
   const isStuckForGood = !isUndecided && tryProveStuck(run, isGoal) === "stuck for good";
   const formatStep = ({ event }: { readonly event: Event }) =>
@@ -60,11 +53,17 @@ export function explainMiss(miss: MissedRun, reason: string | undefined): MissEx
   const title = isDeadlocked ? "no fair step is enabled" : `without further faults, ${loopTitle}:`;
   const loopSections = isUndecided && lines.length === 0 ? [] : [{ title, lines }];
   const states = collectLiveStates(runner.cluster, run.survivors, runState);
+  const stem = describePrefix(listStatesBetween(runner.start, loopStart), loop, formatStep);
+  const continuation = [...loopSections, ...notes, describeFinalNodes(states, reason)];
   return {
     message: formatMissMessage(miss, isStuckForGood, reason),
-    isStuckForGood,
-    stem: describePrefix(listStatesBetween(runner.start, loopStart), loop, formatStep),
-    sections: [...loopSections, ...notes, describeFinalNodes(states, reason)],
+    details: {
+      ...missing?.details,
+      isStuckForGood,
+      ...(down.length > 0 && { down }),
+      ...(stem && { stem }),
+      continuation,
+    },
   };
 }
 
