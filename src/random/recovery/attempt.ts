@@ -56,7 +56,7 @@ export class RecoveryAttempt {
     settlingRun.settle(LONG_BURST_STEPS);
     const shared = settlingRun.hasSettled ? undefined : this.trySharedBurst(settlingRun.runState);
     if (shared !== undefined) return shared;
-    settlingRun.settleRest(MAX_SETTLING_STEPS);
+    settlingRun.continueBurst(LONG_BURST_STEPS, MAX_SETTLING_STEPS);
     const { runState: settled, cutOff } = settlingRun;
     // In this run, all timers start afresh.
     const freshOutcome: RecoveryOutcome =

@@ -62,7 +62,8 @@ const BYTES_PER_SEGMENT = 1000;
  */
 export class FaultFreeRunner<State = unknown> {
   readonly cluster: Cluster<State>;
-  private currentSurvivors!: Survivors;
+  /** The nodes that are not down in the current run. */
+  survivors!: Survivors;
   /** The first state of the current run. */
   start!: RunState;
   /** The observers that the run has read since the last lookup of a memoised outcome, as component indices. */
@@ -95,17 +96,12 @@ export class FaultFreeRunner<State = unknown> {
     this.view = freezeView(cluster.system.state(this.read));
   }
 
-  /** The nodes that are not down in the current run. */
-  get survivors(): Survivors {
-    return this.currentSurvivors;
-  }
-
   /** Starts a run. The stopped nodes have their initial states, so that what they knew cannot satisfy a goal. */
   beginRun(readSource: ReadComponent, stopped: readonly Address[]): void {
     const { cluster } = this;
     const { components } = cluster.system;
     this.readSource = readSource;
-    this.currentSurvivors = cluster.getSurvivors(stopped);
+    this.survivors = cluster.getSurvivors(stopped);
     this.observers.clear();
     const cells = cluster.initial.map((initial, component) =>
       this.survivors.isUp[component] || components[component]!.internal ? this.getStartCell(component) : initial,

@@ -6,7 +6,7 @@
  * same places. A segment is a run of its own, and thus a function of its first state. Memoising it changes no result.
  */
 import { type CellChange, computeFingerprint, NOTHING, type WalkCell, WriteChange } from "../walk/step.ts";
-import { MAX_BURST_STEPS } from "./bursts.ts";
+import { LONG_BURST_STEPS, MAX_BURST_STEPS } from "./bursts.ts";
 import type { BurstSegment, FaultFreeRunner } from "./fault-free-runner.ts";
 import { listStatesBetween, type RunState } from "./run-state.ts";
 import { SynchronousRun } from "./synchronous-run.ts";
@@ -32,7 +32,7 @@ export function skipThroughBurst(runner: FaultFreeRunner, first: RunState, maxDe
 function computeSegment(runner: FaultFreeRunner, first: RunState): BurstSegment | null {
   const run = new SynchronousRun(runner, first);
   runner.checkLimits();
-  run.settleRest(MAX_BURST_STEPS, ({ cells }) => computeFingerprint(cells) % SEGMENT_STEPS === 0);
+  run.continueBurst(LONG_BURST_STEPS, MAX_BURST_STEPS, ({ cells }) => computeFingerprint(cells) % SEGMENT_STEPS === 0);
   const taken = listStatesBetween(first, run.runState).map((each) => each.taken!);
   if (taken.length === 0) return null;
   const byComponent = Map.groupBy(

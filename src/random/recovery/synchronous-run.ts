@@ -14,7 +14,7 @@ import { WalkMailbox } from "../walk/mailbox.ts";
 import { deriveRunSeed, Random, SEED_LIMIT } from "../walk/random.ts";
 import { computeFingerprint, drawStepOutcome, listOutcomes, toValues } from "../walk/step.ts";
 import { thinBacklog } from "./backlog.ts";
-import { BurstScheduler, LONG_BURST_STEPS, MAX_BURST_STEPS } from "./bursts.ts";
+import { BurstScheduler, MAX_BURST_STEPS } from "./bursts.ts";
 import { Clocks, type DueTimer, type TimerOptions } from "./clocks.ts";
 import type { FaultFreeStepKind, Survivors } from "./cluster.ts";
 import { enumerateSteps, type FaultFreeRunner } from "./fault-free-runner.ts";
@@ -101,13 +101,15 @@ export class SynchronousRun {
   /** Takes one burst of deliveries and actions. */
   settle(maxSteps = MAX_BURST_STEPS): void {
     this.isQuiescent = false;
-    for (let taken = 0; taken < maxSteps && !this.hasSettled; taken++) this.takeBurstStep(taken);
+    this.continueBurst(0, maxSteps);
   }
 
-  /** Takes the steps of a burst that follow its first `LONG_BURST_STEPS`, up to a state that `isEnd` accepts. */
-  settleRest(maxSteps: number, isEnd?: (runState: RunState) => boolean): void {
-    for (let taken = LONG_BURST_STEPS; taken < maxSteps && !this.hasSettled; taken++) {
-      this.takeBurstStep(taken);
+  /** Continues a burst that has `from` steps so far, up to a state that `isEnd` accepts. */
+  continueBurst(from: number, maxSteps: number, isEnd?: (runState: RunState) => boolean): void {
+    for (let taken = from; taken < maxSteps && !this.hasSettled; taken++) {
+      const next = this.bursts.findNextStep(this.runState.cells, taken);
+      if (next === undefined) this.isQuiescent = true;
+      else this.take(next);
       if (isEnd?.(this.runState)) return;
     }
   }
@@ -115,12 +117,6 @@ export class SynchronousRun {
   /** Whether the burst has no further step. */
   get hasSettled(): boolean {
     return this.isQuiescent || this.cutOff !== undefined;
-  }
-
-  private takeBurstStep(taken: number): void {
-    const next = this.bursts.findNextStep(this.runState.cells, taken);
-    if (next === undefined) this.isQuiescent = true;
-    else this.take(next);
   }
 
   /** Starts the timers, and returns whether the goal is true after some burst before the deadline. */
