@@ -179,20 +179,15 @@ export class StateSets<State = unknown> {
     return this.store.makePath(this.levels.toPath(this.space.toValues(ids)));
   }
 
-  /** Returns the image of a set under all steps, without pausing. By default, that is its successors. */
-  computeImage(set: number, labelling: ImageLabelling = TARGETS): number {
-    return this.computeImageAtOnce(this.relation, set, labelling);
-  }
-
-  /** Computes an image without pausing or collecting garbage, so all nodes stay valid. */
-  private computeImageAtOnce(relation: StepRelation, set: number, labelling: ImageLabelling): number {
+  /** Returns the image of a set, which by default is its successors. It never pauses, so all nodes stay valid. */
+  computeImage(set: number, labelling = TARGETS, relation = this.relation): number {
     const { store } = this;
     return runToCompletion(new ImageOperator(store, relation, labelling).compute(new BottomUpSweep(store, set)));
   }
 
-  /** Returns the successors of a set. This and the next two methods pause, and may collect garbage. */
-  computeSuccessors(set: number): Coroutine<number> {
-    return this.sweepImage(this.relation, set, TARGETS);
+  /** Like `computeImage`, but this and the next two methods pause, and may collect garbage. */
+  sweepImage(set: number, labelling = TARGETS, relation = this.relation): Coroutine<number> {
+    return this.sweep(set, (sweep) => new ImageOperator(this.store, relation, labelling).compute(sweep));
   }
 
   /** Returns the image of a set under some of the transitions of `changes`. */
@@ -205,11 +200,8 @@ export class StateSets<State = unknown> {
     if (transitions.length === 0 || set === EMPTY) return EMPTY;
     const selected = new Set(transitions);
     const groups = new Set(transitions.map(({ group }) => group));
-    return yield* this.sweepImage(
-      new StepRelation(changes, { groups, includes: (each) => selected.has(each) }),
-      set,
-      labelling,
-    );
+    const relation = new StepRelation(changes, { groups, includes: (each) => selected.has(each) });
+    return yield* this.sweepImage(set, labelling, relation);
   }
 
   /**
@@ -222,12 +214,8 @@ export class StateSets<State = unknown> {
       enabled.add(transition);
       return false;
     };
-    yield* this.sweepImage(new StepRelation(changes, { includes }), set, SOURCES);
+    yield* this.sweepImage(set, SOURCES, new StepRelation(changes, { includes }));
     return enabled;
-  }
-
-  private sweepImage(relation: StepRelation, set: number, labelling: ImageLabelling): Coroutine<number> {
-    return this.sweep(set, (sweep) => new ImageOperator(this.store, relation, labelling).compute(sweep));
   }
 
   /** Returns the states of a set that have no step, or only steps that may change nothing but clocks and disks. */
@@ -240,14 +228,14 @@ export class StateSets<State = unknown> {
       return expandGroup(values).filter((effect) => !mayBeIdle(system, effect, (read) => values[reads.indexOf(read)]));
     };
     const relation = new StepRelation(new TransitionCache(this.levels, expand, this.checkLimits));
-    const active = this.computeImageAtOnce(relation, set, SOURCES);
+    const active = this.computeImage(set, SOURCES, relation);
     return this.store.minus(set, active);
   }
 
   /** Returns the states of a set in which one of the selected bounds cuts off an event. */
   findCutOffStates(set: number, isSelected: (bound: string) => boolean): number {
     const relation = new StepRelation(this.createCutOffTransitions(isSelected));
-    return this.computeImageAtOnce(relation, set, SOURCES);
+    return this.computeImage(set, SOURCES, relation);
   }
 
   /** Returns the events that the selected bounds cut off, as transitions that change nothing. */

@@ -48,7 +48,7 @@ export class PendingStates {
     const { sets, starts, within } = this;
     const { store } = sets;
     if (starts.node === within.node) return true;
-    const fromOutside = yield* sets.computeSuccessors(store.minus(sets.reached.node, within.node));
+    const fromOutside = yield* sets.sweepImage(store.minus(sets.reached.node, within.node));
     const entries = store.intersection(store.union(fromOutside, sets.buildInitialSet()), within.node);
     return store.isSubset(entries, starts.node);
   }
@@ -58,7 +58,7 @@ export class PendingStates {
     const { store } = sets;
     const all = this.handles.hold(starts.node);
     for (let frontier = starts.node; frontier !== EMPTY;) {
-      const next = yield* sets.computeSuccessors(frontier);
+      const next = yield* sets.sweepImage(frontier);
       frontier = store.minus(store.intersection(next, within.node), all.node);
       all.node = store.union(all.node, frontier);
       yield;
