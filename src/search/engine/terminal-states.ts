@@ -7,7 +7,6 @@
  */
 import type { Ending } from "../../modelling/define/liveness.ts";
 import { sometimes } from "../../modelling/define/property.ts";
-import { listCutOffs } from "../../modelling/define/system.ts";
 import { TerminalStateDetector } from "../../modelling/trace/terminal-states.ts";
 import { PropertyEvaluator } from "./evaluation/evaluator.ts";
 import type { StateSpace } from "./state-space.ts";
@@ -51,13 +50,13 @@ export class TerminalStateCheck<State> {
     const { space } = this;
     this.hasTerminalStates = true;
     if (this.decidedAt >= 0 || this.satisfiesGoal(rows, base)) return false;
-    const cutOffs = listCutOffs(space.system, space.toValues(space.layout.unpack(rows, base)));
-    if (cutOffs.length === 0) {
+    const reached = space.listReachedBounds(space.layout.unpack(rows, base));
+    if (reached.length === 0) {
       this.decidedAt = state;
       return true;
     }
     // The property accepts runs that end at one of the bounds in its `upTo`. Any other bound leaves it open.
-    const bounds = [...new Set(cutOffs.map(({ bound }) => bound))].filter((each) => !this.property.upTo.includes(each));
+    const bounds = reached.filter((each) => !this.property.upTo.includes(each));
     if (bounds.length > 0) {
       this.firstOpen ??= { state, bounds };
       this.openEnds++;

@@ -12,7 +12,6 @@
 import { sum } from "../../../base/numbers.ts";
 import type { Ending, Eventual, Possible } from "../../../modelling/define/liveness.ts";
 import { isEnding, isLiveness, type Property, sometimes } from "../../../modelling/define/property.ts";
-import { listCutOffs } from "../../../modelling/define/system.ts";
 import { hasIdleSteps, TerminalStateDetector } from "../../../modelling/trace/terminal-states.ts";
 import type { Coroutine } from "../coroutine.ts";
 import { PropertyEvaluator } from "../evaluation/evaluator.ts";
@@ -145,8 +144,8 @@ export class DiagramProgressCheck<State> {
     }
     const ends = Number(store.measure(open).paths);
     const run = yield* findShortestRunInto(sets, open);
-    const bounds = listCutOffs(space.system, space.toValues(run.at(-1)!)).map(({ bound }) => bound);
-    this.openEnds.set(property, { ends, bounds: [...new Set(bounds)].filter(isUnlisted), steps: run.length - 1 });
+    const bounds = space.listReachedBounds(run.at(-1)!).filter(isUnlisted);
+    this.openEnds.set(property, { ends, bounds, steps: run.length - 1 });
   }
 
   /** Returns the states from which no run leads to a state that satisfies the goal or that `unless` exempts. */

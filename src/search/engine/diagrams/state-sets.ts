@@ -8,11 +8,12 @@
  *
  * A node is built on the store's stack: save `store.top` as `base`, `push` the edges (label, child), and `make(base)`.
  */
+
+import { sum } from "../../../base/numbers.ts";
 import { type Effect, findZoneComponent } from "../../../modelling/define/system.ts";
 import { listEnabledSteps } from "../../../modelling/trace/interpret.ts";
 import { hasIdleSteps, mayBeIdle } from "../../../modelling/trace/terminal-states.ts";
 import { type Coroutine, runToCompletion } from "../coroutine.ts";
-import { MAX_WIDTH, RowLayout } from "../layout.ts";
 import type { ExpansionStatistics, StateSpace } from "../state-space.ts";
 import { type GroupExpander, type LevelTransition, TransitionCache } from "./changes.ts";
 import { type GcRoot, NodeHandle } from "./gc-roots.ts";
@@ -46,8 +47,7 @@ export class StateSets<State = unknown> {
   private effects = 0;
 
   constructor(space: StateSpace<State>, options: DiagramStoreOptions) {
-    // With one word per component, the ids of a state are a row that an evaluator can read.
-    space.relayout(new RowLayout(space.domains.map(() => 2 ** MAX_WIDTH)));
+    space.stopPacking();
     this.space = space;
     this.checkLimits = () => options.poll(false);
     this.store = new DiagramStore(options);
@@ -152,9 +152,7 @@ export class StateSets<State = unknown> {
 
   get expansionStatistics(): ExpansionStatistics {
     const { expansions, effects } = this;
-    const maxBlocks = Math.max(0, ...expansions);
-    const busiest = { group: this.space.system.groups[expansions.indexOf(maxBlocks)]?.name ?? "", blocks: maxBlocks };
-    return { blocks: expansions.reduce((sum, each) => sum + each, 0), busiest, effects };
+    return { blocks: sum(expansions), busiest: this.space.findBusiestGroup(expansions), effects };
   }
 
   /** Puts the levels at the given positions into that order. All sets become invalid. */
