@@ -40,75 +40,70 @@ export function* findAnyRunTo(
   end: RunTarget,
   initial = sets.buildInitialSet(),
 ): Coroutine<EncodedRun | undefined> {
-  const descent = new Descent(sets, within, initial);
-  const backwards = descent.findLastStates(end);
+  const { store } = sets;
+  const steps = new KnownSteps(store, sets.relation.changes);
+  const starts = new NodeHandle(initial);
+  const backwards = findLastStates(store, steps, end);
   if (backwards === undefined) return undefined;
-  while (!descent.isInitial(backwards.at(-1)!)) {
-    const earlier = yield* descent.descendFrom(backwards.at(-1)!);
+  while (store.intersection(store.makePath(backwards.at(-1)!), starts.node) === EMPTY) {
+    const earlier = yield* descend(sets, steps, within, starts, backwards.at(-1)!);
     if (earlier === undefined) return undefined;
     backwards.push(...earlier);
   }
   return backwards.reverse().map((path) => sets.levels.toIds(path));
 }
 
-class Descent {
-  private readonly sets: StateSets;
-  private readonly within: NodeHandle;
-  private readonly steps: KnownSteps;
-  private readonly initial: NodeHandle;
+/** Returns the last state of a run, followed by the one before it if the last step matters. */
+function findLastStates(
+  store: DiagramStore,
+  steps: KnownSteps,
+  { states, successors }: RunTarget,
+): LabelPath[] | undefined {
+  if (successors === undefined) return [store.pickPath(states)];
+  if (successors === EMPTY) return undefined;
+  const last = store.pickPath(successors);
+  const sources = steps.findBetween(states, store.makePath(last), "sources");
+  return sources === EMPTY ? undefined : [last, store.pickPath(sources)];
+}
 
-  constructor(sets: StateSets, within: NodeHandle, initial: number) {
-    this.sets = sets;
-    this.within = within;
-    this.steps = new KnownSteps(sets.store, sets.relation.changes);
-    this.initial = new NodeHandle(initial);
+/** Returns the states on the way back from a state to the nearest one that is initial or lower. */
+function* descend(
+  sets: StateSets,
+  steps: KnownSteps,
+  within: NodeHandle,
+  initial: NodeHandle,
+  start: LabelPath,
+): Coroutine<LabelPath[] | undefined> {
+  const { store } = sets;
+  const layers = [new NodeHandle(store.makePath(start))];
+  const visited = new NodeHandle(layers[0]!.node);
+  for (;;) {
+    sets.collectIfDue(initial, visited, ...layers);
+    yield;
+    const predecessors = steps.findBetween(within.node, layers.at(-1)!.node, "sources");
+    const next = store.minus(predecessors, visited.node);
+    if (next === EMPTY) return undefined;
+    const arrived = store.intersection(next, initial.node);
+    const lowest = findLowestState(store, arrived === EMPTY ? next : arrived);
+    if (arrived !== EMPTY || sum(lowest) < sum(start)) return traceThroughLayers(store, steps, layers.slice(1), lowest);
+    layers.push(new NodeHandle(next));
+    visited.node = store.union(visited.node, next);
   }
+}
 
-  isInitial(path: LabelPath): boolean {
-    const { store } = this.sets;
-    return store.intersection(store.makePath(path), this.initial.node) !== EMPTY;
+/** Returns one state of each layer and then `earliest`, such that each is a successor of the next. */
+function traceThroughLayers(
+  store: DiagramStore,
+  steps: KnownSteps,
+  layers: readonly NodeHandle[],
+  earliest: LabelPath,
+): LabelPath[] {
+  const forwards = [earliest];
+  for (const { node } of layers.toReversed()) {
+    const successors = steps.findBetween(store.makePath(forwards.at(-1)!), node, "targets");
+    forwards.push(store.pickPath(successors));
   }
-
-  /** Returns the last state of a run, followed by the one before it if the last step matters. */
-  findLastStates({ states, successors }: RunTarget): LabelPath[] | undefined {
-    const { store } = this.sets;
-    if (successors === undefined) return [store.pickPath(states)];
-    if (successors === EMPTY) return undefined;
-    const last = store.pickPath(successors);
-    const sources = this.steps.findBetween(states, store.makePath(last), "sources");
-    return sources === EMPTY ? undefined : [last, store.pickPath(sources)];
-  }
-
-  /** Returns the states on the way back from a state to the nearest one that is initial or lower. */
-  *descendFrom(start: LabelPath): Coroutine<LabelPath[] | undefined> {
-    const { sets, steps, within, initial } = this;
-    const { store } = sets;
-    const layers = [new NodeHandle(store.makePath(start))];
-    const visited = new NodeHandle(layers[0]!.node);
-    for (;;) {
-      sets.collectIfDue(initial, visited, ...layers);
-      yield;
-      const predecessors = steps.findBetween(within.node, layers.at(-1)!.node, "sources");
-      const next = store.minus(predecessors, visited.node);
-      if (next === EMPTY) return undefined;
-      const arrived = store.intersection(next, initial.node);
-      const lowest = findLowestState(store, arrived === EMPTY ? next : arrived);
-      if (arrived !== EMPTY || sum(lowest) < sum(start)) return this.traceThroughLayers(layers.slice(1), lowest);
-      layers.push(new NodeHandle(next));
-      visited.node = store.union(visited.node, next);
-    }
-  }
-
-  /** Returns one state of each layer and then `earliest`, such that each is a successor of the next. */
-  private traceThroughLayers(layers: readonly NodeHandle[], earliest: LabelPath): LabelPath[] {
-    const { store } = this.sets;
-    const forwards = [earliest];
-    for (const { node } of layers.toReversed()) {
-      const successors = this.steps.findBetween(store.makePath(forwards.at(-1)!), node, "targets");
-      forwards.push(store.pickPath(successors));
-    }
-    return forwards.reverse();
-  }
+  return forwards.reverse();
 }
 
 /** Returns a state with the least height in a set that is not empty. */
