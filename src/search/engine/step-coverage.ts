@@ -17,30 +17,28 @@ export interface CoveredStep {
   readonly phase: string;
 }
 
-/** Returns a function that looks up a node's phase from the ids of a state. Results are memoised by local state. */
-function createPhaseLookup({ components }: Pick<System<unknown>, "components">, domains: readonly InternedDomain[]) {
-  const componentsByName = new Map(components.map(({ name }, component) => [name, component]));
-  const phases = components.map((): string[] => []);
-  return (node: string, ids: ArrayLike<number>): string => {
-    const component = componentsByName.get(node);
-    if (component === undefined) return node;
-    const phasesById = phases[component]!;
-    const id = ids[component]!;
-    phasesById[id] ??= formatPhase(roleOf(node), findPhase(domains[component]?.at(id)));
-    return phasesById[id];
-  };
-}
-
 export class StepCoverageRecorder {
   /** The names of all actions that are enabled in at least one reachable state. */
   readonly actions = new Set<string>();
-  private readonly getPhase: ReturnType<typeof createPhaseLookup>;
+  private readonly domains: readonly InternedDomain[];
+  /** The component with the state of each node, and the phases of its values by id. */
+  private readonly nodes: ReadonlyMap<string, { readonly component: number; readonly phases: string[] }>;
   /** The kinds of steps seen in each phase. */
   private readonly stepKindsByPhase = new Map<string, Set<string>>();
   private effectCount = 0;
 
   constructor(system: Pick<System<unknown>, "components">, domains: readonly InternedDomain[]) {
-    this.getPhase = createPhaseLookup(system, domains);
+    this.domains = domains;
+    this.nodes = new Map(system.components.map(({ name }, component) => [name, { component, phases: [] }]));
+  }
+
+  private getPhase(node: string, ids: ArrayLike<number>): string {
+    const known = this.nodes.get(node);
+    if (known === undefined) return node;
+    const { component, phases } = known;
+    const id = ids[component]!;
+    phases[id] ??= formatPhase(roleOf(node), findPhase(this.domains[component]?.at(id)));
+    return phases[id];
   }
 
   /**
