@@ -51,7 +51,7 @@ export class NodeSymmetry<State> {
   private readonly compareAll: () => void;
   private isRefuted = false;
   /** Set by the search at the start of each round. */
-  private evaluator: PropertyEvaluator<State> | undefined;
+  private evaluator!: PropertyEvaluator<State>;
   /** The keys of the images already evaluated, kept separately for states, for steps and for each goal. */
   private readonly evaluated = new Map<string, Set<string>>();
   /** The components that make up those keys, and how many places properties had read when they were chosen. */
@@ -104,7 +104,7 @@ export class NodeSymmetry<State> {
   }
 
   get evaluatesSteps(): boolean {
-    return this.evaluator?.evaluatesSteps === true;
+    return this.evaluator.evaluatesSteps;
   }
 
   /** Replaces a state's ids with those of its representative, and returns whether they changed. */
@@ -143,7 +143,6 @@ export class NodeSymmetry<State> {
     let isViolated = false;
     const ids = space.layout.unpack(rows, base, this.step[0]);
     this.evaluateOthers("states", [ids], (imageRows) => {
-      if (evaluator === undefined) return;
       // The state itself has been evaluated, so only properties that read where the image differs need to run.
       const affected = evaluator.findAffectedParts(imageRows, 0, rows, base);
       if (evaluator.evaluateState(state, imageRows, 0, affected)) isViolated = true;
@@ -162,7 +161,6 @@ export class NodeSymmetry<State> {
     space.layout.unpack(rows, base, step[1]);
     let isViolated = false;
     this.evaluateOthers("steps", step, (imageRows) => {
-      if (evaluator === undefined) return;
       // `imageRows` holds two rows: the source of the step at offset 0, and its target at offset `words`. Each row is
       // passed as an array and an offset. `findAffectedParts` takes the target first, and `evaluateStep` the source.
       const affected = evaluator.findAffectedParts(imageRows, words, imageRows, 0);
