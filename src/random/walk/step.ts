@@ -90,72 +90,50 @@ export function computeFingerprint(cells: WalkCells): number {
 
 // The changes below are classes and not closures, which take twice the memory. A large model has millions of them.
 
-/** Replaces a cell. */
-export class WriteChange implements CellChange {
+abstract class BaseChange<Operand> implements CellChange {
   readonly component: number;
-  private readonly cell: WalkCell;
+  protected readonly operand: Operand;
 
-  constructor(component: number, cell: WalkCell) {
+  constructor(component: number, operand: Operand) {
     this.component = component;
-    this.cell = cell;
+    this.operand = operand;
   }
 
+  abstract applyTo(cell: WalkCell): WalkCell;
+}
+
+/** Replaces a cell. */
+export class WriteChange extends BaseChange<WalkCell> {
   applyTo(): WalkCell {
-    return this.cell;
+    return this.operand;
   }
 }
 
 /** Uses up one unit of a budget. */
-export class SpendChange implements CellChange {
-  readonly component: number;
-  private readonly interner: ValueInterner;
-
-  constructor(component: number, interner: ValueInterner) {
-    this.component = component;
-    this.interner = interner;
-  }
-
+export class SpendChange extends BaseChange<ValueInterner> {
   applyTo({ value }: WalkCell): WalkCell {
-    return this.interner.intern((value as number) - 1);
-  }
-}
-
-abstract class MessageChange {
-  readonly component: number;
-  protected readonly arrival: InternedEvent;
-
-  constructor(component: number, arrival: InternedEvent) {
-    this.component = component;
-    this.arrival = arrival;
+    return this.operand.intern((value as number) - 1);
   }
 }
 
 /** Adds a message to a mailbox. */
-export class SendChange extends MessageChange {
+export class SendChange extends BaseChange<InternedEvent> {
   applyTo(mailbox: WalkCell): WalkCell {
-    return (mailbox as WalkMailbox).add(this.arrival);
+    return (mailbox as WalkMailbox).add(this.operand);
   }
 }
 
 /** Removes a delivered message from a mailbox. */
-export class ReceiveChange extends MessageChange {
+export class ReceiveChange extends BaseChange<InternedEvent> {
   applyTo(mailbox: WalkCell): WalkCell {
-    return (mailbox as WalkMailbox).consume(this.arrival);
+    return (mailbox as WalkMailbox).consume(this.operand);
   }
 }
 
 /** Loses the messages of some senders. */
-export class DropChange implements CellChange {
-  readonly component: number;
-  private readonly drops: NonNullable<Update["drops"]>;
-
-  constructor(component: number, drops: NonNullable<Update["drops"]>) {
-    this.component = component;
-    this.drops = drops;
-  }
-
+export class DropChange extends BaseChange<NonNullable<Update["drops"]>> {
   applyTo(mailbox: WalkCell): WalkCell {
-    return (mailbox as WalkMailbox).dropFrom(this.drops.senders, this.drops.count);
+    return (mailbox as WalkMailbox).dropFrom(this.operand.senders, this.operand.count);
   }
 }
 
