@@ -4,7 +4,6 @@
  */
 import { type Address, type Event, stripOutcome } from "../../modelling/define/event.ts";
 import type { Inbox } from "../../modelling/define/network.ts";
-import type { StepAudit } from "../../modelling/define/step-audit.ts";
 import {
   type Effect,
   type EventFilter,
@@ -13,6 +12,7 @@ import {
   type System,
 } from "../../modelling/define/system.ts";
 import type { Value } from "../../modelling/values/value.ts";
+import type { WalkAudit } from "./audit.ts";
 import { countBefore, EventInterner, type InternedEvent, listAddresses } from "./interned-event.ts";
 import type { InternedValue } from "./interned-value.ts";
 import { WalkMailbox } from "./mailbox.ts";
@@ -40,16 +40,6 @@ export interface GroupSteps {
   findCachedStep?(cells: WalkCells, move: InternedEvent): WalkStep | null | undefined;
 }
 
-/** Repeats a sample of the computations of a walk with the purity audit switched on. */
-export interface WalkAuditor {
-  /** A separate audit of the steps of nodes, which takes its own sample. */
-  readonly steps: StepAudit | undefined;
-  /** Counts a computation of some type, and returns whether it falls within the sample. */
-  shouldSample(kind: string): boolean;
-  /** Returns the effects of a group. Throws if the audit fails. */
-  expand(group: number, values: readonly Value[], filter: EventFilter): readonly Effect[];
-}
-
 /** Rough sizes in bytes of a step and of each of its changes. */
 const STEP_BYTES = 200;
 const CHANGE_BYTES = 100;
@@ -62,7 +52,7 @@ export class WalkTables implements CellStorage {
   readonly moves: EventInterner;
   /** The actions that have been found enabled so far. */
   readonly exercised: Set<string>;
-  readonly audit: WalkAuditor | undefined;
+  readonly audit: WalkAudit | undefined;
   /** The inbox component of each node, if the inboxes are stored as mailboxes (mailbox.ts). Otherwise it is empty. */
   readonly mailboxes: ReadonlyMap<Address, number>;
   /**
@@ -78,7 +68,7 @@ export class WalkTables implements CellStorage {
   updates = 0;
 
   /** Pass `shared` to use the interned values and moves of other tables. */
-  constructor(system: System<unknown>, exercised: Set<string>, audit: WalkAuditor | undefined, shared?: WalkTables) {
+  constructor(system: System<unknown>, exercised: Set<string>, audit: WalkAudit | undefined, shared?: WalkTables) {
     const wiring = findWiring(system);
     const inboxes = wiring?.inboxes ?? [];
     this.system = system;

@@ -25,6 +25,7 @@ import type { Fairness } from "../../modelling/define/liveness.ts";
 import { indexReaders, listCutOffs, type System } from "../../modelling/define/system.ts";
 import { getInitialValues } from "../../modelling/trace/interpret.ts";
 import type { TraceStep } from "../../modelling/trace/replay.ts";
+import type { WalkAudit } from "./audit.ts";
 import { ChoosingStep } from "./choosing-step.ts";
 import { createGroupSteps } from "./groups.ts";
 import { countBefore, type InternedEvent } from "./interned-event.ts";
@@ -39,7 +40,7 @@ import {
   type WalkCells,
   type WalkStep,
 } from "./step.ts";
-import { type GroupSteps, type WalkAuditor, WalkTables } from "./tables.ts";
+import { type GroupSteps, WalkTables } from "./tables.ts";
 
 /** A run, as a list from its last step backwards. */
 export interface Trail extends TraceStep {
@@ -105,7 +106,7 @@ export class RandomWalk<State> implements WalkPosition {
   /** Identifies the current run. Each `start` or `resume` increments it. */
   private run = 0;
 
-  constructor(system: System<State>, audit?: WalkAuditor) {
+  constructor(system: System<State>, audit?: WalkAudit) {
     const { groups } = system;
     this.readers = indexReaders(system);
     this.allGroups = [...groups.keys()];

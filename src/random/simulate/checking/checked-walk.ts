@@ -109,7 +109,7 @@ export class CheckedWalk<State> {
   /** They pick the states in which to try `recovers`: without further clients, and with them (`steadyLoad`). */
   private sampler = new RecoverySampler(0);
   private loadSampler = new LoadSampler(0);
-  readonly audit: WalkAudit<State> | undefined;
+  readonly audit: WalkAudit | undefined;
   private readonly startedAt: number;
   private readonly definedAt: WalkSubject<State>["definedAt"];
   /** Whether the audit is sparse, because the same functions have been examined with other parameters. */
