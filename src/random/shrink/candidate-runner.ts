@@ -134,7 +134,7 @@ export class CandidateRunner<State> {
       const found = step.cause ? this.findCounterpart(step, sent.get(step.cause)) : this.findMatch(step, matching);
       if (found === undefined) continue;
       taken.push(this.toCanonicalStep(found));
-      walk.take(found.group, found.index, found.outcome);
+      walk.take(...found.place);
       // Any step from `linkCauses` may be the cause of a later one, even if its own `cause` is undefined.
       if ("cause" in step) sent.set(step, walk.sent);
       failure = this.findViolation();

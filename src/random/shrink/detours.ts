@@ -56,9 +56,9 @@ function listSuccessors({ walk, matcher }: CandidateRunner<unknown>, position: W
   walk.resume(position);
   return matcher
     .listEnabled(() => true)
-    .map(({ group, index, outcome }) => {
+    .map(({ place }) => {
       walk.resume(position);
-      walk.take(group, index, outcome);
+      walk.take(...place);
       return copyPosition(walk);
     });
 }

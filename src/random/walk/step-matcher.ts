@@ -7,14 +7,12 @@ import { sendHeartbeat } from "../../base/thread-status.ts";
 import type { Event } from "../../modelling/define/event.ts";
 import type { TraceStep } from "../../modelling/trace/replay.ts";
 import { computeEventDistance, getSimilarityKey } from "./similarity.ts";
-import { listOutcomes, type WalkStep } from "./step.ts";
-import type { RandomWalk } from "./walk.ts";
+import { listOutcomes } from "./step.ts";
+import type { RandomWalk, StepPlace } from "./walk.ts";
 
 /** A step that is enabled in the walk's current state, with the arguments that `walk.take` needs for it. */
 export interface EnabledWalkStep extends TraceStep {
-  readonly group: number;
-  readonly index: number;
-  readonly outcome: WalkStep;
+  readonly place: StepPlace;
 }
 
 export class StepMatcher {
@@ -40,7 +38,7 @@ export class StepMatcher {
         const { event } = outcome.traced ?? move;
         // A choice numbers the steps that have the same event.
         const choice = outcome.traced?.choice ?? enabled.filter((each) => each.event === event).length;
-        enabled.push({ event, choice, group, index, outcome });
+        enabled.push({ event, choice, place: [group, index, outcome] });
       }
     }, like);
     return enabled;
@@ -50,7 +48,7 @@ export class StepMatcher {
     // Tells the supervising thread that this one is not stuck.
     sendHeartbeat();
     const place = this.walk.findStep({ event, choice });
-    return place && { event, choice, group: place[0], index: place[1], outcome: place[2] };
+    return place && { event, choice, place };
   }
 
   /** Returns the enabled steps that have the same similarity key as a step. */

@@ -63,7 +63,7 @@ export function matchTrace(system: System<unknown>, trace: EventSequence): Event
     if (at === trace.loop) loop = walk.depth;
     const found = matcher.findStep(step);
     if (found === undefined) continue;
-    walk.take(found.group, found.index, found.outcome);
+    walk.take(...found.place);
     if (findException(toValues(walk.cells)) !== undefined) return toSchedule(walk);
   }
   return { ...toSchedule(walk), loop: trace.loop === trace.steps.length ? walk.depth : loop };

@@ -62,6 +62,9 @@ export interface Schedule {
   readonly steps: readonly TraceStep[];
 }
 
+/** The arguments with which `RandomWalk.take` takes one outcome of a pending move. */
+export type StepPlace = readonly [group: number, index: number, step: WalkStep];
+
 /** Carries the value of a component over to the new tables of a walk. */
 export type CellMigration = (cell: WalkCell, component: number) => WalkCell;
 
@@ -278,7 +281,7 @@ export class RandomWalk<State> implements WalkPosition {
   }
 
   /** Returns the group, the index and the outcome of a step of a trace, if it is enabled. */
-  findStep({ event, choice }: TraceStep): [group: number, index: number, step: WalkStep] | undefined {
+  findStep({ event, choice }: TraceStep): StepPlace | undefined {
     const wanted = this.toMove(event);
     // Several steps may have the same event. `choice` is the number of them that precede the wanted one.
     let matchesToSkip = choice;

@@ -26,7 +26,7 @@ export function playNearTrace(propagation: Propagation, waves: Waves, trace: Eve
     if (detours.includes(at)) makeDetour(propagation, waves);
     if (!run.isOpen) return;
     const found = matcher.findStep(step);
-    if (found !== undefined) run.tryStep(found.group, found.index, found.outcome);
+    if (found !== undefined) run.tryStep(...found.place);
   }
   makeDetour(propagation, waves);
 }

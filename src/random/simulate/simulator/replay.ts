@@ -6,7 +6,7 @@
 import type { Event } from "../../../modelling/define/event.ts";
 import { sameValue } from "../../../modelling/values/value.ts";
 import { applyStep, type WalkStep } from "../../walk/step.ts";
-import type { RandomWalk } from "../../walk/walk.ts";
+import type { RandomWalk, StepPlace } from "../../walk/walk.ts";
 import type { CheckedWalk } from "../checking/checked-walk.ts";
 import type { LiveStepOutcome, SimulatorHistory } from "./history.ts";
 
@@ -48,7 +48,7 @@ export function replayHistory<State>(
  * numbers. It then takes the one most like the simulator's.
  */
 function findClosestStep<State>(walk: RandomWalk<State>, event: Event, outcome: LiveStepOutcome | undefined) {
-  let best: ReturnType<typeof walk.findStep>;
+  let best: StepPlace | undefined;
   let bestSimilarity = -1;
   for (let choice = 0; ; choice++) {
     const place = walk.findStep({ event, choice });
