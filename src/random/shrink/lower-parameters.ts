@@ -4,6 +4,7 @@
  * been drawn are tried, because the model claims nothing about others.
  */
 import { dedupe, exclude } from "../../base/lists.ts";
+import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import { extractCombination } from "../../modelling/define/draws.ts";
 import { type Address, parseNodeIndex, roleOf } from "../../modelling/define/event.ts";
 import { instantiateDraw } from "../../modelling/define/instances.ts";
@@ -62,11 +63,7 @@ export function tryCreateInstance<State>(
   model: Checkable<State>,
   values: ParameterValues,
 ): Checkable<State> | undefined {
-  try {
-    return instantiateDraw(model, values);
-  } catch {
-    return undefined;
-  }
+  return tryOrUndefined(() => instantiateDraw(model, values));
 }
 
 const computeWork = (runs: CandidateRunner<unknown>) => STEP_WORK * runs.stepsTried + runs.callWork + runs.objectWork;

@@ -27,9 +27,8 @@ export function computeEventDistance(one: Event, other: Event): number {
   const choiceDistance = computeValueDistance(one.chose, other.chose);
   if ("message" in one && "message" in other) return choiceDistance + computeValueDistance(one.message, other.message);
   if (one.kind === "partition" && other.kind === "partition") {
-    const [these, those] = [listCutLinks(one).map(String), listCutLinks(other).map(String)];
-    // The number of links that only one of the two partitions cuts.
-    return 2 * new Set([...these, ...those]).size - these.length - those.length;
+    const [these, those] = [new Set(listCutLinks(one).map(String)), new Set(listCutLinks(other).map(String))];
+    return these.symmetricDifference(those).size;
   }
   if (one.kind !== "restart" || other.kind !== "restart") return choiceDistance;
   const diskDistance = computeValueDistance(one.sync, other.sync) + computeValueDistance(one.lost, other.lost);

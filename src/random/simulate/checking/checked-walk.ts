@@ -9,6 +9,7 @@
 
 import { performance } from "node:perf_hooks";
 import { LoopAbandoned, runWithPolling } from "../../../base/long-work.ts";
+import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
 import { createWarning } from "../../../base/warning.ts";
 import { listDeferredWork } from "../../../modelling/define/deferred-reports.ts";
 import { ALL_MEMBERS } from "../../../modelling/define/evaluate.ts";
@@ -31,7 +32,14 @@ import { type AuditRate, WalkAudit } from "../../walk/audit.ts";
 import { WalkEvaluator, type WalkPropertyStatus } from "../../walk/evaluator.ts";
 import { getCallPrice, WALK_PRICE } from "../../walk/prices.ts";
 import { toValues, type WalkStep } from "../../walk/step.ts";
-import { type CellMigration, RandomWalk, type Schedule, toSchedule, type WalkPosition } from "../../walk/walk.ts";
+import {
+  type CellMigration,
+  copyPosition,
+  RandomWalk,
+  type Schedule,
+  toSchedule,
+  type WalkPosition,
+} from "../../walk/walk.ts";
 import { isRunProperty, RunLivenessChecker, type WaitStartDepths, type WalkViolation } from "./liveness.ts";
 import { type MeasuredStrings, ObserverMeter } from "./meter.ts";
 import { ModelTime } from "./model-time.ts";
@@ -273,25 +281,15 @@ export class CheckedWalk<State> {
     const { walk, evaluator, callbacks } = this;
     callbacks.watch?.(walk);
     const violated = evaluator.evaluate(this.violated);
-    const violations = violated.length === 0 ? this.liveness.checkState() : this.checkLivenessAfterViolation();
+    // Checking liveness computes the pending steps, and one that throws because of a violation must not hide it.
+    const violations =
+      violated.length === 0 ? this.liveness.checkState() : (tryOrUndefined(() => this.liveness.checkState()) ?? []);
     if (violated.length > 0) this.violated = [...this.violated, ...violated];
     for (const property of violated) violations.push({ property });
     if (violations.length > 0 && callbacks.onViolation(violations)) this.end = "violated";
     if (evaluator.recoveries.length === 0) return;
     for (const each of [this.sampler, this.loadSampler])
       if (each.shouldSample(walk.last)) this.sampleRecoveries(each.drawNextPick(), each);
-  }
-
-  /**
-   * Checks liveness in a state that violates a safety property. That check computes the pending steps, and one that
-   * throws because of the violation must not hide it.
-   */
-  private checkLivenessAfterViolation(): WalkViolation<State>[] {
-    try {
-      return this.liveness.checkState();
-    } catch {
-      return [];
-    }
   }
 
   /** Resets all properties to undecided. */
@@ -302,9 +300,9 @@ export class CheckedWalk<State> {
 
   /** Frees all memoised results. The current run can go on, but only its later cycles are noticed. */
   clearCaches(): CellMigration {
-    const { cells, initial, trail, depth } = this.walk;
+    const position = copyPosition(this.walk);
     const migrate = this.walk.resetTables();
-    this.walk.resume({ cells: cells.map(migrate), initial, trail, depth });
+    this.walk.resume({ ...position, cells: position.cells.map(migrate) });
     this.evaluator.clearCaches();
     this.liveness.clearCaches();
     return migrate;

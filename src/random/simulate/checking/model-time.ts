@@ -32,8 +32,6 @@ const COUNTED_TICKS = 32;
 const MAX_MESSAGES = 32;
 
 const isMessageClock = (clock: ClockName) => parseClockName(clock).kind === "message";
-/** Returns the upper bound on the time that a clock has left, from the first column of the zone's matrix. */
-const getMaxRemaining = ({ clocks, bounds }: Zone, at: number) => bounds[(at + 1) * (clocks.length + 1)]!;
 
 export class ModelTime {
   /** Whether the last step fired a heartbeat, or another timer that left its node as it was. */
@@ -82,8 +80,8 @@ export class ModelTime {
     this.wasHeartbeat = false;
     if (this.zone < 0 || event.kind !== "timeout") return;
     const zone = cells[this.zone]!.value as Zone;
-    for (const [at, clock] of zone.clocks.entries()) {
-      const remaining = getMaxRemaining(zone, at);
+    for (const clock of zone.clocks) {
+      const remaining = getMaxRemainingTime(zone, clock);
       const { kind, name } = parseClockName(clock);
       if (kind !== "timer" || remaining === UNBOUNDED || remaining <= (this.durations.get(name) ?? 0)) continue;
       this.durations.set(name, remaining);
@@ -115,8 +113,8 @@ export class ModelTime {
     // The most by which the upper bound of any clock has shrunk, and the lowest upper bound before the step.
     let shrunk = 0;
     let soonest = UNBOUNDED;
-    for (const [at, clock] of before.clocks.entries()) {
-      const remaining = getMaxRemaining(before, at);
+    for (const clock of before.clocks) {
+      const remaining = getMaxRemainingTime(before, clock);
       if (remaining === UNBOUNDED) continue;
       soonest = Math.min(soonest, remaining);
       // A clock that has stopped counts as unbounded, and so has not shrunk.

@@ -18,6 +18,7 @@
  */
 import { combineHash, hashText } from "../../../base/hash.ts";
 import { sum } from "../../../base/numbers.ts";
+import { mapValues } from "../../../base/records.ts";
 import type { InternedValue } from "../../walk/interned-value.ts";
 import type { WalkMailbox } from "../../walk/mailbox.ts";
 import type { Random } from "../../walk/random.ts";
@@ -232,7 +233,5 @@ export class Corpora {
 }
 
 function createLevel(): CorpusLevel {
-  return Object.fromEntries(
-    ALL_KINDS.map((kind) => [kind, new Corpus<GuidedCheckpoint>(KINDS[kind].perCost)]),
-  ) as CorpusLevel;
+  return mapValues(KINDS, ({ perCost }) => new Corpus(perCost)) as CorpusLevel;
 }

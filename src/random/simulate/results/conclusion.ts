@@ -158,19 +158,20 @@ function aggregate(outline: SimulationOutline, totals: readonly RoundTotals[], f
   // The last run (1-based) and the last round (0-based) that count.
   const lastRun = decisiveFailure?.run ?? Number.POSITIVE_INFINITY;
   const lastRound = Math.ceil(lastRun / ROUND_LENGTH) - 1;
-  const findFailure = (name: string) =>
-    inOrder.find(({ counterexample, run }) => counterexample.property === name && run <= lastRun);
   const findEarliest = (field: "reached" | "enabled", name: string, last: number) => {
     const earliest = findings[field].get(name);
     return earliest !== undefined && earliest <= last ? earliest : undefined;
   };
 
-  // Keep the first failure of each property.
-  const failures = inOrder.filter((failure) => failure === findFailure(failure.counterexample.property));
+  const getProperty = ({ counterexample }: RunFailure) => counterexample.property;
+  const failures = dedupeBy(
+    inOrder.filter(({ run }) => run <= lastRun),
+    getProperty,
+  );
   const extent = { failures, runs: sum(totals.map(({ runs }) => runs)) };
   const properties = outline.properties.map((property): PropertyResult => {
     const { name, kind, about, source, role, isOutOfReach, emptyReason, isRecovery, down, definedAt } = property;
-    const violated = findFailure(name) !== undefined;
+    const violated = failures.map(getProperty).includes(name);
     const evaluations = findings.evaluations.get(name) ?? 0;
     const times = violated || decisiveFailure ? undefined : findings.goalTimes.get(name);
     // After a failure, the findings of some parts may include runs that do not count. The details below are then left
@@ -292,17 +293,14 @@ function refutesLongWait(part: SimulationResult, warning: NamedWarning): boolean
 
 /** Merges the warnings of shards. Each stands unless the runs of some shard refute it. */
 function mergeShardWarnings(parts: readonly SimulationResult[], refuted: readonly string[]): ResultWarnings {
-  const mergeLists = <Named extends NamedWarning>(
-    getList: (warned: ResultWarnings) => readonly Named[] | undefined,
-  ) => {
-    const all = parts.toSorted((a, b) => a.shard.part - b.shard.part).flatMap((part) => getList(part) ?? []);
-    return dedupeBy(all, getWarningKey).filter(
+  const inOrder = parts.toSorted((a, b) => a.shard.part - b.shard.part);
+  const keepStanding = <Named extends NamedWarning>(all: readonly Named[]) =>
+    dedupeBy(all, getWarningKey).filter(
       (each) => !isRefuted(each, refuted) && !parts.some((part) => refutesLongWait(part, each)),
     );
-  };
   return toResultWarnings(
-    mergeLists((warned) => warned.namedWarnings),
-    mergeLists((warned) => warned.acceptedWarnings),
+    keepStanding(inOrder.flatMap(({ namedWarnings = [] }) => namedWarnings)),
+    keepStanding(inOrder.flatMap(({ acceptedWarnings = [] }) => acceptedWarnings)),
   );
 }
 
