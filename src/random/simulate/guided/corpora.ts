@@ -25,7 +25,7 @@ import type { Random } from "../../walk/random.ts";
 import type { WalkCells } from "../../walk/step.ts";
 import type { ComparisonCache } from "./comparisons.ts";
 import { Corpus } from "./corpus.ts";
-import { findChangedLocal, type GuidedParticipant, getShare, listHistoryComponents } from "./participants.ts";
+import { findChangedLocal, getShare, listHistoryComponents } from "./participants.ts";
 import { Ranks } from "./ranks.ts";
 import type { GuidedCheckpoint, GuidedRun } from "./run.ts";
 
@@ -57,7 +57,6 @@ type CorpusLevel = Readonly<Record<CorpusKind, Corpus<GuidedCheckpoint>>>;
 
 export class Corpora {
   private readonly run: GuidedRun;
-  private readonly participants: readonly GuidedParticipant[];
   /** The components of the history. Those whose names differ only in a number share a path. */
   private readonly history: readonly { readonly component: number; readonly path: number }[];
   private readonly comparisons: ComparisonCache;
@@ -82,17 +81,15 @@ export class Corpora {
   private isNew = false;
 
   constructor(run: GuidedRun, comparisons: ComparisonCache) {
-    const { participants } = run;
     const { system } = run.walk;
     this.run = run;
     this.comparisons = comparisons;
-    this.participants = participants;
     this.history = listHistoryComponents(system).map((component) => ({
       component,
       path: hashText(system.components[component]!.name.replace(/\d/g, "")),
     }));
     // `ranks` calls back with each rank that it finds during `offer`.
-    this.ranks = new Ranks(participants, run.walk.getInitialCells(0), comparisons, (rank) => {
+    this.ranks = new Ranks(run, comparisons, (rank) => {
       if (this.offerKey("rank", combineHash(this.context, rank))) this.lead = run.save();
     });
   }
@@ -154,7 +151,8 @@ export class Corpora {
    * at which the step happened, and for the messages that it has sent or overtaken. Returns whether a key was new.
    */
   offer(): boolean {
-    const { walk, violated } = this.run.checked;
+    const { walk, participants } = this.run;
+    const { violated } = this.run.checked;
     const { cells, cellsBefore, last } = walk;
     const level = Math.min(violated.length, LEVELS - 1);
     const history = this.hashHistory(cells);
@@ -164,8 +162,8 @@ export class Corpora {
     this.level = this.levels[level];
     this.context = violated.reduce((hash, { name }) => (hash + hashText(name)) | 0, history);
     this.isNew = false;
-    for (let at = 0; at < this.participants.length; at++) {
-      const participant = this.participants[at]!;
+    for (let at = 0; at < participants.length; at++) {
+      const participant = participants[at]!;
       // A node (which has a `bit`) counts as changed if the step happened at it or in the network.
       let isChanged = participant.bit !== 0 && (at === last!.actor || last!.isOfNetwork);
       for (const component of participant.components)
@@ -173,7 +171,7 @@ export class Corpora {
       // The first participant of each role then reports for all of it, even if none has changed. What a client has just
       // observed may be dangerous only because of the state that the servers are in.
       const representsRole = inAllFields && this.ranks.roles[at]![0] === at;
-      if (isChanged || representsRole) this.ranks.reportAfterStep(walk, at, inAllFields);
+      if (isChanged || representsRole) this.ranks.reportAfterStep(at, inAllFields);
       if (isChanged && participant.disk.length > 0) this.offerDisks(at);
     }
     this.offerMessages();
@@ -182,7 +180,8 @@ export class Corpora {
 
   /** Offers one key for each peer of the participant with this index. */
   private offerDisks(number: number): void {
-    const { comparisons, participants } = this;
+    const { comparisons } = this;
+    const { participants } = this.run;
     const { cells } = this.run.walk;
     const node = participants[number]!;
     const now = cells[node.components[0]!] as InternedValue;
@@ -199,11 +198,11 @@ export class Corpora {
    * the node that it changes. They may be stale when they arrive.
    */
   private offerMessages(): void {
-    const { walk } = this.run;
+    const { walk, participants } = this.run;
     const { cells, last, sent, tables } = walk;
     for (const { typeHash } of sent) this.offerKey("message", typeHash);
     const inbox = tables.wiring?.inboxes[last!.actor];
-    if (inbox === undefined || findChangedLocal(walk, this.participants) === undefined) return;
+    if (inbox === undefined || findChangedLocal(walk, participants) === undefined) return;
     for (const { typeHash } of (cells[inbox.component] as WalkMailbox).arrivals)
       this.offerKey("message", combineHash(typeHash, last!.typeHash));
   }

@@ -6,11 +6,10 @@
  */
 import { combineHash } from "../../../base/hash.ts";
 import { type InternedValue, RECORD } from "../../walk/interned-value.ts";
-import type { WalkCells } from "../../walk/step.ts";
-import type { RandomWalk } from "../../walk/walk.ts";
 import type { ComparisonCache } from "./comparisons.ts";
 import { ComparedField } from "./fields.ts";
 import { type GuidedParticipant, getShare } from "./participants.ts";
+import type { GuidedRun } from "./run.ts";
 
 /** Receives a hash of a rank. */
 type OnRank = (rank: number) => void;
@@ -18,7 +17,7 @@ type OnRank = (rank: number) => void;
 export class Ranks {
   /** For each participant, the numbers of all participants of its role. */
   readonly roles: readonly (readonly number[])[];
-  private readonly participants: readonly GuidedParticipant[];
+  private readonly run: GuidedRun;
   /** For each participant, the fields that are whole components. */
   private readonly rootFields: readonly (readonly ComparedField[])[];
   private readonly comparisons: ComparisonCache;
@@ -30,18 +29,15 @@ export class Ranks {
   private readonly values: (InternedValue | undefined)[] = [];
   private readonly facts: number[] = [];
 
-  constructor(
-    participants: readonly GuidedParticipant[],
-    initial: WalkCells,
-    comparisons: ComparisonCache,
-    onRank: OnRank,
-  ) {
+  constructor(run: GuidedRun, comparisons: ComparisonCache, onRank: OnRank) {
+    const { participants, walk } = run;
+    const initial = walk.getInitialCells(0);
     const rootFields = new Map<string, ComparedField[]>();
     const createRootFields = (participant: GuidedParticipant) =>
       participant.components.map(
         (component, at) => new ComparedField(participant.role, at, getShare(participant, initial, component)),
       );
-    this.participants = participants;
+    this.run = run;
     const numbersByRole = Map.groupBy(participants.keys(), (each) => participants[each]!.role);
     this.roles = participants.map(({ role }) => numbersByRole.get(role)!);
     this.rootFields = participants.map((participant) =>
@@ -55,32 +51,33 @@ export class Ranks {
    * Reports the ranks of all participants in the role of participant `number`. It covers the fields in which the last
    * step has changed that participant or, with `inAllFields`, all fields.
    */
-  reportAfterStep(walk: RandomWalk<unknown>, number: number, inAllFields: boolean): void {
-    const participant = this.participants[number]!;
+  reportAfterStep(number: number, inAllFields: boolean): void {
+    const { walk, participants } = this.run;
+    const participant = participants[number]!;
     for (const field of this.rootFields[number]!) {
       const [now, before] = [field.read(participant, walk.cells), field.read(participant, walk.cellsBefore)];
-      this.visit(walk, number, field, now, before, inAllFields);
+      this.visit(number, field, now, before, inAllFields);
     }
   }
 
   /** Descends through nested objects, and reports the ranks in each field that is compared as a whole. */
   private visit(
-    walk: RandomWalk<unknown>,
     number: number,
     field: ComparedField,
-    now?: InternedValue,
-    before?: InternedValue,
-    inAllFields = false,
+    now: InternedValue | undefined,
+    before: InternedValue | undefined,
+    inAllFields: boolean,
   ): void {
     if (now === before && !inAllFields) return;
-    if (!field.isGroup || now?.kind !== RECORD) return this.reportFieldRanks(walk, this.roles[number]!, field);
+    if (!field.isGroup || now?.kind !== RECORD) return this.reportFieldRanks(this.roles[number]!, field);
     for (const name of now.shape!.names)
-      this.visit(walk, number, field.getChild(name), now.field(name), before?.field(name), inAllFields);
+      this.visit(number, field.getChild(name), now.field(name), before?.field(name), inAllFields);
   }
 
   /** Reports the ranks of a role in one field. */
-  private reportFieldRanks(walk: RandomWalk<unknown>, role: readonly number[], field: ComparedField): void {
-    const { values, participants } = this;
+  private reportFieldRanks(role: readonly number[], field: ComparedField): void {
+    const { values } = this;
+    const { walk, participants } = this.run;
     const initial = walk.getInitialCells(walk.initial);
     for (let at = 0; at < role.length; at++) values[at] = field.read(participants[role[at]!]!, walk.cells);
     for (let at = 0; at < role.length; at++) {
