@@ -2,7 +2,6 @@
  * Tallies how long random runs wait for the goal of a liveness property, and warns if every run seems stuck. A wait
  * (liveness.ts) is measured in steps.
  */
-import { incrementCount } from "../../../base/counts.ts";
 import { pluralise } from "../../../base/numbers.ts";
 import { createWarning } from "../../../base/warning.ts";
 import type { GoalTimes } from "../../../verdict/result.ts";
@@ -13,22 +12,9 @@ export interface WaitStatistics extends GoalTimes {
   readonly leastAtEnd: number;
 }
 
-export class WaitTally {
-  /** The number of completed waits of each length, and the number of runs that ended during a wait. */
-  private readonly met = new Map<number, number>();
-  private open = 0;
-  private leastAtEnd = Number.POSITIVE_INFINITY;
-
-  /** Counts a run, given the lengths of the waits that ended, and that of the one that is still pending, if any. */
-  addRun(met: readonly number[], pending: number | undefined): void {
-    for (const steps of met) incrementCount(this.met, steps);
-    if (pending !== undefined) this.open++;
-    this.leastAtEnd = Math.min(this.leastAtEnd, pending ?? 0);
-  }
-
-  get statistics(): WaitStatistics {
-    return { met: [...this.met], open: this.open, leastAtEnd: this.leastAtEnd };
-  }
+/** Returns the statistics of a run, given the lengths of the waits that ended, and that of a pending one. */
+export function toWaitStatistics(met: readonly number[], pending: number | undefined): WaitStatistics {
+  return { met: met.map((steps) => [steps, 1]), open: Number(pending !== undefined), leastAtEnd: pending ?? 0 };
 }
 
 /** A wait is far longer than the others if it has lasted this many times as long, and at least this many steps. */

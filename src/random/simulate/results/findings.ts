@@ -88,6 +88,6 @@ function mergeExaminations(all: readonly PropertyExamination[]): PropertyExamina
   };
 }
 
-function mergeWaits(all: readonly (GoalTimes & Partial<WaitStatistics>)[]): WaitStatistics {
+export function mergeWaits(all: readonly (GoalTimes & Partial<WaitStatistics>)[]): WaitStatistics {
   return { ...mergeGoalTimes(all), leastAtEnd: findMin(all.map(({ leastAtEnd = 0 }) => leastAtEnd)) };
 }
