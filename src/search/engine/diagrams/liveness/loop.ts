@@ -65,83 +65,64 @@ export function* findBottomComponent(sets: StateSets, fair: FairStates, states: 
   }
 }
 
-/** Returns a fair loop from a state of a bottom component. It satisfies one constraint after another. */
+/**
+ * Returns a fair loop from a state of a bottom component. It satisfies one constraint after another. The states of its
+ * walk are sets with one element, so it collects no garbage.
+ */
 export function* buildFairLoop(
-  sets: StateSets,
+  { store, pairs, levels }: StateSets,
   fair: FairStates,
   component: number,
   start: number,
 ): Coroutine<LoopStep[]> {
-  const { store, levels } = sets;
-  const builder = new LoopBuilder(sets, fair.steps.node, component, start);
-  for (const constraint of fair.constraints) yield* builder.satisfy(constraint);
-  yield* builder.goTo(start);
-  return builder.taken.map(({ to, event }) => ({ to: levels.toIds(store.pickPath(to)), event }));
-}
-
-/** A walk within a strongly connected set. Its states are sets with one element. It collects no garbage. */
-class LoopBuilder {
-  readonly taken: { readonly from: number; readonly to: number; event: Event | undefined }[] = [];
-  private readonly sets: StateSets;
-  /** The steps of all events (`fair.steps`), as opposed to those of one constraint. */
-  private readonly allSteps: number;
-  private readonly component: number;
-  private current: number;
-  private visited: number;
-
-  constructor(sets: StateSets, allSteps: number, component: number, start: number) {
-    this.sets = sets;
-    this.allSteps = allSteps;
-    this.component = component;
-    this.current = start;
-    this.visited = start;
-  }
+  const taken: { readonly from: number; readonly to: number; event: Event | undefined }[] = [];
+  let current = start;
+  let visited = start;
+  for (const constraint of fair.constraints) yield* satisfy(constraint);
+  yield* goTo(start);
+  return taken.map(({ to, event }) => ({ to: levels.toIds(store.pickPath(to)), event }));
 
   /**
    * Extends the walk, if necessary, so that it is fair to one event. It must take the event, or visit a state in which
    * the event has an idle option or, under weak fairness, is disabled.
    */
-  *satisfy({ event: { event, fairness }, enabled, steps }: FairnessConstraint): Coroutine {
-    const { component } = this;
-    const { store, pairs } = this.sets;
+  function* satisfy({ event: { event, fairness }, enabled, steps }: FairnessConstraint): Coroutine {
     const disabled = store.minus(component, enabled.node);
     if (disabled === component) return;
     // States intersected with steps: the states in which the event has an idle option.
     const idleOptions = store.intersection(component, steps.node);
     const enoughToVisit = fairness === "weak" ? store.union(disabled, idleOptions) : idleOptions;
-    if (store.intersection(this.visited, enoughToVisit) !== EMPTY) return;
+    if (store.intersection(visited, enoughToVisit) !== EMPTY) return;
     const findTargets = (state: number) => store.intersection(pairs.findTargets(steps.node, state), component);
     // An earlier step that has no event yet will do, if this event can make the same change.
-    const earlier = this.taken.find((step) => !step.event && store.isSubset(step.to, findTargets(step.from)));
+    const earlier = taken.find((step) => !step.event && store.isSubset(step.to, findTargets(step.from)));
     if (earlier !== undefined) {
       earlier.event = event;
       return;
     }
     const sources = store.intersection(pairs.findSources(steps.node, component), component);
-    yield* this.goTo(store.union(enoughToVisit, sources));
-    if (!store.isSubset(this.current, enoughToVisit)) this.stepInto(findTargets(this.current), event);
+    yield* goTo(store.union(enoughToVisit, sources));
+    if (!store.isSubset(current, enoughToVisit)) stepInto(findTargets(current), event);
   }
 
   /** Extends the walk by a shortest path to one of the targets. */
-  *goTo(targets: number): Coroutine {
-    const { store, pairs } = this.sets;
+  function* goTo(targets: number): Coroutine {
     // Layer `n` has the states within `n` steps of a target. Grow them backwards until one has the current state.
     const layers: number[] = [];
-    for (let near = targets; !store.isSubset(this.current, near);) {
+    for (let near = targets; !store.isSubset(current, near);) {
       if (near === layers.at(-1)) throw new Error("a fair component has no fair loop");
       layers.push(near);
-      near = store.union(near, store.intersection(pairs.findSources(this.allSteps, near), this.component));
+      near = store.union(near, store.intersection(pairs.findSources(fair.steps.node, near), component));
       yield;
     }
     for (const layer of layers.reverse())
-      this.stepInto(store.intersection(pairs.findTargets(this.allSteps, this.current), layer));
+      stepInto(store.intersection(pairs.findTargets(fair.steps.node, current), layer));
   }
 
-  private stepInto(targets: number, event?: Event): void {
-    const { store } = this.sets;
+  function stepInto(targets: number, event?: Event): void {
     const to = store.makePath(findLowestState(store, targets));
-    this.taken.push({ from: this.current, to, event });
-    this.current = to;
-    this.visited = store.union(this.visited, to);
+    taken.push({ from: current, to, event });
+    current = to;
+    visited = store.union(visited, to);
   }
 }
