@@ -7,6 +7,7 @@ import { totalmem } from "node:os";
 import { join } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 
 /** Returns the bytes available to this process: the machine's memory, or the limit of its container or batch job. */
 export function getAvailableMemory(): number {
@@ -38,13 +39,7 @@ export function readCgroupMemoryLimit(root = "/"): number {
   return Math.min(...files.map((path) => Number.parseInt(readFileOrEmpty(path), 10) || Number.POSITIVE_INFINITY));
 }
 
-function readFileOrEmpty(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return "";
-  }
-}
+const readFileOrEmpty = (path: string): string => tryOrUndefined(() => readFileSync(path, "utf8")) ?? "";
 
 let collect: (() => void) | undefined;
 

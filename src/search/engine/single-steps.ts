@@ -120,8 +120,7 @@ export class SingleSteps<State> {
     const effects = definition.expand(values);
     const block = this.append([effects.length, ...effects.map((effect) => this.internStep(effect))]);
     // The table has room for a block's number and for its offset. Here the offset serves as both.
-    this.tables[group]!.add(ids, block);
-    this.tables[group]!.setOffset(ids, block);
+    this.tables[group]!.add(ids, block, block);
     return block;
   }
 

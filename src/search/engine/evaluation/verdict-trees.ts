@@ -47,10 +47,6 @@ export class VerdictTrees {
     this.ends = this.pools.map(() => FIRST_NODE);
   }
 
-  get bytes(): number {
-    return this.pools.reduce((sum, { byteLength }) => sum + byteLength, 0);
-  }
-
   /** Looks up the verdict for a step, or for a state if both rows are the same. Returns UNKNOWN on a miss. */
   find(part: number, rows: Int32Array, base: number, nextRows: Int32Array, nextBase: number): number {
     const { projections } = this;

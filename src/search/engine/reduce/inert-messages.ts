@@ -246,8 +246,7 @@ function createLocalGraph(mailbox: ReducibleInbox, ignores: IgnoreTest, inertMes
     const isWhole = remaining.length === messages.length;
     if (!isWhole) inertMessages.recordRemoval(mailbox, messages, remaining);
     const id = isWhole ? inbox : inboxes.intern(remaining);
-    trimmed.add(ids, 0);
-    trimmed.setOffset(ids, id + 1);
+    trimmed.add(ids, 0, id + 1);
     return id;
   }
 

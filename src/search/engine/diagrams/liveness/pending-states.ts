@@ -37,9 +37,7 @@ export class PendingStates {
   }
 
   private *getAllPending(): Coroutine<NodeHandle> {
-    if (this.pending !== undefined) return this.pending;
-    const isAllPending = yield* this.isEnteredOnlyAtStarts();
-    this.pending = isAllPending ? this.within : yield* this.findReachableFromStarts();
+    this.pending ??= (yield* this.isEnteredOnlyAtStarts()) ? this.within : yield* this.findReachableFromStarts();
     return this.pending;
   }
 
