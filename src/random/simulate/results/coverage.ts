@@ -39,7 +39,7 @@ const STRIDE = 64;
 
 /** Aggregates the coverage of rounds, which must be added in order. */
 export class CoverageTally {
-  private readonly seen = new FingerprintSet(MAX_STATES);
+  private readonly seen = new FingerprintSet();
   private readonly statesByStride = [0];
   private runs = 0;
   /** Keyed by step type and phase. */
@@ -51,7 +51,7 @@ export class CoverageTally {
       this.exercised.set(key, { sort, phase, times: (this.exercised.get(key)?.times ?? 0) + times });
     }
     for (const states of runs) {
-      for (const state of states) this.seen.add(state);
+      for (const state of states) if (this.states < MAX_STATES) this.seen.add(state);
       this.runs++;
       if (this.runs % STRIDE === 0) this.statesByStride.push(this.states);
     }

@@ -7,15 +7,9 @@ export class FingerprintSet {
   size = 0;
   /** A hash table with linear probing. A free slot holds NaN. */
   private slots = new Float64Array(3 << 8).fill(Number.NaN);
-  private readonly limit: number;
-
-  /** Counting stops once there are `limit` distinct fingerprints. */
-  constructor(limit: number) {
-    this.limit = limit;
-  }
 
   add(fingerprint: number): void {
-    if (this.size >= this.limit || !this.insert(fingerprint)) return;
+    if (!this.insert(fingerprint)) return;
     if (++this.size <= MAX_LOAD_FACTOR * this.slots.length) return;
     const old = this.slots;
     this.slots = new Float64Array(2 * old.length).fill(Number.NaN);
