@@ -39,7 +39,7 @@ export function longRuns(
   const walked = walkedRuns(large, property).slice(0, Math.floor(count / 2));
   const hidden: Failure[] = [];
   const sources = shortRuns(small, property.name, count);
-  const runner = new CandidateRunner<unknown>(large.system, [property], 0, { onException: ignore });
+  const runner = new CandidateRunner(large.system, [property], 0, { onException: ignore });
   for (let seed = 1; seed <= 2 * count && walked.length + hidden.length < count; seed++) {
     const source = sources[seed % sources.length];
     const steps = source && hiddenIn(runner, source, seed);
@@ -78,11 +78,7 @@ function shortRuns({ system, properties }: Checkable, name: string, seeds: numbe
  * Embeds `source` in a random run of the large space. A random step is inserted only if the rest of `source` can still
  * follow it and fail. Returns undefined if the result is too short.
  */
-function hiddenIn(
-  runs: CandidateRunner<unknown>,
-  source: readonly TraceStep[],
-  seed: number,
-): readonly TraceStep[] | undefined {
+function hiddenIn(runs: CandidateRunner, source: readonly TraceStep[], seed: number): readonly TraceStep[] | undefined {
   const random = randomNumbers(seed);
   const length = SHORTEST + Math.floor(random() * (LONGEST - SHORTEST));
   const taken: ShrinkStep[] = [];
@@ -102,7 +98,7 @@ function hiddenIn(
  * step may change the remaining steps slightly.
  */
 function otherStep(
-  runs: CandidateRunner<unknown>,
+  runs: CandidateRunner,
   taken: readonly ShrinkStep[],
   rest: readonly ShrinkStep[],
   random: () => number,

@@ -22,12 +22,12 @@ export type BridgeLengthRange = readonly [least: number, most: number];
 export const isSpontaneous = ({ event }: ShrinkStep): boolean => event.kind !== "deliver";
 
 /** Tries one replacement. The result fails, but has redundant deliveries and may be longer than the given run. */
-export function tryBridge<State>(
-  runs: CandidateRunner<State>,
+export function tryBridge(
+  runs: CandidateRunner,
   random: Random,
   steps: readonly ShrinkStep[],
   [min, max]: BridgeLengthRange,
-): CandidateRun<State> | undefined {
+): CandidateRun | undefined {
   // The gap runs from `start` to just before `end`. Both prefer to lie at a timeout, an action or a fault.
   const cuts = [...steps.keys()].filter((at) => isSpontaneous(steps[at]!));
   // The last of those steps are the most likely to matter: going backwards, each is chosen with a chance of 2 in 3.
@@ -53,7 +53,7 @@ export function tryBridge<State>(
  * has changed the history.
  */
 function* substituteOldMessages(
-  runs: CandidateRunner<unknown>,
+  runs: CandidateRunner,
   random: Random,
   steps: readonly ShrinkStep[],
 ): Generator<ShrinkStep> {
@@ -67,7 +67,7 @@ function* substituteOldMessages(
 
 /** Delivers messages of the given types. A random node may get none, since many failures need one that lags. */
 function* generateDeliveries(
-  { walk }: CandidateRunner<unknown>,
+  { walk }: CandidateRunner,
   random: Random,
   maxCount: number,
   types: ReadonlySet<string>,

@@ -38,8 +38,8 @@ export interface CausedStep extends ShrinkStep {
 export type ShrinkableProperty<State> = EvaluableProperty<State> | RunProperty<State>;
 
 /** A run up to the first violation. */
-export interface CandidateRun<State> extends Omit<EventSequence, "initial"> {
-  readonly violated?: ShrinkableProperty<State> | undefined;
+export interface CandidateRun extends Omit<EventSequence, "initial"> {
+  readonly violated?: ShrinkableProperty<unknown> | undefined;
 }
 
 interface CandidateRunnerOptions {
@@ -62,8 +62,8 @@ function rethrow(thrown: unknown): never {
 export const STEP_WORK = 10;
 
 /** All methods share one walk. Each that executes steps restarts it, and leaves it in the state after the last step. */
-export class CandidateRunner<State> {
-  readonly walk: RandomWalk<State>;
+export class CandidateRunner {
+  readonly walk: RandomWalk<unknown>;
   readonly matcher: StepMatcher;
   /** The index of the initial state in which candidates start. */
   initial: number;
@@ -76,16 +76,16 @@ export class CandidateRunner<State> {
   /** The one object for each step, by event and choice (see `toCanonicalStep`). */
   private readonly canonicalSteps = new Map<Event, ShrinkStep[]>();
   /** For each property, a function that returns its violation in the walk's current state, if there is one. */
-  private readonly monitors: readonly (() => Omit<CandidateRun<State>, "steps"> | undefined)[];
+  private readonly monitors: readonly (() => Omit<CandidateRun, "steps"> | undefined)[];
   /**
    * Evaluates the `recovers` properties. Each evaluation takes a whole run, so only the last state of a candidate is
    * checked.
    */
-  private readonly recoveries: WalkEvaluator<State>;
+  private readonly recoveries: WalkEvaluator<unknown>;
 
   constructor(
-    system: System<State>,
-    properties: readonly ShrinkableProperty<State>[],
+    system: System<unknown>,
+    properties: readonly ShrinkableProperty<unknown>[],
     initial: number,
     { wants = "failing", onException = rethrow }: CandidateRunnerOptions = {},
   ) {
@@ -120,7 +120,7 @@ export class CandidateRunner<State> {
   }
 
   /** Returns the steps taken up to the first violation, or undefined if the run is not wanted. */
-  run(steps: Iterable<CausedStep>, matching: StepMatching = "similar"): CandidateRun<State> | undefined {
+  run(steps: Iterable<CausedStep>, matching: StepMatching = "similar"): CandidateRun | undefined {
     const { walk } = this;
     this.tries++;
     walk.start(this.initial);
@@ -144,14 +144,14 @@ export class CandidateRunner<State> {
   }
 
   /** Replays a given run exactly, or else with similar steps in place of those that are not enabled. */
-  replay({ initial, steps }: EventSequence): CandidateRun<State> | undefined {
+  replay({ initial, steps }: EventSequence): CandidateRun | undefined {
     this.initial = initial;
     const internedSteps = this.internSteps(steps);
     return this.run(internedSteps, "exact") ?? this.run(internedSteps);
   }
 
   /** Like `run`, but for a schedule that the shrinker has made up, in which the model may throw. */
-  tryCandidate(steps: Iterable<CausedStep>, matching: StepMatching = "similar"): CandidateRun<State> | undefined {
+  tryCandidate(steps: Iterable<CausedStep>, matching: StepMatching = "similar"): CandidateRun | undefined {
     return this.runGuarded(() => this.run(steps, matching));
   }
 
@@ -166,7 +166,7 @@ export class CandidateRunner<State> {
   }
 
   /** Returns the violation in the walk's current state, if there is one. */
-  findViolation(): Omit<CandidateRun<State>, "steps"> | undefined {
+  findViolation(): Omit<CandidateRun, "steps"> | undefined {
     for (const monitor of this.monitors) {
       const failure = monitor();
       if (failure !== undefined) return failure;
@@ -178,7 +178,7 @@ export class CandidateRunner<State> {
    * Returns the violation of a `recovers` property in the current state, if any. Its fault-free runs count as the
    * number of steps that would take as long, so every limit on steps covers them.
    */
-  private findRecoveryViolation(): Omit<CandidateRun<State>, "steps"> | undefined {
+  private findRecoveryViolation(): Omit<CandidateRun, "steps"> | undefined {
     const { recoveries: evaluator } = this;
     const before = evaluator.faultFreeWork;
     const failing = evaluator.recoveries.find((status) => evaluator.failsToRecover(status));
@@ -259,7 +259,7 @@ export class CandidateRunner<State> {
     );
   }
 
-  private createStateMonitor(property: EvaluableProperty<State>) {
+  private createStateMonitor(property: EvaluableProperty<unknown>) {
     const evaluator = new WalkEvaluator(this.walk, [property]);
     const failure = { violated: property };
     return () => {
@@ -270,7 +270,7 @@ export class CandidateRunner<State> {
     };
   }
 
-  private createLivenessMonitor(property: RunProperty<State>) {
+  private createLivenessMonitor(property: RunProperty<unknown>) {
     const progress = new RunLivenessChecker(this.walk, [property]);
     return () => {
       progress.reset();

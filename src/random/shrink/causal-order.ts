@@ -11,7 +11,7 @@ const MAX_ORDERED_LENGTH = 150;
 
 /** Returns the steps in causal order, or unchanged if the budget is spent first. */
 export function sortCausally(
-  runs: CandidateRunner<unknown>,
+  runs: CandidateRunner,
   steps: readonly ShrinkStep[],
   isSpent = () => false,
 ): readonly ShrinkStep[] {
@@ -29,7 +29,7 @@ export function sortCausally(
 
 /** Returns the causally closest step that can go next without disabling any of the remaining steps. */
 function findNextStep(
-  runs: CandidateRunner<unknown>,
+  runs: CandidateRunner,
   ordered: readonly ShrinkStep[],
   rest: readonly ShrinkStep[],
 ): ShrinkStep | undefined {

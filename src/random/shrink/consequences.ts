@@ -16,11 +16,11 @@ type CausedStepGroup = readonly CausedStep[];
  * Tries each group of events once. A brief pass tries only a few large groups, and a full one is quadratic in the
  * length of the run.
  */
-export function* removeCausalChains<State>(
-  runs: CandidateRunner<State>,
-  original: CandidateRun<State>,
+export function* removeCausalChains(
+  runs: CandidateRunner,
+  original: CandidateRun,
   effort: "brief" | "full",
-): ShrinkCoroutine<CandidateRun<State>> {
+): ShrinkCoroutine<CandidateRun> {
   let best = original;
   const groupings =
     effort === "brief" ? [groupUnrelatedSteps, groupByEventType] : [groupUnrelatedSteps, groupByLink, groupDeadEnds];

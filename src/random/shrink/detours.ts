@@ -8,7 +8,7 @@ import { copyPosition, toSchedule, type WalkPosition } from "../walk/walk.ts";
 import type { CandidateRunner, ShrinkStep } from "./candidate-runner.ts";
 
 /** Returns the steps, which must be enabled, without the parts between equal states. It executes them only once. */
-export function removeDetours({ walk, initial }: CandidateRunner<unknown>, steps: readonly ShrinkStep[]): ShrinkStep[] {
+export function removeDetours({ walk, initial }: CandidateRunner, steps: readonly ShrinkStep[]): ShrinkStep[] {
   const states = walk.listStates({ initial, steps });
   const fingerprints = states.map(computeFingerprint);
   const lastVisits = new Map(fingerprints.map((fingerprint, at) => [fingerprint, at]));
@@ -27,7 +27,7 @@ export function removeDetours({ walk, initial }: CandidateRunner<unknown>, steps
  * * Gives up after `maxSteps` steps.
  */
 export function searchShortcut(
-  runs: CandidateRunner<unknown>,
+  runs: CandidateRunner,
   steps: readonly ShrinkStep[],
   maxSteps: number,
 ): ShrinkStep[] | undefined {
@@ -52,7 +52,7 @@ export function searchShortcut(
   return undefined;
 }
 
-function listSuccessors({ walk, matcher }: CandidateRunner<unknown>, position: WalkPosition): WalkPosition[] {
+function listSuccessors({ walk, matcher }: CandidateRunner, position: WalkPosition): WalkPosition[] {
   walk.resume(position);
   return matcher
     .listEnabled(() => true)

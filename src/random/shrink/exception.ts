@@ -38,12 +38,12 @@ type ThrowingRun = Failure & Pick<Trace, "verdict">;
 export const shrinkException = toAsync(shrinkExceptionInTurns);
 
 /** Like `shrinkException`, but synchronous. Its work is counted, so its result is always the same. */
-export function shrinkExceptionSync<State>(model: Checkable<State>, error: ModelError): ModelError {
+export function shrinkExceptionSync(model: Checkable, error: ModelError): ModelError {
   return runToCompletion(shrinkExceptionInTurns(model, error, createCountedLimits()));
 }
 
-function* shrinkExceptionInTurns<State>(
-  model: Checkable<State>,
+function* shrinkExceptionInTurns(
+  model: Checkable,
   error: ModelError,
   options: ShrinkOptions & ShrinkEffort,
 ): Turns<ModelError> {
@@ -69,8 +69,8 @@ function* shrinkExceptionInTurns<State>(
 /** Shrinks a run that ends in an exception. Returns undefined if it no longer does. */
 export const shrinkThrowing = toAsync(shrinkThrowingInTurns);
 
-function shrinkThrowingInTurns<State>(
-  model: Checkable<State>,
+function shrinkThrowingInTurns(
+  model: Checkable,
   run: ThrowingRun,
   options: ShrinkOptions & ShrinkEffort,
 ): Turns<Shrunk | undefined> {
@@ -93,10 +93,7 @@ function toThrowingRun(run: ExceptionRun): ThrowingRun {
  * Returns a function that wraps an instance of the model in a subject whose property only the run's own exception
  * violates. The property rethrows any other exception, which rejects the candidate, because a replay would end there.
  */
-function createSubjectFactory<State>(
-  model: Checkable<State>,
-  run: ThrowingRun,
-): (instance: Checkable<State>) => TraceSubject {
+function createSubjectFactory(model: Checkable, run: ThrowingRun): (instance: Checkable) => TraceSubject {
   const wanted = findExceptionIdentity(resolveTraceSubject(model, run), run);
   const toViolationIfWanted = (thrown: unknown) => {
     if (wanted !== undefined && computeExceptionKey(thrown) !== wanted) throw thrown;
@@ -119,8 +116,8 @@ function findExceptionIdentity(
 }
 
 /** Returns the error of a shrunk run, or the original if a replay of that run ends in another one. */
-function createShrunkError<State>(
-  model: Checkable<State>,
+function createShrunkError(
+  model: Checkable,
   original: ModelError,
   thrown: ThrownAfter,
   certainty: Omit<ExceptionShrinking, "before">,

@@ -26,12 +26,9 @@ const ROUNDS: readonly { readonly patience: number; readonly lengthRange: Bridge
 const PRUNING_COST = 10;
 
 /** Returns the shortest failing run that it finds. */
-export function* shortenHistory<State>(
-  runs: CandidateRunner<State>,
-  original: CandidateRun<State>,
-): ShrinkCoroutine<CandidateRun<State>> {
+export function* shortenHistory(runs: CandidateRunner, original: CandidateRun): ShrinkCoroutine<CandidateRun> {
   if (original.steps.length <= MAX_SHORT_LENGTH || original.steps.every(isSpontaneous)) return original;
-  function* prune(run: CandidateRun<State>): ShrinkCoroutine<CandidateRun<State>> {
+  function* prune(run: CandidateRun): ShrinkCoroutine<CandidateRun> {
     const rough = yield* removeCausalChains(runs, run, "brief");
     return rough.steps.length > MAX_FULL_PASS_LENGTH ? rough : yield* removeCausalChains(runs, rough, "full");
   }

@@ -25,7 +25,7 @@ const LINEAR_TRIES = 16;
 
 /** Returns the smallest failing run found before the budget is spent. */
 export function lowerNumbers(
-  runs: CandidateRunner<unknown>,
+  runs: CandidateRunner,
   original: readonly ShrinkStep[],
   isSpent = () => false,
 ): readonly ShrinkStep[] {
@@ -45,24 +45,18 @@ export function lowerNumbers(
 }
 
 /** Yields the schedules that result from permuting nodes. */
-export function* generateRenamings(
-  runs: CandidateRunner<unknown>,
-  steps: readonly ShrinkStep[],
-): Generator<ShrinkStep[]> {
+export function* generateRenamings(runs: CandidateRunner, steps: readonly ShrinkStep[]): Generator<ShrinkStep[]> {
   for (const names of listPermutations(runs, steps)) yield renameNodes(runs, steps, names);
 }
 
 /** Returns the permutations of nodes that are worth trying on the steps. */
-export function listPermutations(
-  runs: CandidateRunner<unknown>,
-  steps: readonly ShrinkStep[],
-): Map<Address, Address>[] {
+export function listPermutations(runs: CandidateRunner, steps: readonly ShrinkStep[]): Map<Address, Address>[] {
   const nodes = [...new Set(listComponentOwners(runs.walk.system))].filter((node) => node !== undefined);
   return [...listTranspositions(steps), ...listRotations(nodes as Address[])];
 }
 
 export function renameNodes(
-  runs: CandidateRunner<unknown>,
+  runs: CandidateRunner,
   steps: readonly ShrinkStep[],
   names: ReadonlyMap<Address, Address>,
 ): ShrinkStep[] {
@@ -74,10 +68,7 @@ export function renameNodes(
  * crash that loses less or interrupts nothing, or it is the step that a crash has interrupted. Before those come the
  * schedules in which an ordinary step replaces a fault.
  */
-export function* generateSimplifications(
-  runs: CandidateRunner<unknown>,
-  steps: readonly ShrinkStep[],
-): Generator<ShrinkStep[]> {
+export function* generateSimplifications(runs: CandidateRunner, steps: readonly ShrinkStep[]): Generator<ShrinkStep[]> {
   yield* generateFaultSubstitutions(runs, steps);
   if (!steps.some(hasOutcome)) return;
   const outcomesByStep = runs.runGuarded(() => runs.collectOutcomes(steps)) ?? [];
@@ -101,10 +92,7 @@ const MAX_SUBSTITUTED_LENGTH = 100;
  * Yields the schedules in which an ordinary step replaces a fault, such as the delivery of a message that was lost.
  * Only steps of the same node are likely to work, so no others are tried.
  */
-function* generateFaultSubstitutions(
-  runs: CandidateRunner<unknown>,
-  steps: readonly ShrinkStep[],
-): Generator<ShrinkStep[]> {
+function* generateFaultSubstitutions(runs: CandidateRunner, steps: readonly ShrinkStep[]): Generator<ShrinkStep[]> {
   if (steps.length > MAX_SUBSTITUTED_LENGTH) return;
   for (const [at, { event: fault }] of steps.entries()) {
     if (fault.kind === "action" || !isFault(fault.kind)) continue;

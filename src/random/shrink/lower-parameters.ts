@@ -28,18 +28,18 @@ const LINEAR_TRIES = 6;
 const MAX_MAPPINGS = 60;
 
 /** A run, and the instance in which it takes place. */
-export interface InstanceRun<State> extends CandidateRun<State>, EventSequence {
-  readonly instance: Checkable<State>;
+export interface InstanceRun extends CandidateRun, EventSequence {
+  readonly instance: Checkable;
 }
 
 /** Returns the system and the properties with which the runs of an instance are checked. */
-export type CheckTargetGetter<State> = (instance: Checkable<State>) => {
-  readonly system: Checkable<State>["system"];
-  readonly properties: readonly ShrinkableProperty<State>[];
+export type CheckTargetGetter = (instance: Checkable) => {
+  readonly system: Checkable["system"];
+  readonly properties: readonly ShrinkableProperty<unknown>[];
 };
 
 /** Yields the instances in which one parameter is lower, lowest first. */
-export function* generateLowerInstances<State>(model: Checkable<State>, from: ParameterValues, name: string) {
+export function* generateLowerInstances(model: Checkable, from: ParameterValues, name: string) {
   const { draws } = model;
   if (draws === undefined) return;
   const all = dedupe(draws.values[name]);
@@ -59,24 +59,17 @@ export function* generateLowerInstances<State>(model: Checkable<State>, from: Pa
  * Returns the instance with these values, or undefined if the model rejects them. That error must not hide the failure
  * that is being shrunk.
  */
-export function tryCreateInstance<State>(
-  model: Checkable<State>,
-  values: ParameterValues,
-): Checkable<State> | undefined {
+export function tryCreateInstance(model: Checkable, values: ParameterValues): Checkable | undefined {
   return tryOrUndefined(() => instantiateDraw(model, values));
 }
 
-const computeWork = (runs: CandidateRunner<unknown>) => STEP_WORK * runs.stepsTried + runs.callWork + runs.objectWork;
+const computeWork = (runs: CandidateRunner) => STEP_WORK * runs.stepsTried + runs.callWork + runs.objectWork;
 
 /**
  * Replays a run in another instance, once for each mapping of its nodes. Yields each result with the work that it took,
  * whether or not it fails.
  */
-export function* replayInInstance<State>(
-  instance: Checkable<State>,
-  from: InstanceRun<State>,
-  getCheckTarget: CheckTargetGetter<State>,
-) {
+export function* replayInInstance(instance: Checkable, from: InstanceRun, getCheckTarget: CheckTargetGetter) {
   const { system, properties } = getCheckTarget(instance);
   const initial = from.initial < system.initial.length ? from.initial : 0;
   const runs = new CandidateRunner(system.fresh("trusting"), properties, initial, {
@@ -94,14 +87,14 @@ export function* replayInInstance<State>(
  * Lowers the parameters of a failing run until it would no longer fail with a lower value of any one of them.
  * `isOverAfter` is called with the work of each attempt, and ends the lowering by returning true.
  */
-export function lowerParameters<State>(
-  model: Checkable<State>,
-  original: InstanceRun<State>,
-  getCheckTarget: CheckTargetGetter<State>,
+export function lowerParameters(
+  model: Checkable,
+  original: InstanceRun,
+  getCheckTarget: CheckTargetGetter,
   isOverAfter: (work: number) => boolean,
-): InstanceRun<State> {
+): InstanceRun {
   let isOver = false;
-  function lowerParameter(from: InstanceRun<State>, name: string): InstanceRun<State> {
+  function lowerParameter(from: InstanceRun, name: string): InstanceRun {
     if (isOver) return from;
     for (const instance of generateLowerInstances(model, from.instance.parameters, name))
       for (const { work, ...moved } of replayInInstance(instance, from, getCheckTarget)) {

@@ -33,11 +33,7 @@ const REMOVE_TWO_CHANCE = 0.3;
 const DELIVERY_CHANCE = 0.6;
 const FOLLOW_CHANCE = 0.65;
 
-type ScheduleEdit = (
-  steps: readonly ShrinkStep[],
-  random: Random,
-  runs: CandidateRunner<unknown>,
-) => readonly ShrinkStep[];
+type ScheduleEdit = (steps: readonly ShrinkStep[], random: Random, runs: CandidateRunner) => readonly ShrinkStep[];
 
 /** The ways to vary a run, each with its weight. An insertion alone would only add an event that is not needed. */
 const RECIPES: readonly { readonly weight: number; readonly edits: readonly ScheduleEdit[] }[] = [
@@ -52,17 +48,14 @@ const RECIPES: readonly { readonly weight: number; readonly edits: readonly Sche
 const WEIGHTS = RECIPES.map(({ weight }) => weight);
 
 /** Returns the best variation of a failing run, which may be the run itself. */
-export function* searchVariations(
-  runs: CandidateRunner<unknown>,
-  original: CandidateRun<unknown>,
-): ShrinkCoroutine<CandidateRun<unknown>> {
+export function* searchVariations(runs: CandidateRunner, original: CandidateRun): ShrinkCoroutine<CandidateRun> {
   const random = new Random(1);
   /** Returns a test of whether less than some steps and some work have been spent from now on. */
   const startLimit = (steps: number, work: number) => {
     const { stepsTried, objectWork } = runs;
     return () => runs.stepsTried < stepsTried + steps && runs.objectWork < objectWork + work;
   };
-  const startPatience = ({ steps }: CandidateRun<unknown>) =>
+  const startPatience = ({ steps }: CandidateRun) =>
     startLimit(Math.min(MAX_STEPS_WITHOUT_GAIN, PATIENCE_FACTOR * steps.length ** 2), OBJECT_WORK_LIMITS.patience);
   const hasWorkLeft = startLimit(MAX_STEPS, OBJECT_WORK_LIMITS.most);
   let hasPatience = startPatience(original);
@@ -93,7 +86,7 @@ function move(steps: readonly ShrinkStep[], random: Random): readonly ShrinkStep
 }
 
 /** Permutes the nodes in all steps, or in those before or after some point. */
-function rename(steps: readonly ShrinkStep[], random: Random, runs: CandidateRunner<unknown>): readonly ShrinkStep[] {
+function rename(steps: readonly ShrinkStep[], random: Random, runs: CandidateRunner): readonly ShrinkStep[] {
   const permutations = listPermutations(runs, steps);
   if (steps.length === 0 || permutations.length === 0) return steps;
   const renamed = renameNodes(runs, steps, random.pick(permutations));
@@ -104,7 +97,7 @@ function rename(steps: readonly ShrinkStep[], random: Random, runs: CandidateRun
 }
 
 /** Inserts an enabled step, often with a chain of its consequences, such as a request and its reply. */
-function insert(steps: readonly ShrinkStep[], random: Random, runs: CandidateRunner<unknown>): readonly ShrinkStep[] {
+function insert(steps: readonly ShrinkStep[], random: Random, runs: CandidateRunner): readonly ShrinkStep[] {
   const { walk } = runs;
   const point = random.below(steps.length + 1);
   // This brings the walk to the state at that point, from which `takeAny` continues.
@@ -123,7 +116,7 @@ function insert(steps: readonly ShrinkStep[], random: Random, runs: CandidateRun
 
 /** Takes a random step among the wanted moves in the walk's current state, if one of them has a step. */
 function takeAny(
-  { walk }: CandidateRunner<unknown>,
+  { walk }: CandidateRunner,
   random: Random,
   isWanted: (move: InternedEvent) => boolean,
 ): ShrinkStep | undefined {

@@ -29,8 +29,8 @@ interface Enabled extends ShrinkStep {
 }
 
 export class RandomWalks<State> {
-  private readonly runs: CandidateRunner<State>;
-  private readonly walk: RandomWalk<State>;
+  private readonly runs: CandidateRunner;
+  private readonly walk: RandomWalk<unknown>;
   private readonly property: EvaluableProperty<State>;
 
   /** All walks share one cache. */
