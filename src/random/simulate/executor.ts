@@ -87,16 +87,12 @@ export interface RunChunk extends ChunkPosition {
  * returns true. Without drawn parameters, the chunks of a simulation share one runner and its memoised results, which
  * needs them in ascending order. A thread goes back only to take over from a lost worker, and then starts afresh.
  */
-export function prepareChunks<State>(
-  subject: WalkSubject<State> | Checkable<State>,
-  plan: RandomRunPlan,
-  isOver: () => boolean,
-) {
+export function prepareChunks(subject: WalkSubject<unknown> | Checkable, plan: RandomRunPlan, isOver: () => boolean) {
   const options = { ...plan, isOver: throttleCheck(isOver), mustStop: isOver, since: performance.now() };
   const chunks = new ChunkSequence("draws" in subject ? subject.draws : undefined, plan.limit, plan.shard);
   let recorder = createRecorder(subject, options);
   let previous = -1;
-  function begin(nth: number, work?: number): ChunkExecutor<State> {
+  function begin(nth: number, work?: number): ChunkExecutor {
     if (nth <= previous) recorder = createRecorder(subject, options);
     previous = nth;
     return new ChunkExecutor(chunks.at(nth), recorder, work);
@@ -104,10 +100,10 @@ export function prepareChunks<State>(
   return { count: chunks.count, begin };
 }
 
-function createRecorder<State>(
-  subject: WalkSubject<State> | Checkable<State>,
+function createRecorder(
+  subject: WalkSubject<unknown> | Checkable,
   options: RunnerOptions & RandomRunPlan,
-): ChunkRecorder<State> {
+): ChunkRecorder {
   // A check schedules by counted work, which leaves out memoised calls. So each of its chunks gets a new runner, whose
   // empty caches make the work the same in any thread.
   if (options.purpose === "check") return { getRunner: () => createCheckRunner(subject, options) };
@@ -115,7 +111,7 @@ function createRecorder<State>(
   return new SimulationRecorder(subject, options);
 }
 
-function createCheckRunner<State>(subject: WalkSubject<State>, options: RunnerOptions): RandomRunner<State> {
+function createCheckRunner(subject: WalkSubject<unknown>, options: RunnerOptions): RandomRunner<unknown> {
   // Ignore exceptions in witnesses. The search evaluates a witness only until it is reached, so it may never meet a
   // state in which the witness throws. Whether there is an error must not depend on the random runs beside it.
   const witnesses = listNames(subject.properties.filter(({ kind }) => kind === "sometimes"));
@@ -124,14 +120,14 @@ function createCheckRunner<State>(subject: WalkSubject<State>, options: RunnerOp
   return new RandomRunner(lenient, { ...options, audit: "none" });
 }
 
-export class ChunkExecutor<State> {
+export class ChunkExecutor {
   readonly chunk: RunChunk;
-  readonly runner: RandomRunner<State>;
-  private readonly recorder: ChunkRecorder<State>;
+  readonly runner: RandomRunner<unknown>;
+  private readonly recorder: ChunkRecorder;
   private workLeft: number;
 
   /** Throws if the model rejects the parameter values that are drawn. */
-  constructor(position: ChunkPosition, recorder: ChunkRecorder<State>, work = Number.POSITIVE_INFINITY) {
+  constructor(position: ChunkPosition, recorder: ChunkRecorder, work = Number.POSITIVE_INFINITY) {
     this.workLeft = work;
     this.chunk = { ...position, runs: [], hasEnded: false };
     this.recorder = recorder;
@@ -168,7 +164,7 @@ export class ChunkExecutor<State> {
 }
 
 /** Executes a run. An exception is part of the result, because it counts only if the earlier runs have not failed. */
-function executeRun<State>(runner: RandomRunner<State>, number: number): ExecutedRun {
+function executeRun(runner: RandomRunner<unknown>, number: number): ExecutedRun {
   const { checked, failures, simulatorTotals } = runner;
   // Reset the simulator's counts, so that they cover only this run.
   simulatorTotals.extent = sumSimulatedRuns([]);

@@ -52,7 +52,7 @@ export interface CampaignOptions extends GuidedRunLimits {
   readonly near?: EventSequence | undefined;
 }
 
-export class Campaign<State> {
+export class Campaign {
   private readonly run: GuidedRun;
   private readonly propagation: Propagation;
   private readonly waves: Waves;
@@ -68,8 +68,8 @@ export class Campaign<State> {
   /** The number of calls of `play`. */
   private plays = 0;
 
-  constructor(checked: CheckedWalk<State>, options: CampaignOptions) {
-    const run = new GuidedRun(checked as CheckedWalk<unknown>, options);
+  constructor(checked: CheckedWalk<unknown>, options: CampaignOptions) {
+    const run = new GuidedRun(checked, options);
     const comparisons = new ComparisonCache();
     this.run = run;
     this.propagation = new Propagation(run);

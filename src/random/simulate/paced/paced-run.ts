@@ -10,11 +10,11 @@ import type { CheckedWalk, RandomRunEnd } from "../checking/checked-walk.ts";
 import { RunPacing } from "./pacing.ts";
 import { PendingEvents } from "./pending-events.ts";
 
-export class PacedRuns<State> {
-  private readonly checked: CheckedWalk<State>;
-  private readonly pending: PendingEvents<State>;
+export class PacedRuns {
+  private readonly checked: CheckedWalk<unknown>;
+  private readonly pending: PendingEvents;
 
-  constructor(checked: CheckedWalk<State>) {
+  constructor(checked: CheckedWalk<unknown>) {
     this.checked = checked;
     this.pending = new PendingEvents(checked.walk);
   }

@@ -21,7 +21,7 @@ interface DroppedEvents {
   staleCount: number;
 }
 
-export class PendingEvents<State> {
+export class PendingEvents {
   /** The pending events that have not been dropped, in definition order. */
   readonly events: InternedEvent[] = [];
   /** The group of each of those events, and its index in the group. Entries beyond `events.length` are leftovers. */
@@ -32,14 +32,14 @@ export class PendingEvents<State> {
   private readonly isDropped: boolean[] = [];
   /** The group whose turn it is for the next periodic retry. */
   private turn = 0;
-  private readonly walk: RandomWalk<State>;
+  private readonly walk: RandomWalk<unknown>;
   /**
    * For each component, the groups whose dropped events may have an effect once it changes. An inbox has none, since
    * the effect of a delivery does not depend on the other messages.
    */
   private readonly revivedGroups: readonly (readonly number[])[];
 
-  constructor(walk: RandomWalk<State>) {
+  constructor(walk: RandomWalk<unknown>) {
     const { groups, components } = walk.system;
     this.walk = walk;
     this.dropped = groups.map(() => ({ events: [], staleCount: 0 }));

@@ -13,7 +13,7 @@ import type { RoundCoverage } from "./coverage.ts";
 /** The number of steps of each type. */
 type StepTypeCounts = Map<string, { count: number }>;
 
-export class CoverageRecorder<State> {
+export class CoverageRecorder {
   /** The components that hold local states, by name. */
   private readonly locals: ReadonlyMap<string, number>;
   /** The component that holds the clocks, or -1. States are counted without it, as in a search. */
@@ -25,13 +25,13 @@ export class CoverageRecorder<State> {
   private readonly currentRunStates: number[] = [];
   private readonly runs: Float64Array[] = [];
 
-  constructor(system: System<State>) {
+  constructor(system: System<unknown>) {
     this.locals = indexLocalComponents(system);
     this.zone = findZoneComponent(system);
   }
 
   /** Records the current state and the step that led to it. */
-  recordState(walk: RandomWalk<State>): void {
+  recordState(walk: RandomWalk<unknown>): void {
     const { last, cells } = walk;
     this.currentRunStates.push(computeFingerprint(this.zone < 0 ? cells : cells.toSpliced(this.zone, 1)));
     // There is no last step in a state in which the walk has just started or resumed.
