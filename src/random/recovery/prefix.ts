@@ -20,16 +20,17 @@ const SUMMARY = { steps: 3, kinds: 6 };
 export function describePrefix(
   before: readonly RunState[],
   loop: readonly RunState[],
-  formatStep: (step: { readonly event: Event }) => string,
+  formatEvent: (event: Event) => string,
 ): EvidenceSection | undefined {
-  const getStepName = ({ move }: EnabledMove) => (move.event.kind === "deliver" ? move.eventType : formatStep(move));
+  const getStepName = ({ move }: EnabledMove) =>
+    move.event.kind === "deliver" ? move.eventType : formatEvent(move.event);
   // Two steps are of the same kind if they have the same name, and both or neither change the state of their node.
   const getEffectKey = (runState: RunState) => `${getStepName(runState.taken!)} ${changesItsNode(runState)}`;
   const repeating = new Set(loop.map(getEffectKey));
   const isNotable = (runState: RunState) => !repeating.has(getEffectKey(runState));
   const prefix = before.slice(0, before.findLastIndex(isNotable) + 1);
   if (prefix.length === 0) return undefined;
-  const formatLine = ({ taken }: RunState) => formatStep(taken!.step.traced ?? taken!.move);
+  const formatLine = ({ taken }: RunState) => formatEvent((taken!.step.traced ?? taken!.move).event);
   const omitted = prefix.length > MAX_LISTED_STEPS ? [`… ${formatCount(prefix.length - MAX_LISTED_STEPS)} more`] : [];
   const lines = [...prefix.slice(0, MAX_LISTED_STEPS).map(formatLine), ...omitted];
   const title = `then ${pluralise(prefix.length, "step")} without faults:`;

@@ -40,10 +40,8 @@ export function explainMiss(miss: MissedRun, missing: Finding): Evidence {
   const reason = missing?.message;
   const { runner, runState } = run;
   const isStuckForGood = !isUndecided && tryProveStuck(run, isGoal) === "stuck for good";
-  const formatStep = ({ event }: { readonly event: Event }) =>
-    describeEvent(toDisplayedEvent(event, runner.cluster.system.show));
   const localSteps = [...run.listEnabledSteps(runState, "act"), ...run.listEnabledSteps(runState, "timeout")];
-  const notes = buildNotes(run, localSteps, formatStep);
+  const notes = buildNotes(run, localSteps);
   const isDeadlocked = isStuckForGood && run.isQuiescent && !localSteps.some(isFair);
   const loopStart = isDeadlocked ? runState : (run.periodStarts.at(-SHOWN_PERIODS) ?? run.first);
   const loop = listStatesBetween(loopStart, runState);
@@ -53,7 +51,7 @@ export function explainMiss(miss: MissedRun, missing: Finding): Evidence {
   const title = isDeadlocked ? "no fair step is enabled" : `without further faults, ${loopTitle}:`;
   const loopSections = isUndecided && lines.length === 0 ? [] : [{ title, lines }];
   const states = collectLiveStates(runner.cluster, run.survivors, runState);
-  const stem = describePrefix(listStatesBetween(runner.start, loopStart), loop, formatStep);
+  const stem = describePrefix(listStatesBetween(runner.start, loopStart), loop, (event) => formatEvent(runner, event));
   const continuation = [...loopSections, ...notes, describeFinalNodes(states, reason)];
   return {
     message: formatMissMessage(miss, isStuckForGood, reason),
@@ -71,14 +69,12 @@ export function explainMiss(miss: MissedRun, missing: Finding): Evidence {
  * Returns a one-line section for each reason why steps never happen. `localSteps` are the actions and timeouts that are
  * enabled at the end of the run.
  */
-function buildNotes(
-  run: SynchronousRun,
-  localSteps: readonly EnabledMove[],
-  formatStep: (step: { readonly event: Event }) => string,
-): EvidenceSection[] {
+function buildNotes(run: SynchronousRun, localSteps: readonly EnabledMove[]): EvidenceSection[] {
   const { runner, clocks } = run;
-  const unfair = localSteps.filter((each) => !isFair(each)).map(({ move }) => formatStep(move));
-  const postponed = clocks!.postponedTimers.filter((move) => clocks!.isRunning(move)).map(formatStep);
+  const unfair = localSteps.filter((each) => !isFair(each)).map(({ move }) => formatEvent(runner, move.event));
+  const postponed = clocks!.postponedTimers
+    .filter((move) => clocks!.isRunning(move))
+    .map(({ event }) => formatEvent(runner, event));
   const notes = [
     ["lost", runner.losesMessages ? ["all earlier messages, as `inFlight` or a set network allows"] : []],
     ["always reset in time", postponed.sort()],
@@ -140,10 +136,12 @@ function listInFlightTypes({ runState, survivors }: SynchronousRun): string[] {
 }
 
 /** Returns a line for each kind of these steps. */
-export function describeSteps({ cluster }: FaultFreeRunner, steps: readonly EnabledMove[]): string[] {
-  const joined = joinSenders(joinReceivers(listDistinctSteps(steps)));
-  return joined.map((event) => describeEvent(toDisplayedEvent(event, cluster.system.show)));
+export function describeSteps(runner: FaultFreeRunner, steps: readonly EnabledMove[]): string[] {
+  return joinSenders(joinReceivers(listDistinctSteps(steps))).map((event) => formatEvent(runner, event));
 }
+
+const formatEvent = ({ cluster }: FaultFreeRunner, event: Event) =>
+  describeEvent(toDisplayedEvent(event, cluster.system.show));
 
 /** Returns one step for each timer, action, and type of message on a link. */
 function listDistinctSteps(steps: readonly EnabledMove[]): EnabledMove[] {
