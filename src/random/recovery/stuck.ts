@@ -8,7 +8,7 @@ import { groupBy } from "../../base/group-by.ts";
 import { formatCount } from "../../base/numbers.ts";
 import { toDisplayedEvent, tryToDisplay } from "../../modelling/define/display.ts";
 import type { Address, Event } from "../../modelling/define/event.ts";
-import type { EvidenceSection } from "../../modelling/define/evidence.ts";
+import type { Evidence, EvidenceSection, Finding } from "../../modelling/define/evidence.ts";
 import { describeEvent } from "../../modelling/trace/describe.ts";
 import { describeFinalNodes } from "../../modelling/trace/final-nodes.ts";
 import { canonicalText, type Value } from "../../modelling/values/value.ts";
@@ -34,23 +34,14 @@ export interface MissedRun {
   readonly isEditable: boolean;
 }
 
-export interface MissExplanation {
-  readonly message: string;
-  readonly isStuckForGood: boolean;
-  /** The steps before those that repeat (prefix.ts). */
-  readonly stem: EvidenceSection | undefined;
-  readonly sections: readonly EvidenceSection[];
-}
-
-/** Returns the explanation of a missed goal. `reason` is the message that the option `missing` has returned. */
-export function explainMiss(miss: MissedRun, reason: string | undefined): MissExplanation {
-  const { run, isGoal, isUndecided } = miss;
+/** Returns the explanation of a missed goal. `missing` is what the option of that name has returned. */
+export function explainMiss(miss: MissedRun, missing: Finding): Evidence {
+  const { run, isGoal, isUndecided, down } = miss;
+  const reason = missing?.message;
   const { runner, runState } = run;
   const isStuckForGood = !isUndecided && tryProveStuck(run, isGoal) === "stuck for good";
-  const formatStep = ({ event }: { readonly event: Event }) =>
-    describeEvent(toDisplayedEvent(event, runner.cluster.system.show));
   const localSteps = [...run.listEnabledSteps(runState, "act"), ...run.listEnabledSteps(runState, "timeout")];
-  const notes = buildNotes(run, localSteps, formatStep);
+  const notes = buildNotes(run, localSteps);
   const isDeadlocked = isStuckForGood && run.isQuiescent && !localSteps.some(isFair);
   const loopStart = isDeadlocked ? runState : (run.periodStarts.at(-SHOWN_PERIODS) ?? run.first);
   const loop = listStatesBetween(loopStart, runState);
@@ -60,11 +51,17 @@ export function explainMiss(miss: MissedRun, reason: string | undefined): MissEx
   const title = isDeadlocked ? "no fair step is enabled" : `without further faults, ${loopTitle}:`;
   const loopSections = isUndecided && lines.length === 0 ? [] : [{ title, lines }];
   const states = collectLiveStates(runner.cluster, run.survivors, runState);
+  const stem = describePrefix(listStatesBetween(runner.start, loopStart), loop, (event) => formatEvent(runner, event));
+  const continuation = [...loopSections, ...notes, describeFinalNodes(states, reason)];
   return {
     message: formatMissMessage(miss, isStuckForGood, reason),
-    isStuckForGood,
-    stem: describePrefix(listStatesBetween(runner.start, loopStart), loop, formatStep),
-    sections: [...loopSections, ...notes, describeFinalNodes(states, reason)],
+    details: {
+      ...missing?.details,
+      isStuckForGood,
+      ...(down.length > 0 && { down }),
+      ...(stem && { stem }),
+      continuation,
+    },
   };
 }
 
@@ -72,14 +69,12 @@ export function explainMiss(miss: MissedRun, reason: string | undefined): MissEx
  * Returns a one-line section for each reason why steps never happen. `localSteps` are the actions and timeouts that are
  * enabled at the end of the run.
  */
-function buildNotes(
-  run: SynchronousRun,
-  localSteps: readonly EnabledMove[],
-  formatStep: (step: { readonly event: Event }) => string,
-): EvidenceSection[] {
+function buildNotes(run: SynchronousRun, localSteps: readonly EnabledMove[]): EvidenceSection[] {
   const { runner, clocks } = run;
-  const unfair = localSteps.filter((each) => !isFair(each)).map(({ move }) => formatStep(move));
-  const postponed = clocks!.postponedTimers.filter((move) => clocks!.isRunning(move)).map(formatStep);
+  const unfair = localSteps.filter((each) => !isFair(each)).map(({ move }) => formatEvent(runner, move.event));
+  const postponed = clocks!.postponedTimers
+    .filter((move) => clocks!.isRunning(move))
+    .map(({ event }) => formatEvent(runner, event));
   const notes = [
     ["lost", runner.losesMessages ? ["all earlier messages, as `inFlight` or a set network allows"] : []],
     ["always reset in time", postponed.sort()],
@@ -141,10 +136,12 @@ function listInFlightTypes({ runState, survivors }: SynchronousRun): string[] {
 }
 
 /** Returns a line for each kind of these steps. */
-export function describeSteps({ cluster }: FaultFreeRunner, steps: readonly EnabledMove[]): string[] {
-  const joined = joinSenders(joinReceivers(listDistinctSteps(steps)));
-  return joined.map((event) => describeEvent(toDisplayedEvent(event, cluster.system.show)));
+export function describeSteps(runner: FaultFreeRunner, steps: readonly EnabledMove[]): string[] {
+  return joinSenders(joinReceivers(listDistinctSteps(steps))).map((event) => formatEvent(runner, event));
 }
+
+const formatEvent = ({ cluster }: FaultFreeRunner, event: Event) =>
+  describeEvent(toDisplayedEvent(event, cluster.system.show));
 
 /** Returns one step for each timer, action, and type of message on a link. */
 function listDistinctSteps(steps: readonly EnabledMove[]): EnabledMove[] {

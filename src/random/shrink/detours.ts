@@ -3,13 +3,13 @@
  * *detour* is a part of a run between two equal states, and a *shortcut* is another, shorter run to the same last
  * state.
  */
-import { computeFingerprint, isSameState, listOutcomes } from "../walk/step.ts";
-import { copyPosition, type RandomWalk, toSchedule, type WalkPosition } from "../walk/walk.ts";
+import { computeFingerprint, isSameState } from "../walk/step.ts";
+import { copyPosition, toSchedule, type WalkPosition } from "../walk/walk.ts";
 import type { CandidateRunner, ShrinkStep } from "./candidate-runner.ts";
 
 /** Returns the steps, which must be enabled, without the parts between equal states. It executes them only once. */
-export function removeDetours(runs: CandidateRunner<unknown>, steps: readonly ShrinkStep[]): ShrinkStep[] {
-  const states = runs.collectStates(steps);
+export function removeDetours({ walk, initial }: CandidateRunner, steps: readonly ShrinkStep[]): ShrinkStep[] {
+  const states = walk.listStates({ initial, steps });
   const fingerprints = states.map(computeFingerprint);
   const lastVisits = new Map(fingerprints.map((fingerprint, at) => [fingerprint, at]));
   const directSteps: ShrinkStep[] = [];
@@ -24,42 +24,41 @@ export function removeDetours(runs: CandidateRunner<unknown>, steps: readonly Sh
 
 /**
  * Searches breadth-first for a shortest run to the last state of the given steps, and returns it if it is shorter.
- * Yields the number of steps that it has taken from each state, and leaves any limit to the caller.
+ * * Gives up after `maxSteps` steps.
  */
-export function* searchShortcut(
-  runs: CandidateRunner<unknown>,
+export function searchShortcut(
+  runs: CandidateRunner,
   steps: readonly ShrinkStep[],
-): Generator<number, ShrinkStep[] | undefined> {
-  const { walk } = runs;
-  const goal = runs.runGuarded(() => runs.collectStates(steps).at(-1));
+  maxSteps: number,
+): ShrinkStep[] | undefined {
+  const { walk, initial } = runs;
+  const goal = runs.runGuarded(() => walk.listStates({ initial, steps }).at(-1));
   if (goal === undefined) return undefined;
-  walk.start(runs.initial);
+  walk.start(initial);
   const queue = [copyPosition(walk)];
   // A collision of fingerprints can only make the search miss a shortcut.
   const seen = new Set([walk.fingerprint]);
+  let taken = 0;
   for (const position of queue) {
-    if (position.depth + 1 >= steps.length) break;
-    const successors = runs.runGuarded(() => listSuccessors(walk, position)) ?? [];
+    if (position.depth + 1 >= steps.length || taken >= maxSteps) break;
+    const successors = runs.runGuarded(() => listSuccessors(runs, position)) ?? [];
     for (const successor of successors) {
       if (isSameState(successor.cells, goal)) return runs.internSteps(toSchedule(successor).steps);
       const { size } = seen;
       if (seen.add(computeFingerprint(successor.cells)).size > size) queue.push(successor);
     }
-    yield successors.length;
+    taken += successors.length;
   }
   return undefined;
 }
 
-function listSuccessors(walk: RandomWalk<unknown>, position: WalkPosition): WalkPosition[] {
-  const successors: WalkPosition[] = [];
+function listSuccessors({ walk, matcher }: CandidateRunner, position: WalkPosition): WalkPosition[] {
   walk.resume(position);
-  walk.someMove((_, group, index) => {
-    const step = walk.getStep(group, index);
-    for (const outcome of step === null ? [] : listOutcomes(step)) {
-      walk.take(group, index, outcome);
-      successors.push(copyPosition(walk));
+  return matcher
+    .listEnabled(() => true)
+    .map(({ place }) => {
       walk.resume(position);
-    }
-  });
-  return successors;
+      walk.take(...place);
+      return copyPosition(walk);
+    });
 }

@@ -21,11 +21,12 @@ import {
 import type { EventSequence } from "../../modelling/trace/replay-to-violation.ts";
 import type { Trace } from "../../modelling/trace/trace-file.ts";
 import { reproduceViolation } from "../../search/analysis/counterexample.ts";
+import { runToCompletion } from "../../search/engine/coroutine.ts";
 import { CandidateRunner, ignoreException } from "./candidate-runner.ts";
 import { listShrinkableProperties } from "./candidates.ts";
 import { shrinkInTurns } from "./parameter-shrinker.ts";
 import { createCountedLimits, type Failure, type ShrinkEffort, type ShrinkOptions, type Shrunk } from "./shrink.ts";
-import { finishTurns, type Turns } from "./turns.ts";
+import { type Turns, toAsync } from "./turns.ts";
 
 /** A run whose last step throws, or at whose end a property throws. */
 type ThrowingRun = Failure & Pick<Trace, "verdict">;
@@ -34,19 +35,15 @@ type ThrowingRun = Failure & Pick<Trace, "verdict">;
  * Returns an error like the given one, with a shrunk run. It never throws, because that would hide the exception:
  * if shrinking fails, it returns the given error.
  */
-export const shrinkException = <State>(...inputs: Parameters<typeof shrinkExceptionInTurns<State>>) =>
-  finishTurns(shrinkExceptionInTurns(...inputs));
+export const shrinkException = toAsync(shrinkExceptionInTurns);
 
 /** Like `shrinkException`, but synchronous. Its work is counted, so its result is always the same. */
-export function shrinkExceptionSync<State>(model: Checkable<State>, error: ModelError): ModelError {
-  const turns = shrinkExceptionInTurns(model, error, createCountedLimits());
-  let next = turns.next();
-  while (!next.done) next = turns.next();
-  return next.value;
+export function shrinkExceptionSync(model: Checkable, error: ModelError): ModelError {
+  return runToCompletion(shrinkExceptionInTurns(model, error, createCountedLimits()));
 }
 
-function* shrinkExceptionInTurns<State>(
-  model: Checkable<State>,
+function* shrinkExceptionInTurns(
+  model: Checkable,
   error: ModelError,
   options: ShrinkOptions & ShrinkEffort,
 ): Turns<ModelError> {
@@ -70,11 +67,10 @@ function* shrinkExceptionInTurns<State>(
 }
 
 /** Shrinks a run that ends in an exception. Returns undefined if it no longer does. */
-export const shrinkThrowing = <State>(...inputs: Parameters<typeof shrinkThrowingInTurns<State>>) =>
-  finishTurns(shrinkThrowingInTurns(...inputs));
+export const shrinkThrowing = toAsync(shrinkThrowingInTurns);
 
-function shrinkThrowingInTurns<State>(
-  model: Checkable<State>,
+function shrinkThrowingInTurns(
+  model: Checkable,
   run: ThrowingRun,
   options: ShrinkOptions & ShrinkEffort,
 ): Turns<Shrunk | undefined> {
@@ -97,10 +93,7 @@ function toThrowingRun(run: ExceptionRun): ThrowingRun {
  * Returns a function that wraps an instance of the model in a subject whose property only the run's own exception
  * violates. The property rethrows any other exception, which rejects the candidate, because a replay would end there.
  */
-function createSubjectFactory<State>(
-  model: Checkable<State>,
-  run: ThrowingRun,
-): (instance: Checkable<State>) => TraceSubject {
+function createSubjectFactory(model: Checkable, run: ThrowingRun): (instance: Checkable) => TraceSubject {
   const wanted = findExceptionIdentity(resolveTraceSubject(model, run), run);
   const toViolationIfWanted = (thrown: unknown) => {
     if (wanted !== undefined && computeExceptionKey(thrown) !== wanted) throw thrown;
@@ -116,16 +109,15 @@ function findExceptionIdentity(
 ): string | undefined {
   if (model.system.initial[initial] === undefined) return undefined;
   const runs = new CandidateRunner(model.system.fresh(), listShrinkableProperties(model), initial);
-  const internedSteps = runs.internSteps(steps);
-  const run = runs.run(internedSteps, "exact") ?? runs.run(internedSteps);
+  const run = runs.replay({ initial, steps });
   if (run === undefined) return undefined;
   const { evidence } = reproduceViolation(model.system.fresh(), property, { ...run, initial });
   return computeExceptionKey(evidence.details.thrown);
 }
 
 /** Returns the error of a shrunk run, or the original if a replay of that run ends in another one. */
-function createShrunkError<State>(
-  model: Checkable<State>,
+function createShrunkError(
+  model: Checkable,
   original: ModelError,
   thrown: ThrownAfter,
   certainty: Omit<ExceptionShrinking, "before">,

@@ -3,7 +3,9 @@
  * alternating between two techniques: *pruning*, which removes events with their consequences (consequences.ts), and
  * bridges (bridges.ts).
  */
-import { type BridgeLengthRange, BridgeSearch, isSpontaneous } from "./bridges.ts";
+
+import { Random } from "../walk/random.ts";
+import { type BridgeLengthRange, isSpontaneous, tryBridge } from "./bridges.ts";
 import type { CandidateRun, CandidateRunner } from "./candidate-runner.ts";
 import { removeCausalChains } from "./consequences.ts";
 import type { ShrinkCoroutine } from "./shorter-run.ts";
@@ -24,22 +26,19 @@ const ROUNDS: readonly { readonly patience: number; readonly lengthRange: Bridge
 const PRUNING_COST = 10;
 
 /** Returns the shortest failing run that it finds. */
-export function* shortenHistory<State>(
-  runs: CandidateRunner<State>,
-  original: CandidateRun<State>,
-): ShrinkCoroutine<CandidateRun<State>> {
+export function* shortenHistory(runs: CandidateRunner, original: CandidateRun): ShrinkCoroutine<CandidateRun> {
   if (original.steps.length <= MAX_SHORT_LENGTH || original.steps.every(isSpontaneous)) return original;
-  function* prune(run: CandidateRun<State>): ShrinkCoroutine<CandidateRun<State>> {
+  function* prune(run: CandidateRun): ShrinkCoroutine<CandidateRun> {
     const rough = yield* removeCausalChains(runs, run, "brief");
     return rough.steps.length > MAX_FULL_PASS_LENGTH ? rough : yield* removeCausalChains(runs, rough, "full");
   }
-  const bridges = new BridgeSearch(runs);
+  const random = new Random(1);
   let best = yield* prune(original);
   for (const { patience, lengthRange } of ROUNDS) {
     for (let misses = 0; misses < patience && best.steps.length > MAX_SHORT_LENGTH; misses++) {
       // Pauses. The caller resumes with true if the pass must finish.
       if (yield) return best;
-      const found = bridges.tryBridge(best.steps, lengthRange);
+      const found = tryBridge(runs, random, best.steps, lengthRange);
       if (found === undefined) continue;
       const other = yield* prune(found);
       misses = other.steps.length < best.steps.length ? 0 : misses + PRUNING_COST;

@@ -11,6 +11,7 @@ import { Random } from "../walk/random.ts";
 import { drawStepOutcome } from "../walk/step.ts";
 import type { CandidateRun, CandidateRunner, ShrinkStep } from "./candidate-runner.ts";
 import { isBetter, listPermutations, renameNodes } from "./lower-numbers.ts";
+import type { ShrinkCoroutine } from "./shorter-run.ts";
 
 /** The number of steps after which the search ends if it has not led to a shorter run, and in any case. */
 const MAX_STEPS_WITHOUT_GAIN = 45_000;
@@ -32,11 +33,7 @@ const REMOVE_TWO_CHANCE = 0.3;
 const DELIVERY_CHANCE = 0.6;
 const FOLLOW_CHANCE = 0.65;
 
-type ScheduleEdit = (
-  steps: readonly ShrinkStep[],
-  random: Random,
-  runs: CandidateRunner<unknown>,
-) => readonly ShrinkStep[];
+type ScheduleEdit = (steps: readonly ShrinkStep[], random: Random, runs: CandidateRunner) => readonly ShrinkStep[];
 
 /** The ways to vary a run, each with its weight. An insertion alone would only add an event that is not needed. */
 const RECIPES: readonly { readonly weight: number; readonly edits: readonly ScheduleEdit[] }[] = [
@@ -50,50 +47,31 @@ const RECIPES: readonly { readonly weight: number; readonly edits: readonly Sche
 ];
 const WEIGHTS = RECIPES.map(({ weight }) => weight);
 
-type SpentWork = Pick<CandidateRunner<unknown>, "stepsTried" | "objectWork">;
-
-const getSpentWork = ({ stepsTried, objectWork }: SpentWork): SpentWork => ({ stepsTried, objectWork });
-
-export class VariationSearch<State> {
-  best: CandidateRun<State>;
-  /** The failing run that the next edits start from. It may be slightly longer than the best. */
-  private current: readonly ShrinkStep[];
-  private readonly runs: CandidateRunner<State>;
-  private readonly random = new Random(1);
-  /** What had been spent at the start and when the best run was found. */
-  private readonly startedAt: SpentWork;
-  private improvedAt: SpentWork;
-
-  constructor(runs: CandidateRunner<State>, original: CandidateRun<State>) {
-    this.runs = runs;
-    this.best = original;
-    this.current = original.steps;
-    this.startedAt = getSpentWork(runs);
-    this.improvedAt = this.startedAt;
-  }
-
-  get hasWorkLeft(): boolean {
-    const { length } = this.best.steps;
-    const patience = Math.min(MAX_STEPS_WITHOUT_GAIN, PATIENCE_FACTOR * length ** 2);
-    const isWithin = (since: SpentWork, steps: number, work: number) =>
-      this.runs.stepsTried < since.stepsTried + steps && this.runs.objectWork < since.objectWork + work;
-    return (
-      length > 1 &&
-      isWithin(this.improvedAt, patience, OBJECT_WORK_LIMITS.patience) &&
-      isWithin(this.startedAt, MAX_STEPS, OBJECT_WORK_LIMITS.most)
-    );
-  }
-
-  /** Tries one variation. */
-  tryVariation(): void {
-    const { runs, random, current, best } = this;
+/** Returns the best variation of a failing run, which may be the run itself. */
+export function* searchVariations(runs: CandidateRunner, original: CandidateRun): ShrinkCoroutine<CandidateRun> {
+  const random = new Random(1);
+  /** Returns a test of whether less than some steps and some work have been spent from now on. */
+  const startLimit = (steps: number, work: number) => {
+    const { stepsTried, objectWork } = runs;
+    return () => runs.stepsTried < stepsTried + steps && runs.objectWork < objectWork + work;
+  };
+  const startPatience = ({ steps }: CandidateRun) =>
+    startLimit(Math.min(MAX_STEPS_WITHOUT_GAIN, PATIENCE_FACTOR * steps.length ** 2), OBJECT_WORK_LIMITS.patience);
+  const hasWorkLeft = startLimit(MAX_STEPS, OBJECT_WORK_LIMITS.most);
+  let hasPatience = startPatience(original);
+  let best = original;
+  // The failing run that the next edits start from. It may be slightly longer than the best.
+  let current = original.steps;
+  while (best.steps.length > 1 && hasPatience() && hasWorkLeft()) {
+    if (yield) break;
     const { edits } = RECIPES[random.pickWeightedIndex(WEIGHTS)]!;
     const found = runs.runGuarded(() => runs.run(edits.reduce((steps, edit) => edit(steps, random, runs), current)));
-    if (found === undefined || found.steps.length > best.steps.length + MAX_EXTRA_STEPS) return;
-    if (found.steps.length <= current.length || random.chance(UPHILL_CHANCE)) this.current = found.steps;
-    if (isBetter(found.steps, best.steps)) this.best = found;
-    if (found.steps.length < best.steps.length) this.improvedAt = getSpentWork(runs);
+    if (found === undefined || found.steps.length > best.steps.length + MAX_EXTRA_STEPS) continue;
+    if (found.steps.length <= current.length || random.chance(UPHILL_CHANCE)) current = found.steps;
+    if (found.steps.length < best.steps.length) hasPatience = startPatience(found);
+    if (isBetter(found.steps, best.steps)) best = found;
   }
+  return best;
 }
 
 function remove(steps: readonly ShrinkStep[], random: Random): readonly ShrinkStep[] {
@@ -108,7 +86,7 @@ function move(steps: readonly ShrinkStep[], random: Random): readonly ShrinkStep
 }
 
 /** Permutes the nodes in all steps, or in those before or after some point. */
-function rename(steps: readonly ShrinkStep[], random: Random, runs: CandidateRunner<unknown>): readonly ShrinkStep[] {
+function rename(steps: readonly ShrinkStep[], random: Random, runs: CandidateRunner): readonly ShrinkStep[] {
   const permutations = listPermutations(runs, steps);
   if (steps.length === 0 || permutations.length === 0) return steps;
   const renamed = renameNodes(runs, steps, random.pick(permutations));
@@ -119,7 +97,7 @@ function rename(steps: readonly ShrinkStep[], random: Random, runs: CandidateRun
 }
 
 /** Inserts an enabled step, often with a chain of its consequences, such as a request and its reply. */
-function insert(steps: readonly ShrinkStep[], random: Random, runs: CandidateRunner<unknown>): readonly ShrinkStep[] {
+function insert(steps: readonly ShrinkStep[], random: Random, runs: CandidateRunner): readonly ShrinkStep[] {
   const { walk } = runs;
   const point = random.below(steps.length + 1);
   // This brings the walk to the state at that point, from which `takeAny` continues.
@@ -138,7 +116,7 @@ function insert(steps: readonly ShrinkStep[], random: Random, runs: CandidateRun
 
 /** Takes a random step among the wanted moves in the walk's current state, if one of them has a step. */
 function takeAny(
-  { walk }: CandidateRunner<unknown>,
+  { walk }: CandidateRunner,
   random: Random,
   isWanted: (move: InternedEvent) => boolean,
 ): ShrinkStep | undefined {

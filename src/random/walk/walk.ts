@@ -16,6 +16,7 @@
  * fields would avoid that, but no object would then have the order that its author wrote.
  */
 
+import { sendHeartbeat } from "../../base/thread-status.ts";
 import { IMPURITY_HINT, SynodError } from "../../errors.ts";
 import { restoreBuild } from "../../modelling/define/builds.ts";
 import type { Event } from "../../modelling/define/event.ts";
@@ -24,6 +25,7 @@ import type { Fairness } from "../../modelling/define/liveness.ts";
 import { indexReaders, listCutOffs, type System } from "../../modelling/define/system.ts";
 import { getInitialValues } from "../../modelling/trace/interpret.ts";
 import type { TraceStep } from "../../modelling/trace/replay.ts";
+import type { WalkAudit } from "./audit.ts";
 import { ChoosingStep } from "./choosing-step.ts";
 import { createGroupSteps } from "./groups.ts";
 import { countBefore, type InternedEvent } from "./interned-event.ts";
@@ -38,7 +40,7 @@ import {
   type WalkCells,
   type WalkStep,
 } from "./step.ts";
-import { type GroupSteps, type WalkAuditor, WalkTables } from "./tables.ts";
+import { type GroupSteps, WalkTables } from "./tables.ts";
 
 /** A run, as a list from its last step backwards. */
 export interface Trail extends TraceStep {
@@ -59,6 +61,9 @@ export interface Schedule {
   readonly initial: number;
   readonly steps: readonly TraceStep[];
 }
+
+/** The arguments with which `RandomWalk.take` takes one outcome of a pending move. */
+export type StepPlace = readonly [group: number, index: number, step: WalkStep];
 
 /** Carries the value of a component over to the new tables of a walk. */
 export type CellMigration = (cell: WalkCell, component: number) => WalkCell;
@@ -104,7 +109,7 @@ export class RandomWalk<State> implements WalkPosition {
   /** Identifies the current run. Each `start` or `resume` increments it. */
   private run = 0;
 
-  constructor(system: System<State>, audit?: WalkAuditor) {
+  constructor(system: System<State>, audit?: WalkAudit) {
     const { groups } = system;
     this.readers = indexReaders(system);
     this.allGroups = [...groups.keys()];
@@ -204,6 +209,8 @@ export class RandomWalk<State> implements WalkPosition {
 
   /** Takes a step that was taken in the same state before. Throws SYN023 if it is no longer enabled. */
   repeat(step: TraceStep): void {
+    // Tells the supervising thread that this one is not stuck.
+    sendHeartbeat();
     const place = this.findStep(step);
     if (place === undefined)
       throw new SynodError(
@@ -212,6 +219,17 @@ export class RandomWalk<State> implements WalkPosition {
         IMPURITY_HINT,
       );
     this.take(...place);
+  }
+
+  /** Repeats a run, and returns its states, starting with the initial one. */
+  listStates({ initial, steps }: Schedule): WalkCells[] {
+    this.start(initial);
+    const states = [this.cells];
+    for (const step of steps) {
+      this.repeat(step);
+      states.push(this.cells);
+    }
+    return states;
   }
 
   /** Returns the number of earlier pending moves with the same event, which identifies a step in a trace. */
@@ -263,7 +281,7 @@ export class RandomWalk<State> implements WalkPosition {
   }
 
   /** Returns the group, the index and the outcome of a step of a trace, if it is enabled. */
-  findStep({ event, choice }: TraceStep): [group: number, index: number, step: WalkStep] | undefined {
+  findStep({ event, choice }: TraceStep): StepPlace | undefined {
     const wanted = this.toMove(event);
     // Several steps may have the same event. `choice` is the number of them that precede the wanted one.
     let matchesToSkip = choice;

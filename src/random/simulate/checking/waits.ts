@@ -2,33 +2,19 @@
  * Tallies how long random runs wait for the goal of a liveness property, and warns if every run seems stuck. A wait
  * (liveness.ts) is measured in steps.
  */
-import { incrementCount } from "../../../base/counts.ts";
 import { pluralise } from "../../../base/numbers.ts";
 import { createWarning } from "../../../base/warning.ts";
 import type { GoalTimes } from "../../../verdict/result.ts";
-import { mergeGoalTimes, summariseGoalTimes } from "../results/result.ts";
+import { summariseGoalTimes } from "../results/result.ts";
 
 export interface WaitStatistics extends GoalTimes {
   /** The fewest steps for which a run had been waiting when it ended. It is 0 if one ended without a wait. */
   readonly leastAtEnd: number;
 }
 
-export class WaitTally {
-  /** The number of completed waits of each length, and the number of runs that ended during a wait. */
-  private readonly met = new Map<number, number>();
-  private open = 0;
-  private leastAtEnd = Number.POSITIVE_INFINITY;
-
-  /** Counts a run, given the lengths of the waits that ended, and that of the one that is still pending, if any. */
-  addRun(met: readonly number[], pending: number | undefined): void {
-    for (const steps of met) incrementCount(this.met, steps);
-    if (pending !== undefined) this.open++;
-    this.leastAtEnd = Math.min(this.leastAtEnd, pending ?? 0);
-  }
-
-  get statistics(): WaitStatistics {
-    return { met: [...this.met], open: this.open, leastAtEnd: this.leastAtEnd };
-  }
+/** Returns the statistics of a run, given the lengths of the waits that ended, and that of a pending one. */
+export function toWaitStatistics(met: readonly number[], pending: number | undefined): WaitStatistics {
+  return { met: met.map((steps) => [steps, 1]), open: Number(pending !== undefined), leastAtEnd: pending ?? 0 };
 }
 
 /** A wait is far longer than the others if it has lasted this many times as long, and at least this many steps. */
@@ -39,9 +25,9 @@ const LONG_WAIT_STEPS = 20;
  * Returns a warning if every run ended during a wait that was far longer than any completed one. Runs cannot prove that
  * a goal never comes if their states never repeat, but being stuck in every run suggests it.
  */
-export function listLongWaitWarnings(property: string, parts: readonly WaitStatistics[]): string[] {
-  const all = mergeGoalTimes(parts);
-  const least = Math.min(...parts.map(({ leastAtEnd }) => leastAtEnd));
+export function listLongWaitWarnings(property: string, all: WaitStatistics | undefined): string[] {
+  if (all === undefined) return [];
+  const least = all.leastAtEnd;
   const longest = summariseGoalTimes(all)?.longest;
   const threshold = Math.max(LONG_WAIT_STEPS, LONG_WAIT_FACTOR * (longest ?? 0));
   if (all.open === 0 || least < threshold) return [];

@@ -18,13 +18,14 @@
  */
 import { combineHash, hashText } from "../../../base/hash.ts";
 import { sum } from "../../../base/numbers.ts";
+import { mapValues } from "../../../base/records.ts";
 import type { InternedValue } from "../../walk/interned-value.ts";
 import type { WalkMailbox } from "../../walk/mailbox.ts";
 import type { Random } from "../../walk/random.ts";
 import type { WalkCells } from "../../walk/step.ts";
 import type { ComparisonCache } from "./comparisons.ts";
 import { Corpus } from "./corpus.ts";
-import { findChangedLocal, type GuidedParticipant, getShare, listHistoryComponents } from "./participants.ts";
+import { findChangedLocal, getShare, listHistoryComponents } from "./participants.ts";
 import { Ranks } from "./ranks.ts";
 import type { GuidedCheckpoint, GuidedRun } from "./run.ts";
 
@@ -56,7 +57,6 @@ type CorpusLevel = Readonly<Record<CorpusKind, Corpus<GuidedCheckpoint>>>;
 
 export class Corpora {
   private readonly run: GuidedRun;
-  private readonly participants: readonly GuidedParticipant[];
   /** The components of the history. Those whose names differ only in a number share a path. */
   private readonly history: readonly { readonly component: number; readonly path: number }[];
   private readonly comparisons: ComparisonCache;
@@ -71,7 +71,7 @@ export class Corpora {
   /** The last lead of the current run. The next call of `choose` moves it to `leads`. */
   private lead: GuidedCheckpoint | undefined;
   /** A stack in which each lead appears once for each run that it is still owed. */
-  private leads: GuidedCheckpoint[] = [];
+  private readonly leads: GuidedCheckpoint[] = [];
   /**
    * `offer` sets these three for the state that it is offering, and `offerKey` and its callers use them: the state's
    * level, a hash of its history and violations, and whether it has shown a new key.
@@ -81,17 +81,15 @@ export class Corpora {
   private isNew = false;
 
   constructor(run: GuidedRun, comparisons: ComparisonCache) {
-    const { participants } = run;
     const { system } = run.walk;
     this.run = run;
     this.comparisons = comparisons;
-    this.participants = participants;
     this.history = listHistoryComponents(system).map((component) => ({
       component,
       path: hashText(system.components[component]!.name.replace(/\d/g, "")),
     }));
     // `ranks` calls back with each rank that it finds during `offer`.
-    this.ranks = new Ranks(participants, run.walk.getInitialCells(0), comparisons, (rank) => {
+    this.ranks = new Ranks(run, comparisons, (rank) => {
       if (this.offerKey("rank", combineHash(this.context, rank))) this.lead = run.save();
     });
   }
@@ -134,11 +132,9 @@ export class Corpora {
     return chosen;
   }
 
-  /** Replaces each saved state with an equivalent one, after the walk has discarded its caches. */
-  replaceAll(replace: (saved: GuidedCheckpoint) => GuidedCheckpoint): void {
-    for (const corpus of this.all) corpus.replaceAll(replace);
-    this.leads = this.leads.map(replace);
-    this.lead &&= replace(this.lead);
+  /** All saved states, some of them several times. */
+  get saved(): GuidedCheckpoint[] {
+    return this.all.flatMap(({ saved }) => saved).concat(this.leads, this.lead ?? []);
   }
 
   /** Returns whether the run's state is one of the recent ones, and records it as recent. */
@@ -155,7 +151,8 @@ export class Corpora {
    * at which the step happened, and for the messages that it has sent or overtaken. Returns whether a key was new.
    */
   offer(): boolean {
-    const { walk, violated } = this.run.checked;
+    const { walk, participants } = this.run;
+    const { violated } = this.run.checked;
     const { cells, cellsBefore, last } = walk;
     const level = Math.min(violated.length, LEVELS - 1);
     const history = this.hashHistory(cells);
@@ -165,8 +162,8 @@ export class Corpora {
     this.level = this.levels[level];
     this.context = violated.reduce((hash, { name }) => (hash + hashText(name)) | 0, history);
     this.isNew = false;
-    for (let at = 0; at < this.participants.length; at++) {
-      const participant = this.participants[at]!;
+    for (let at = 0; at < participants.length; at++) {
+      const participant = participants[at]!;
       // A node (which has a `bit`) counts as changed if the step happened at it or in the network.
       let isChanged = participant.bit !== 0 && (at === last!.actor || last!.isOfNetwork);
       for (const component of participant.components)
@@ -174,7 +171,7 @@ export class Corpora {
       // The first participant of each role then reports for all of it, even if none has changed. What a client has just
       // observed may be dangerous only because of the state that the servers are in.
       const representsRole = inAllFields && this.ranks.roles[at]![0] === at;
-      if (isChanged || representsRole) this.ranks.reportAfterStep(walk, at, inAllFields);
+      if (isChanged || representsRole) this.ranks.reportAfterStep(at, inAllFields);
       if (isChanged && participant.disk.length > 0) this.offerDisks(at);
     }
     this.offerMessages();
@@ -183,7 +180,8 @@ export class Corpora {
 
   /** Offers one key for each peer of the participant with this index. */
   private offerDisks(number: number): void {
-    const { comparisons, participants } = this;
+    const { comparisons } = this;
+    const { participants } = this.run;
     const { cells } = this.run.walk;
     const node = participants[number]!;
     const now = cells[node.components[0]!] as InternedValue;
@@ -200,11 +198,11 @@ export class Corpora {
    * the node that it changes. They may be stale when they arrive.
    */
   private offerMessages(): void {
-    const { walk } = this.run;
+    const { walk, participants } = this.run;
     const { cells, last, sent, tables } = walk;
     for (const { typeHash } of sent) this.offerKey("message", typeHash);
     const inbox = tables.wiring?.inboxes[last!.actor];
-    if (inbox === undefined || findChangedLocal(walk, this.participants) === undefined) return;
+    if (inbox === undefined || findChangedLocal(walk, participants) === undefined) return;
     for (const { typeHash } of (cells[inbox.component] as WalkMailbox).arrivals)
       this.offerKey("message", combineHash(typeHash, last!.typeHash));
   }
@@ -234,7 +232,5 @@ export class Corpora {
 }
 
 function createLevel(): CorpusLevel {
-  return Object.fromEntries(
-    ALL_KINDS.map((kind) => [kind, new Corpus<GuidedCheckpoint>(KINDS[kind].perCost)]),
-  ) as CorpusLevel;
+  return mapValues(KINDS, ({ perCost }) => new Corpus(perCost)) as CorpusLevel;
 }

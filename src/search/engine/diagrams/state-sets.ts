@@ -8,13 +8,14 @@
  *
  * A node is built on the store's stack: save `store.top` as `base`, `push` the edges (label, child), and `make(base)`.
  */
+
+import { sum } from "../../../base/numbers.ts";
 import { type Effect, findZoneComponent } from "../../../modelling/define/system.ts";
 import { listEnabledSteps } from "../../../modelling/trace/interpret.ts";
 import { hasIdleSteps, mayBeIdle } from "../../../modelling/trace/terminal-states.ts";
-import { MAX_WIDTH, RowLayout } from "../layout.ts";
+import { type Coroutine, runToCompletion } from "../coroutine.ts";
 import type { ExpansionStatistics, StateSpace } from "../state-space.ts";
 import { type GroupExpander, type LevelTransition, TransitionCache } from "./changes.ts";
-import { type Coroutine, runToCompletion } from "./coroutine.ts";
 import { type GcRoot, NodeHandle } from "./gc-roots.ts";
 import { type ImageLabelling, ImageOperator, SOURCES, TARGETS } from "./image.ts";
 import { DiagramLevels } from "./levels.ts";
@@ -46,8 +47,7 @@ export class StateSets<State = unknown> {
   private effects = 0;
 
   constructor(space: StateSpace<State>, options: DiagramStoreOptions) {
-    // With one word per component, the ids of a state are a row that an evaluator can read.
-    space.relayout(new RowLayout(space.domains.map(() => 2 ** MAX_WIDTH)));
+    space.stopPacking();
     this.space = space;
     this.checkLimits = () => options.poll(false);
     this.store = new DiagramStore(options);
@@ -152,9 +152,7 @@ export class StateSets<State = unknown> {
 
   get expansionStatistics(): ExpansionStatistics {
     const { expansions, effects } = this;
-    const maxBlocks = Math.max(0, ...expansions);
-    const busiest = { group: this.space.system.groups[expansions.indexOf(maxBlocks)]?.name ?? "", blocks: maxBlocks };
-    return { blocks: expansions.reduce((sum, each) => sum + each, 0), busiest, effects };
+    return { blocks: sum(expansions), busiest: this.space.findBusiestGroup(expansions), effects };
   }
 
   /** Puts the levels at the given positions into that order. All sets become invalid. */
@@ -179,20 +177,15 @@ export class StateSets<State = unknown> {
     return this.store.makePath(this.levels.toPath(this.space.toValues(ids)));
   }
 
-  /** Returns the image of a set under all steps, without pausing. By default, that is its successors. */
-  computeImage(set: number, labelling: ImageLabelling = TARGETS): number {
-    return this.computeImageAtOnce(this.relation, set, labelling);
-  }
-
-  /** Computes an image without pausing or collecting garbage, so all nodes stay valid. */
-  private computeImageAtOnce(relation: StepRelation, set: number, labelling: ImageLabelling): number {
+  /** Returns the image of a set, which by default is its successors. It never pauses, so all nodes stay valid. */
+  computeImage(set: number, labelling = TARGETS, relation = this.relation): number {
     const { store } = this;
     return runToCompletion(new ImageOperator(store, relation, labelling).compute(new BottomUpSweep(store, set)));
   }
 
-  /** Returns the successors of a set. This and the next two methods pause, and may collect garbage. */
-  computeSuccessors(set: number): Coroutine<number> {
-    return this.sweepImage(this.relation, set, TARGETS);
+  /** Like `computeImage`, but this and the next two methods pause, and may collect garbage. */
+  sweepImage(set: number, labelling = TARGETS, relation = this.relation): Coroutine<number> {
+    return this.sweep(set, (sweep) => new ImageOperator(this.store, relation, labelling).compute(sweep));
   }
 
   /** Returns the image of a set under some of the transitions of `changes`. */
@@ -205,11 +198,8 @@ export class StateSets<State = unknown> {
     if (transitions.length === 0 || set === EMPTY) return EMPTY;
     const selected = new Set(transitions);
     const groups = new Set(transitions.map(({ group }) => group));
-    return yield* this.sweepImage(
-      new StepRelation(changes, { groups, includes: (each) => selected.has(each) }),
-      set,
-      labelling,
-    );
+    const relation = new StepRelation(changes, { groups, includes: (each) => selected.has(each) });
+    return yield* this.sweepImage(set, labelling, relation);
   }
 
   /**
@@ -222,12 +212,8 @@ export class StateSets<State = unknown> {
       enabled.add(transition);
       return false;
     };
-    yield* this.sweepImage(new StepRelation(changes, { includes }), set, SOURCES);
+    yield* this.sweepImage(set, SOURCES, new StepRelation(changes, { includes }));
     return enabled;
-  }
-
-  private sweepImage(relation: StepRelation, set: number, labelling: ImageLabelling): Coroutine<number> {
-    return this.sweep(set, (sweep) => new ImageOperator(this.store, relation, labelling).compute(sweep));
   }
 
   /** Returns the states of a set that have no step, or only steps that may change nothing but clocks and disks. */
@@ -240,14 +226,14 @@ export class StateSets<State = unknown> {
       return expandGroup(values).filter((effect) => !mayBeIdle(system, effect, (read) => values[reads.indexOf(read)]));
     };
     const relation = new StepRelation(new TransitionCache(this.levels, expand, this.checkLimits));
-    const active = this.computeImageAtOnce(relation, set, SOURCES);
+    const active = this.computeImage(set, SOURCES, relation);
     return this.store.minus(set, active);
   }
 
   /** Returns the states of a set in which one of the selected bounds cuts off an event. */
   findCutOffStates(set: number, isSelected: (bound: string) => boolean): number {
     const relation = new StepRelation(this.createCutOffTransitions(isSelected));
-    return this.computeImageAtOnce(relation, set, SOURCES);
+    return this.computeImage(set, SOURCES, relation);
   }
 
   /** Returns the events that the selected bounds cut off, as transitions that change nothing. */

@@ -4,7 +4,7 @@
  * is *pending* if some run is waiting in it. Every set is a decision diagram.
  */
 
-import type { Coroutine } from "../coroutine.ts";
+import type { Coroutine } from "../../coroutine.ts";
 import { findAnyRunTo, findLowestState } from "../descent.ts";
 import { NodeHandle } from "../gc-roots.ts";
 import { KnownSteps } from "../known-steps.ts";
@@ -37,9 +37,7 @@ export class PendingStates {
   }
 
   private *getAllPending(): Coroutine<NodeHandle> {
-    if (this.pending !== undefined) return this.pending;
-    const isAllPending = yield* this.isEnteredOnlyAtStarts();
-    this.pending = isAllPending ? this.within : yield* this.findReachableFromStarts();
+    this.pending ??= (yield* this.isEnteredOnlyAtStarts()) ? this.within : yield* this.findReachableFromStarts();
     return this.pending;
   }
 
@@ -48,7 +46,7 @@ export class PendingStates {
     const { sets, starts, within } = this;
     const { store } = sets;
     if (starts.node === within.node) return true;
-    const fromOutside = yield* sets.computeSuccessors(store.minus(sets.reached.node, within.node));
+    const fromOutside = yield* sets.sweepImage(store.minus(sets.reached.node, within.node));
     const entries = store.intersection(store.union(fromOutside, sets.buildInitialSet()), within.node);
     return store.isSubset(entries, starts.node);
   }
@@ -58,7 +56,7 @@ export class PendingStates {
     const { store } = sets;
     const all = this.handles.hold(starts.node);
     for (let frontier = starts.node; frontier !== EMPTY;) {
-      const next = yield* sets.computeSuccessors(frontier);
+      const next = yield* sets.sweepImage(frontier);
       frontier = store.minus(store.intersection(next, within.node), all.node);
       all.node = store.union(all.node, frontier);
       yield;
