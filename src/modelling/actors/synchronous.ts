@@ -7,15 +7,12 @@
 import type { FaultFreeAdditions } from "../define/additions.ts";
 import { bag } from "../define/network.ts";
 import type { Effect, Group } from "../define/system.ts";
-import type { ActorSystem, NodesByRole, ObserversByName } from "./actors.ts";
+import type { AnyActorSystem } from "./actors.ts";
 
 /**
  * Removes the fault budgets and `time`. If links stay cut, a partition budget remains, so that the state can hold them.
  */
-export function removeFaults<R extends NodesByRole, O extends ObserversByName>(
-  definition: ActorSystem<R, O>,
-  links: "heal" | "stay cut",
-): ActorSystem<R, O> {
+export function removeFaults(definition: AnyActorSystem, links: "heal" | "stay cut"): AnyActorSystem {
   const faults = links === "heal" ? {} : ({ partition: { times: 1, shape: "link", heals: false } } as const);
   // A set network stands for one that loses and duplicates at will.
   const network = definition.network.kind === "set" ? bag({ noop: "consume" }) : definition.network;
@@ -25,17 +22,14 @@ export function removeFaults<R extends NodesByRole, O extends ObserversByName>(
 /**
  * Adds the nodes and observers that exist only in fault-free runs. They come last, so the others keep their addresses.
  */
-export function applyAdditions<R extends NodesByRole, O extends ObserversByName>(
-  definition: ActorSystem<R, O>,
-  additions: FaultFreeAdditions | undefined,
-): ActorSystem<R, O> {
+export function applyAdditions(definition: AnyActorSystem, additions: FaultFreeAdditions | undefined): AnyActorSystem {
   if (additions === undefined) return definition;
   const { role, nodes, observers } = additions;
   return {
     ...definition,
     nodes: { ...definition.nodes, [role]: [...(definition.nodes[role] ?? []), ...nodes] },
-    observers: { ...definition.observers, ...observers } as O,
-  };
+    observers: { ...definition.observers, ...observers },
+  } as AnyActorSystem;
 }
 
 /**

@@ -15,7 +15,7 @@ import { toFairness } from "../define/liveness.ts";
 import { findNearestName, formatDidYouMean, requireKnown, suggestName } from "../define/names.ts";
 import { getNodeWarnings } from "../define/node.ts";
 import { requireKind } from "../values/value.ts";
-import type { ActorSystem, AnyNodeDefinition, NodesByRole, ObserversByName } from "./actors.ts";
+import type { AnyActorSystem, AnyNodeDefinition } from "./actors.ts";
 import { FAULTS, type FaultBudget, type Faults, isAbsent } from "./faults.ts";
 import { KNOWN_FAULTS_HINT, rejectMisnamedFault } from "./misnamed-faults.ts";
 
@@ -94,7 +94,7 @@ const BUDGET_FIELDS: Fields = {
 };
 
 /** Returns any warnings, and throws SYN006 if the definition is invalid. */
-export function validateActorSystem(definition: ActorSystem<NodesByRole, ObserversByName>): string[] {
+export function validateActorSystem(definition: AnyActorSystem): string[] {
   const warnings = validateFields("actor system", definition, SYSTEM_FIELDS);
   const { nodes, network, faults, observers, bounds } = definition;
   requireKind("actor system: network.deliverable", network.deliverable, "a function");
@@ -138,7 +138,7 @@ export function validateActorSystem(definition: ActorSystem<NodesByRole, Observe
 }
 
 /** Returns `faults` without the limits that have taken effect elsewhere, as the size of a role or as a bound. */
-function omitSizes({ faults, nodes, bounds }: ActorSystem<NodesByRole, ObserversByName>): Faults {
+function omitSizes({ faults, nodes, bounds }: AnyActorSystem): Faults {
   const isSize = ([name, value]: [string, unknown]) =>
     typeof value === "number" &&
     !FAULTS.some((fault) => fault === name) &&
@@ -232,7 +232,7 @@ function validateBudgets(
   return [...validateFields("`faults`", given, FAULTS_FIELDS), ...budgetWarnings];
 }
 
-function validateTime({ time, nodes }: ActorSystem<NodesByRole, ObserversByName>): string[] {
+function validateTime({ time, nodes }: AnyActorSystem): string[] {
   if (!time) return [];
   const timers = Object.values(nodes).flatMap((members) => members.flatMap((node) => Object.values(node.timers ?? {})));
   const isUsed = timers.some(({ after }) => after !== undefined);
