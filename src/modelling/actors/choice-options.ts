@@ -30,9 +30,12 @@ export type OptionRanking = readonly RankedOption[];
 
 interface ChosenOption<T> {
   readonly option: T;
+  readonly index: number;
   readonly count: number;
   /** What to pass as `known` when another run reaches the same choice. */
-  readonly ranking: OptionRanking | undefined;
+  readonly ranking?: OptionRanking | undefined;
+  /** See `HandlerChoice`. */
+  readonly copies?: number | undefined;
 }
 
 /**
@@ -47,7 +50,7 @@ export function selectOption<T>(
 ): ChosenOption<T> {
   const wanted = known?.[index];
   if (known !== undefined && wanted !== undefined && isSetWith(given, wanted, known.length))
-    return { option: wanted.option as T, count: known.length, ranking: known };
+    return { option: wanted.option as T, index, count: known.length, ranking: known };
   const options = toOptionArray(what, given);
   const count = options.length;
   // An audit may reorder the options, and an impure handler may change them. Then they are sorted again.
@@ -55,13 +58,22 @@ export function selectOption<T>(
     wanted !== undefined &&
     known?.length === count &&
     serialiseOption(options[wanted.position], createOptionPath(what)) === wanted.text;
-  if (isKnown) return { option: options[wanted.position] as T, count, ranking: known };
+  if (isKnown) return { option: options[wanted.position] as T, index, count, ranking: known };
   const ranking = rankOptions(what, options);
-  return { option: ranking[index]?.option as T, count, ranking: count < MIN_CACHED_OPTIONS ? undefined : ranking };
+  return {
+    option: ranking[index]?.option as T,
+    index,
+    count,
+    ranking: count < MIN_CACHED_OPTIONS ? undefined : ranking,
+  };
 }
 
-/** Sorts the options, and returns the one whose index `pick` selects. See `HandlerChoice` for `copies`. */
-export function pickOption<T>(what: string, given: Iterable<T>, pick: (ranking: OptionRanking) => number) {
+/** Sorts the options, and returns the one whose index `pick` selects. */
+export function pickOption<T>(
+  what: string,
+  given: Iterable<T>,
+  pick: (ranking: OptionRanking) => number,
+): ChosenOption<T> {
   const ranking = rankOptions(what, toOptionArray(what, given));
   const index = pick(ranking);
   const { option, text } = ranking[index] as RankedOption;

@@ -4,7 +4,7 @@
  *
  * To explore all choices, the reducer runs once for each choice path: a list with the index of the option to take in
  * each call of `choose`. The first run has the empty path, and so takes option 0 everywhere. If that run made two
- * choices with two options each, the paths [1] and [0, 1] are run next, and so on (`forEachChoicePath`).
+ * choices with two options each, the paths [1] and [0, 1] are run next, and so on (`runChoicePaths`).
  *
  * Throughout, `what` names the reducer in error messages.
  */
@@ -206,26 +206,19 @@ export class EnvironmentRecorder implements Environment {
 
   private chooseFrom<T>(given: Iterable<T>): T {
     const { choices } = this.ensureRequests();
-    if (choices.length >= MAX_CHOICES)
+    const nth = choices.length;
+    if (nth >= MAX_CHOICES)
       throw new SynodError("badDefinition", `${this.what} makes more than ${MAX_CHOICES} choices in one step`, {
         hint: "Every option is explored, so a loop must end whatever is chosen.",
       });
-    const { optionIndices, rankings, pick } = this.requireAnswers("choose");
-    if (pick !== undefined) {
-      const { option, index, count, copies } = pickOption(this.what, given, (all) => pick(choices.length, all));
-      this.addChoice({ index, count, taken: toTakenOption(option), copies });
-      return option;
-    }
-    const index = optionIndices[choices.length] ?? 0;
-    const { option, count, ranking } = selectOption(this.what, given, index, rankings?.[choices.length]);
-    this.addChoice({ index, count, taken: toTakenOption(option), ranking });
-    return option;
-  }
-
-  private addChoice(choice: HandlerChoice): void {
-    const { choices } = this.ensureRequests();
-    this.answers?.onChoice?.(choices.length, choice);
+    const { optionIndices, rankings, pick, onChoice } = this.requireAnswers("choose");
+    const { option, index, count, ranking, copies } = pick
+      ? pickOption(this.what, given, (all) => pick(nth, all))
+      : selectOption(this.what, given, optionIndices[nth] ?? 0, rankings?.[nth]);
+    const choice = { index, count, taken: toTakenOption(option), ranking, copies };
+    onChoice?.(nth, choice);
     choices.push(choice);
+    return option;
   }
 
   /** Implements `IncomingCall.choose`, whose options keep their order and need not be plain data. */
@@ -274,25 +267,28 @@ const toTakenOption = (option: unknown) => [freeze(asKept(detached(option)), tru
 export type ChoicePath = Pick<EnvironmentAnswers, "optionIndices" | "rankings" | "pick">;
 
 /**
- * Calls `run` once for each choice path. `run` must return the choices that it has made. With `isDone`, the calls end
- * once it returns true, and their order is scrambled, because neighbouring options tend to fail alike.
+ * Calls `run` once for each choice path, and returns the results. With `isEnough`, the calls end at the first result
+ * that satisfies it, and their order is scrambled, because neighbouring options tend to fail alike.
  */
-export function forEachChoicePath(
+export function runChoicePaths<Result extends { readonly requests?: EnvironmentRequests | undefined }>(
   what: string,
-  run: (path: ChoicePath) => readonly HandlerChoice[] | undefined,
-  isDone?: () => boolean,
-): void {
+  run: (path: ChoicePath) => Result,
+  isEnough?: (result: Result) => boolean,
+): Result[] {
+  const results: Result[] = [];
   const paths: ChoicePath[] = [{ optionIndices: [] }];
   const poll = createLoopPoller();
   // This is a worklist: the loop appends to the array as it iterates. The paths from `done` on are still to be run.
   for (let done = 0; done < paths.length; done++) {
     poll();
-    const next = isDone === undefined ? done : done + ((mixHash(done) >>> 0) % (paths.length - done));
+    const next = isEnough === undefined ? done : done + ((mixHash(done) >>> 0) % (paths.length - done));
     const path = paths[next] as ChoicePath;
     // The path at `done` is still to be run, so it moves to the place of the one that was taken.
     paths[next] = paths[done] as ChoicePath;
-    const choices = run(path) ?? [];
-    if (isDone?.()) return;
+    const result = run(path);
+    results.push(result);
+    if (isEnough?.(result)) break;
+    const choices = result.requests?.choices ?? [];
     // Beyond its path, the run has taken option 0 in each choice. Add a path for every other option there.
     for (let at = path.optionIndices.length; at < choices.length; at++) {
       const { count, taken } = choices[at] as HandlerChoice;
@@ -303,6 +299,7 @@ export function forEachChoicePath(
       if (taken !== undefined && paths.length > MAX_OUTCOMES) throw createOutcomeLimitError(what);
     }
   }
+  return results;
 }
 
 export const listTakenOptions = (choices: readonly HandlerChoice[]): Value[] =>

@@ -14,7 +14,7 @@ import { isFault } from "../define/event-kinds.ts";
 import { drawOptionIndex, type OutcomeSelection, type WantedOutcomes } from "../define/outcome-selection.ts";
 import { canonicalText, sameValue, type Value } from "../values/value.ts";
 import { MAX_OUTCOMES } from "./choice-options.ts";
-import { type ChoicePath, forEachChoicePath, type HandlerChoice } from "./environment.ts";
+import { type ChoicePath, type HandlerChoice, runChoicePaths } from "./environment.ts";
 import type { EventResult } from "./results.ts";
 
 /** The handler of one event in one state of its node, ready to run. `what` names it in errors. */
@@ -86,7 +86,7 @@ export class HandlerOutcomes {
   private computeAll({ local, cause, prepare }: EventOccurrence): readonly EventResult[] {
     return getResultsByCause(this.complete, local).getOrInsertComputed(cause, () => {
       const handler = prepare();
-      return this.finaliseResults(local, handler, runChoicePaths(handler));
+      return this.finaliseResults(local, handler, runChoicePaths(handler.what, handler.run));
     });
   }
 
@@ -95,7 +95,7 @@ export class HandlerOutcomes {
     const cached = this.examples.get(local as object)?.get(cause);
     if (cached !== undefined) return cached;
     const handler = prepare();
-    const tried = this.finaliseResults(local, handler, runChoicePaths(handler, hasEffect));
+    const tried = this.finaliseResults(local, handler, runChoicePaths(handler.what, handler.run, hasEffect));
     const example = tried.findLast(hasEffect);
     const results = example === undefined ? tried : [example];
     // Without choices, these are all the results that there are.
@@ -145,18 +145,6 @@ export class HandlerOutcomes {
     if (!isIdle(result) || isFault(event.kind)) return result;
     return { ...result, effect: { event, action: null, writes: [[this.component, local]], updates: [] } };
   }
-}
-
-/** Returns the result of each choice path. It stops at the first result that satisfies `isEnough`. */
-function runChoicePaths({ what, run }: PreparedHandler, isEnough?: (result: EventResult) => boolean): EventResult[] {
-  const results: EventResult[] = [];
-  const runOnce = (path: ChoicePath) => {
-    const result = run(path);
-    results.push(result);
-    return result.requests?.choices;
-  };
-  forEachChoicePath(what, runOnce, isEnough && (() => isEnough(results.at(-1) as EventResult)));
-  return results;
 }
 
 /**

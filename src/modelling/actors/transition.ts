@@ -14,7 +14,7 @@ import { PlainAudit } from "../values/purity/plain-audit.ts";
 import { toSnapshotBytes, watchBytes } from "../values/purity/private-bytes.ts";
 import { asKept, createRootPath, deepCopy, requireValue, sameValue, toShortText, type Value } from "../values/value.ts";
 import type { AnyNodeDefinition, NodeIdentity } from "./actors.ts";
-import { type EnvironmentAnswers, forEachChoicePath, listTakenOptions, requireDeclared } from "./environment.ts";
+import { type EnvironmentAnswers, listTakenOptions, requireDeclared, runChoicePaths } from "./environment.ts";
 import {
   computeInitialState,
   createDeliveryStimulus,
@@ -192,14 +192,12 @@ function selectReaction(
   isExpired: EnvironmentAnswers["isExpired"] = () => true,
 ): NodeReaction {
   const audit = new PlainAudit((warning) => emitWarnings([warning]));
-  const reactions: NodeReaction[] = [];
-  forEachChoicePath(stimulus.what, (path) => {
+  const reactions = runChoicePaths(stimulus.what, (path) => {
     const reaction = reactInFull(node, before, stimulus, audit, { ...path, isExpired });
     if (reaction.requests !== undefined) requireDeclared(stimulus.what, node.definition, reaction.requests);
     emitWarnings(reaction.warnings);
     emitDeferredWork(node.identity.scope?.deferred);
-    reactions.push(reaction);
-    return reaction.requests?.choices;
+    return reaction;
   });
 
   const listTaken = ({ requests }: NodeReaction) => listTakenOptions(requests?.choices ?? []);
