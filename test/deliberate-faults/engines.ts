@@ -189,8 +189,8 @@ export const engineFaults: readonly CaughtByTest[] = [
   {
     what: "split inboxes: a disk or a partition prevents them",
     file: "src/modelling/actors/layers.ts",
-    right: "!hasDelay && !this.disconnects",
-    wrong: "this.components.length === 0",
+    right: "!hasDelay && !disconnects",
+    wrong: "components.length === 0",
     test: "test/search/engine/split-inboxes.test.ts",
     name: "an inbox stays split",
   },

@@ -4,7 +4,7 @@
  */
 import type { SeenValuesLookup, StoppedTimer } from "../define/system.ts";
 import type { Value } from "../values/value.ts";
-import type { FaultBudget } from "./faults.ts";
+import { type FaultBudget, indexBudgets } from "./faults.ts";
 import type { NodeSteps, SpontaneousStep } from "./node-steps.ts";
 
 /** Returns the timers that would have an effect in some state of their node, if a budget can stop them. */
@@ -13,7 +13,7 @@ export function listStoppedTimers(
   budgets: readonly FaultBudget[],
   valuesOf: SeenValuesLookup,
 ): StoppedTimer[] {
-  const budget = budgets.find(({ fault }) => fault === "timeout");
+  const budget = indexBudgets(budgets).timeout;
   if (budget === undefined) return [];
   const isSpent = valuesOf(budget.component).includes(0);
   return nodes.flatMap((steps) => {
