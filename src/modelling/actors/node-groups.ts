@@ -12,7 +12,7 @@ import type { EventFilter, Group } from "../define/system.ts";
 import type { Value } from "../values/value.ts";
 import { computeNodeFaultResults, UnsyncedCrashes } from "./crashes.ts";
 import type { UnsyncedCells } from "./disk.ts";
-import { canAffectNode, type FaultBudget } from "./faults.ts";
+import { canAffectNode, type FaultBudget, indexBudgets } from "./faults.ts";
 import type { ActorGroup } from "./layer.ts";
 import type { NodeSteps } from "./node-steps.ts";
 import { createResultGroup, type EventResult, spendBudget } from "./results.ts";
@@ -24,62 +24,56 @@ export interface NodeGroup extends ActorGroup {
 }
 
 export function createNodeGroups(steps: NodeSteps, budgets: readonly FaultBudget[]): NodeGroup[] {
-  return [...createUnbudgetedGroups(steps, budgets), ...createBudgetedGroups(steps, budgets)];
+  const { timeout } = indexBudgets(budgets);
+  return [
+    ...createUnbudgetedGroups(steps, timeout),
+    ...budgets.flatMap((budget) => createBudgetedGroup(steps, budget, timeout) ?? []),
+  ];
 }
 
 /** Returns the groups for steps that have no budget: deliveries, actions and unbudgeted timers. */
-function createUnbudgetedGroups(steps: NodeSteps, budgets: readonly FaultBudget[]): NodeGroup[] {
-  const { node } = steps;
+function createUnbudgetedGroups(steps: NodeSteps, timeouts: FaultBudget | undefined): NodeGroup[] {
+  const { node, handlesAtOnce } = steps;
   const { local, inbox, identity } = node;
   const deliveries = createResultGroup(
     `deliveries to ${identity.address}`,
     [local, inbox],
     ([self, messages], filter) => steps.computeDeliveries(self, messages as Inbox, filter),
-    steps.handlesAtOnce,
+    handlesAtOnce,
   );
   const createGroup = (name: string, kinds: readonly ("act" | "timeout")[]): NodeGroup => {
-    const computeResults = ([self]: readonly Value[], filter?: EventFilter) =>
-      steps.computeSpontaneous(kinds, self, filter);
-    return {
-      group: createResultGroup(`${name} of ${identity.address}`, [local], computeResults, steps.handlesAtOnce),
-      node,
-      steps,
-      kinds,
-    };
+    const group = createResultGroup(
+      `${name} of ${identity.address}`,
+      [local],
+      ([self], filter) => steps.computeSpontaneous(kinds, self, filter),
+      handlesAtOnce,
+    );
+    return { group, node, steps, kinds };
   };
   const delivering: NodeGroup = { group: deliveries, node, steps, kinds: ["deliver"] };
   // Timers with durations must read the clocks (time/zone.ts). A separate group spares the actions that.
   if (steps.timers.areTimed)
     return [delivering, createGroup("actions", ["act"]), { ...createGroup("timers", ["timeout"]), firesTimers: true }];
-  // Timers that have a budget get their group from `createBudgetedGroups`.
-  const hasBudget = budgets.some(({ fault }) => fault === "timeout");
-  return [delivering, createGroup("actions", hasBudget ? ["act"] : ["act", "timeout"])];
+  // Timers that have a budget get their group from `createBudgetedGroup`.
+  return [delivering, createGroup("actions", timeouts ? ["act"] : ["act", "timeout"])];
 }
 
-/** Returns the groups for steps that read and decrement a budget. */
-function createBudgetedGroups(steps: NodeSteps, budgets: readonly FaultBudget[]): NodeGroup[] {
-  const { node, disk } = steps;
-  return budgets
-    .filter((budget) => canAffectNode(budget, node))
-    .flatMap((budget): NodeGroup[] => {
-      const { kind } = budget;
-      // Faults of clocks, links and the network get their steps from a layer (layers.ts).
-      if (kind === "pause" || kind === "partition") return [];
-      const localBudget: LocalBudget = { ...budget, kind };
-      if (budget.target === "message")
-        return [{ group: createSpendingGroup(steps, localBudget), steps, kinds: undefined }];
-      const crashes = kind === "restart";
-      const common = { node, steps, kinds: [kind], crashes };
-      if (!crashes || disk === undefined) return [{ ...common, group: createSpendingGroup(steps, localBudget) }];
-      const timeouts = budgets.find((each) => each.fault === "timeout");
-      return [
-        {
-          ...common,
-          group: createUnsyncedCrashGroup(steps, disk, budget, timeouts),
-          firesTimers: steps.timers.areTimed,
-        },
-      ];
-    });
+/** Returns the group for the steps that read and decrement a budget, if the node has any. */
+function createBudgetedGroup(
+  steps: NodeSteps,
+  budget: FaultBudget,
+  timeouts: FaultBudget | undefined,
+): NodeGroup | undefined {
+  const { node, disk, timers } = steps;
+  const { kind, target } = budget;
+  // Faults of clocks, links and the network get their steps from a layer (layers.ts).
+  if (kind === "pause" || kind === "partition" || !canAffectNode(budget, node)) return undefined;
+  const crashes = kind === "restart";
+  const common = { node, steps, kinds: [kind], crashes };
+  if (crashes && disk !== undefined)
+    return { ...common, group: createUnsyncedCrashGroup(steps, disk, budget, timeouts), firesTimers: timers.areTimed };
+  const group = createSpendingGroup(steps, { ...budget, kind });
+  return target === "message" ? { group, steps, kinds: undefined } : { ...common, group };
 }
 
 /**
