@@ -10,7 +10,6 @@ import type { Network } from "../define/network.ts";
 import {
   findWiring,
   type Group,
-  type GroupWiring,
   type InboxSplitting,
   type MessageFaultGroup,
   type System,
@@ -21,20 +20,6 @@ import type { FaultBudget } from "./faults.ts";
 import type { NodeGroup } from "./node-groups.ts";
 import type { NodeSteps } from "./node-steps.ts";
 import { findFiredClock } from "./time/clock-layer.ts";
-
-/**
- * Declares that the inboxes of `nodes` may be split. The caller passes no nodes if that is not known to be safe, as
- * with a network that the model has defined itself.
- */
-export function createSplitting(
-  nodes: readonly ActorNode[],
-  network: Network,
-  budgets: readonly FaultBudget[],
-  groups: readonly Group[],
-): InboxSplitting {
-  const inboxes = describeInboxes(nodes, network, budgets, groups);
-  return { groups: groups.map(({ expand }) => expand), inboxes, deliverable: network.deliverable };
-}
 
 /** Returns, for each inbox, the indices of the groups that deliver, lose or duplicate its messages. */
 export function describeInboxes(
@@ -60,14 +45,10 @@ export function describeInboxes(
   }));
 }
 
-/** Returns the wiring. `groups` must begin with `nodeGroups`, in the same order, wrapped in their layers (layer.ts). */
-export function createWiring(
-  nodeGroups: readonly NodeGroup[],
-  groups: readonly Group[],
-  inboxes: GroupWiring["inboxes"],
-): GroupWiring {
+/** Describes the groups of the nodes. `groups` must begin with these, in the same order, wrapped in their layers. */
+export function wireNodeGroups(nodeGroups: readonly NodeGroup[], groups: readonly Group[]): WiredGroup[] {
   const groupsByNode = Map.groupBy(nodeGroups.entries(), ([, { node }]) => node);
-  const wired = nodeGroups.map((each, at): WiredGroup => {
+  return nodeGroups.map((each, at) => {
     // A layer appends the components that it reads to those of the group that it wraps.
     const layers = (groups[at] as Group).reads.slice(each.group.reads.length);
     if (!isHandlerGroup(each)) return { layers };
@@ -81,7 +62,6 @@ export function createWiring(
       interrupts: own.flatMap(([group, { kinds = [] }]) => (kinds.some(isNodeFault) ? [] : [group])),
     };
   });
-  return { groups: groups.map(({ expand }) => expand), inboxes, ofNodes: wired };
 }
 
 export interface CompiledActors {
