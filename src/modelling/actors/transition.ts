@@ -109,7 +109,7 @@ function createFrozenCopy<T>(what: string, value: T): T {
 
 function createStandaloneNode(definition: AnyNodeDefinition, options: TransitionOptions): StandaloneNode {
   const address = options.address ?? `${definition.name} 0`;
-  emitWarnings(validateNode(address, definition));
+  emitWarnings([...validateNode(address, definition)]);
   validateOptions(definition, options);
   if (definition.sequential)
     throw new SynodError("badDefinition", `${address} runs sequential code, whose calls involve other nodes`, {

@@ -8,15 +8,17 @@
 
 import { dedupe, exclude } from "../../base/lists.ts";
 import { formatCount, sum } from "../../base/numbers.ts";
+import { filterKeys } from "../../base/records.ts";
 import { createWarning } from "../../base/warning.ts";
 import { SynodError } from "../../errors.ts";
+import type { Time } from "../define/durations.ts";
 import { type Fields, validateFields } from "../define/fields.ts";
 import { toFairness } from "../define/liveness.ts";
 import { findNearestName, formatDidYouMean, requireKnown, suggestName } from "../define/names.ts";
 import { getNodeWarnings } from "../define/node.ts";
-import { requireKind } from "../values/value.ts";
+import { requireKind, type ValueRecord } from "../values/value.ts";
 import type { AnyActorSystem, AnyNodeDefinition } from "./actors.ts";
-import { FAULTS, type FaultBudget, type Faults, isAbsent } from "./faults.ts";
+import { FAULTS, type FaultBudget, type FaultKind, type Faults, isAbsent } from "./faults.ts";
 import { KNOWN_FAULTS_HINT, rejectMisnamedFault } from "./misnamed-faults.ts";
 
 /** Every state and every step of a search has a part for each node, so more would take gigabytes. */
@@ -93,10 +95,10 @@ const BUDGET_FIELDS: Fields = {
   },
 };
 
-/** Returns any warnings, and throws SYN006 if the definition is invalid. */
-export function validateActorSystem(definition: AnyActorSystem): string[] {
-  const warnings = validateFields("actor system", definition, SYSTEM_FIELDS);
-  const { nodes, network, faults, observers, bounds } = definition;
+/** Yields any warnings, and throws SYN006 if the definition is invalid. */
+export function* validateActorSystem(definition: AnyActorSystem): Generator<string> {
+  yield* validateFields("actor system", definition, SYSTEM_FIELDS);
+  const { nodes, network, faults, observers, bounds, time } = definition;
   requireKind("actor system: network.deliverable", network.deliverable, "a function");
   for (const [role, members] of Object.entries(nodes)) requireKind(`nodes.${role}`, members, "a list");
   const count = sum(Object.values(nodes).map(({ length }) => length));
@@ -109,47 +111,41 @@ export function validateActorSystem(definition: AnyActorSystem): string[] {
     // Several nodes of a role may share a definition. Validate it only once.
     const firstIndices = new Map<AnyNodeDefinition, number>();
     for (const [index, node] of members.entries()) firstIndices.getOrInsert(node, index);
-    for (const [node, index] of firstIndices) warnings.push(...validateNode(`${role} ${index}`, node));
+    for (const [node, index] of firstIndices) yield* validateNode(`${role} ${index}`, node);
   }
-  if (Object.values(nodes).every((members) => members.length === 0))
-    warnings.push(createWarning("no-nodes", [], "the actor system has no nodes"));
-  const isUnsynced = ({ unsynced }: AnyNodeDefinition) => unsynced !== undefined;
+  const all = Object.values(nodes).flat();
+  if (count === 0) yield createWarning("no-nodes", [], "the actor system has no nodes");
   // Warn only if there is no restart budget at all. One of 0 is deliberate, since it usually comes from a parameter.
-  if (!Object.hasOwn(faults || {}, "restart") && Object.values(nodes).flat().some(isUnsynced))
-    warnings.push(
-      createWarning(
-        "ineffective-option",
-        ["unsynced"],
-        "`unsynced` has no effect without a budget, as in faults: { restart: 1 }",
-      ),
+  if (!Object.hasOwn(faults || {}, "restart") && all.some(({ unsynced }) => unsynced !== undefined))
+    yield createWarning(
+      "ineffective-option",
+      ["unsynced"],
+      "`unsynced` has no effect without a budget, as in faults: { restart: 1 }",
     );
   const addresses = Object.entries(nodes).flatMap(([role, members]) => members.map((_, index) => `${role} ${index}`));
   for (const [name, observer] of Object.entries(observers ?? {})) {
-    warnings.push(...validateFields(`observer ${name}`, observer, OBSERVER_FIELDS));
-    if (typeof observer.of === "string") warnings.push(...validateAddress(`observer ${name}`, observer.of, addresses));
+    yield* validateFields(`observer ${name}`, observer, OBSERVER_FIELDS);
+    if (typeof observer.of === "string") yield* validateAddress(`observer ${name}`, observer.of, addresses);
   }
-  warnings.push(...warnOfUnexpectedFields("`bounds`", bounds || {}, isNonPrimitive));
-  const types = Object.values(nodes).flatMap((members) => members.flatMap(({ on }) => Object.keys(on)));
-  const stepNames = Object.values(nodes)
-    .flat()
-    .flatMap(({ actions, timers }) => Object.keys({ ...actions, ...timers }));
-  const budgetWarnings = validateBudgets(omitSizes(definition), addresses, dedupe(types), stepNames);
-  return [...warnings, ...(network.warnings ?? []), ...budgetWarnings, ...validateTime(definition)];
+  yield* warnOfUnexpectedFields("`bounds`", bounds || {}, isNonPrimitive);
+  yield* network.warnings ?? [];
+  yield* validateBudgets(omitSizes(definition), addresses, all);
+  if (time) yield* validateTime(time, all);
 }
 
 /** Returns `faults` without the limits that have taken effect elsewhere, as the size of a role or as a bound. */
 function omitSizes({ faults, nodes, bounds }: AnyActorSystem): Faults {
-  const isSize = ([name, value]: [string, unknown]) =>
+  const isSize = (name: string, value: unknown) =>
     typeof value === "number" &&
     !FAULTS.some((fault) => fault === name) &&
     [nodes[name]?.length, nodes[name.replace(/s$/, "")]?.length, bounds?.[name]].includes(value);
-  return Object.fromEntries(Object.entries(faults || {}).filter((each) => !isSize(each)));
+  return filterKeys(faults || {}, (name, value) => !isSize(name, value));
 }
 
 /** Warns of the fields whose values are unexpected, in an object whose field names the model is free to choose. */
-function warnOfUnexpectedFields(what: string, given: object, isUnexpected: (value: unknown) => boolean): string[] {
-  const unexpected = Object.entries(given).filter(([, value]) => isUnexpected(value));
-  return validateFields(what, Object.fromEntries(unexpected), { isOfModel: true });
+function warnOfUnexpectedFields(what: string, given: ValueRecord, isUnexpected: (value: unknown) => boolean): string[] {
+  const unexpected = filterKeys(given, (_, value) => isUnexpected(value));
+  return validateFields(what, unexpected, { isOfModel: true });
 }
 
 /**
@@ -164,12 +160,11 @@ function validateAddress(what: string, address: string, addresses: readonly stri
   throw new SynodError("badDefinition", problem, { hint: `Choose from ${listed.join(", ")}.` });
 }
 
-/** Returns any warnings, and throws SYN006 if the node is invalid. */
-export function validateNode(address: string, node: AnyNodeDefinition): string[] {
-  const warnings = [...validateFields(address, node, NODE_FIELDS), ...getNodeWarnings(node)];
-  warnings.push(
-    ...warnOfUnexpectedFields(`${address}: on`, node.on, (handler) => !!handler && typeof handler !== "function"),
-  );
+/** Yields any warnings, and throws SYN006 if the node is invalid. */
+export function* validateNode(address: string, node: AnyNodeDefinition): Generator<string> {
+  yield* validateFields(address, node, NODE_FIELDS);
+  yield* getNodeWarnings(node);
+  yield* warnOfUnexpectedFields(`${address}: on`, node.on, (handler) => !!handler && typeof handler !== "function");
   if (node.toSelf !== undefined && node.toSelf !== "at once")
     requireKind(`${address}: toSelf, unless it is "at once",`, node.toSelf, "a list");
   if (typeof node.unsynced === "string") {
@@ -177,66 +172,66 @@ export function validateNode(address: string, node: AnyNodeDefinition): string[]
     if (!node.durable || node.durable.length === 0)
       throw new SynodError("badDefinition", `${address} has \`unsynced\`, but no \`durable\` fields to write`);
   }
-  const listSteps = (steps: AnyNodeDefinition["timers"], fields: Fields) =>
-    Object.entries(steps ?? {}).map(([name, step]) => ({ name, step, fields }));
-  const timersAndActions = [...listSteps(node.timers, TIMER_FIELDS), ...listSteps(node.actions, STEP_FIELDS)];
-  for (const { name, step, fields } of timersAndActions) {
-    requireKind(`${address}: ${name}.run`, step?.run, "a function");
-    warnings.push(...validateFields(`${address}: ${name}`, step, fields));
-    const { fair = true } = step;
-    toFairness(`${name} of ${node.name}`, fair); // Only to throw if `fair` is invalid.
+  yield* validateSteps(node.timers, TIMER_FIELDS);
+  yield* validateSteps(node.actions, STEP_FIELDS);
+
+  function* validateSteps(steps: AnyNodeDefinition["timers"], fields: Fields) {
+    for (const [name, step] of Object.entries(steps ?? {})) {
+      requireKind(`${address}: ${name}.run`, step?.run, "a function");
+      yield* validateFields(`${address}: ${name}`, step, fields);
+      const { fair = true } = step;
+      toFairness(`${name} of ${node.name}`, fair); // Only to throw if `fair` is invalid.
+    }
   }
-  return warnings;
 }
 
-function validateBudgets(
-  faults: Faults,
-  addresses: readonly string[],
-  types: readonly string[],
-  stepNames: readonly string[],
-): string[] {
-  const budgetWarnings = FAULTS.flatMap((fault) => {
-    const budget = faults[fault];
-    if (isAbsent(budget) || typeof budget !== "object") return [];
-    const what = `the ${fault} budget`;
-    const warnings = validateFields(what, budget, BUDGET_FIELDS);
-    const { shape } = budget as Pick<FaultBudget, "shape">;
-    if (typeof shape === "string") requireKnown(`the shape of ${what} is`, shape, ["split", "one-way", "link"]);
-    if (budget.times === 0) return warnings;
-    for (const address of budget.only || []) warnings.push(...validateAddress(what, address, addresses));
-    for (const type of exclude(budget.messages || [], types))
-      warnings.push(
-        createWarning(
-          "unknown-message",
-          [String(type), what],
-          `${what} names ${type}, which no node handles${formatDidYouMean(String(type), types)}`,
-        ),
-      );
-    // A timeout budget that applies to no nodes is a legitimate way to disable all timers.
-    if (fault === "timeout") return warnings;
-    // An empty list is not an error, because a computed list may be empty on purpose for some parameters.
-    const empty = (["only", "messages"] as const).filter((field) => budget[field]?.length === 0);
-    return [
-      ...warnings,
-      ...empty.map((field) =>
-        createWarning("ineffective-option", [`${fault} budget`, field], `${what} has no effect: \`${field}\` is empty`),
-      ),
-    ];
-  });
+function validateBudgets(faults: Faults, addresses: readonly string[], nodes: readonly AnyNodeDefinition[]): string[] {
+  const types = dedupe(nodes.flatMap(({ on }) => Object.keys(on)));
+  const stepNames = nodes.flatMap(({ actions, timers }) => Object.keys({ ...actions, ...timers }));
+  const budgetWarnings = FAULTS.flatMap((fault) => [...validateBudget(fault, faults[fault], addresses, types)]);
   // An unknown field that is 0 or false can be ignored, since an absent fault does not occur either. There are two
   // exceptions: a misspelt `timeout: 0` would leave timers unlimited, and a misplaced `heals: false` lets links heal.
-  const isEmptyBudget = ([name, budget]: [string, unknown]) =>
-    !budget && name !== "heals" && findNearestName(name, FAULTS) !== "timeout";
-  const given = Object.fromEntries(Object.entries(faults).filter((each) => !isEmptyBudget(each)));
+  const given = filterKeys(
+    faults,
+    (name, budget) => !!budget || name === "heals" || findNearestName(name, FAULTS) === "timeout",
+  );
   for (const name of Object.keys(given)) rejectMisnamedFault(name, faults, stepNames);
   return [...validateFields("`faults`", given, FAULTS_FIELDS), ...budgetWarnings];
 }
 
-function validateTime({ time, nodes }: AnyActorSystem): string[] {
-  if (!time) return [];
-  const timers = Object.values(nodes).flatMap((members) => members.flatMap((node) => Object.values(node.timers ?? {})));
-  const isUsed = timers.some(({ after }) => after !== undefined);
-  const warnings = validateFields("time", time, TIME_FIELDS);
+function* validateBudget(
+  fault: FaultKind,
+  budget: Faults[FaultKind],
+  addresses: readonly string[],
+  types: readonly string[],
+) {
+  if (isAbsent(budget) || typeof budget !== "object") return;
+  const what = `the ${fault} budget`;
+  yield* validateFields(what, budget, BUDGET_FIELDS);
+  const { shape } = budget as Pick<FaultBudget, "shape">;
+  if (typeof shape === "string") requireKnown(`the shape of ${what} is`, shape, ["split", "one-way", "link"]);
+  if (budget.times === 0) return;
+  for (const address of budget.only || []) yield* validateAddress(what, address, addresses);
+  for (const type of exclude(budget.messages || [], types).map(String))
+    yield createWarning(
+      "unknown-message",
+      [type, what],
+      `${what} names ${type}, which no node handles${formatDidYouMean(type, types)}`,
+    );
+  // A timeout budget that applies to no nodes is a legitimate way to disable all timers.
+  if (fault === "timeout") return;
+  // An empty list is not an error, because a computed list may be empty on purpose for some parameters.
+  for (const field of ["only", "messages"] as const)
+    if (budget[field]?.length === 0)
+      yield createWarning(
+        "ineffective-option",
+        [`${fault} budget`, field],
+        `${what} has no effect: \`${field}\` is empty`,
+      );
+}
+
+function* validateTime(time: Time, nodes: readonly AnyNodeDefinition[]) {
+  yield* validateFields("time", time, TIME_FIELDS);
   // An unknown quantity is an error: ignoring one such as `clockDrift` would leave the model with perfect clocks.
   const known = Object.keys(TIME_FIELDS.optional ?? {});
   const [unknown] = Object.entries(time).find(([name, value]) => !known.includes(name) && isQuantity(value)) ?? [];
@@ -244,10 +239,8 @@ function validateTime({ time, nodes }: AnyActorSystem): string[] {
     throw new SynodError("badDefinition", `time has the unknown field ${unknown}`, {
       hint: suggestName(unknown, known),
     });
-  return [
-    ...warnings,
-    ...(isUsed ? [] : [createWarning("ineffective-option", ["time"], "`time` has no effect: no timer has `after`")]),
-  ];
+  if (nodes.flatMap(({ timers }) => Object.values(timers ?? {})).every(({ after }) => after === undefined))
+    yield createWarning("ineffective-option", ["time"], "`time` has no effect: no timer has `after`");
 }
 
 const isNonPrimitive = (value: unknown) => Object(value) === value;
