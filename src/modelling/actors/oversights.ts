@@ -7,7 +7,7 @@
  * it.
  */
 
-import { dedupe, exclude } from "../../base/lists.ts";
+import { exclude } from "../../base/lists.ts";
 import { createWarning } from "../../base/warning.ts";
 import type { Message } from "../define/event.ts";
 import { findNearestName, formatDidYouMean } from "../define/names.ts";
@@ -32,11 +32,10 @@ export function findOversights(
   valuesOf: SeenValuesLookup,
   hasSeenAll: boolean,
 ): LikelyMistake[] {
-  const roles = dedupe(nodes.map(({ role }) => role));
-  const listMembers = (role: string) => nodes.filter((node) => node.role === role);
+  const roles = [...Map.groupBy(nodes, ({ role }) => role)];
   return [
-    ...roles.flatMap((role) => warnOfUnhandledMessages(role, nodes, valuesOf, hasSeenAll)),
-    ...roles.flatMap((role) => warnOfMissingDurableFields(role, listMembers(role), valuesOf, hasSeenAll)),
+    ...roles.flatMap(([role, members]) => warnOfUnhandledMessages(role, members, nodes, valuesOf, hasSeenAll)),
+    ...roles.flatMap(([role, members]) => warnOfMissingDurableFields(role, members, valuesOf, hasSeenAll)),
     ...(hasSeenAll ? warnOfConstantObservers(observers, valuesOf) : []),
   ];
 }
@@ -63,11 +62,11 @@ const ACKNOWLEDGEMENT = /(?:^ack|[-_ ]ack|Ack|ACK)(?:nowledge(?:d|ment))?$/;
  */
 function warnOfUnhandledMessages(
   role: string,
+  nodes: ActorNodes,
   all: ActorNodes,
   valuesOf: SeenValuesLookup,
   hasSeenAll: boolean,
 ): string[] {
-  const nodes = all.filter((node) => node.role === role);
   const handled = listHandledTypes(nodes);
   const isIgnorable = ({ type, ...data }: Message) =>
     ACKNOWLEDGEMENT.test(type) &&
@@ -112,7 +111,8 @@ export function warnOfUnknownTypes(
     });
 }
 
-const listHandledTypes = (nodes: ActorNodes): string[] => nodes.flatMap(({ definition }) => Object.keys(definition.on));
+export const listHandledTypes = (nodes: ActorNodes): string[] =>
+  nodes.flatMap(({ definition }) => Object.keys(definition.on));
 
 /** Returns one message of each type that the nodes have received. */
 function collectSentMessages(nodes: ActorNodes, valuesOf: SeenValuesLookup, hasSeenAll: boolean) {
@@ -140,26 +140,20 @@ function warnOfMissingDurableFields(
   const states = nodes.flatMap(({ local }) => valuesOf(local)) as object[];
   const missing = [...durable].filter((field) => !states.some((state) => Object.hasOwn(state, field)));
   if (missing.length === 0) return [];
-  const known = collectFieldNames(states);
-  const createFieldWarning = (field: string, sentence: string): TentativeWarning => ({
-    of: "field",
-    name: `${role}.${field}`,
-    warning: createWarning("unknown-durable-field", [role, field], sentence),
-    lacks: [{ facts: [FACTS.field(role, field)], missing: field }],
-  });
-  if (hasSeenAll)
-    return missing.map((field) =>
-      createFieldWarning(field, `no ${role} ever has the durable field ${field}${formatDidYouMean(field, known)}`),
-    );
-  const volatile = known.filter((field) => !durable.has(field));
+  const candidates = collectFieldNames(states).filter((field) => hasSeenAll || !durable.has(field));
+  const has = hasSeenAll ? "ever has" : "seen so far has";
   return missing
-    .filter((field) => findNearestName(field, volatile) !== undefined)
-    .map((field) =>
-      createFieldWarning(
-        field,
-        `no ${role} seen so far has the durable field ${field}${formatDidYouMean(field, volatile)}`,
-      ),
-    );
+    .filter((field) => hasSeenAll || findNearestName(field, candidates) !== undefined)
+    .map((field) => {
+      const sentence = `no ${role} ${has} the durable field ${field}${formatDidYouMean(field, candidates)}`;
+      const warning = createWarning("unknown-durable-field", [role, field], sentence);
+      return {
+        of: "field",
+        name: `${role}.${field}`,
+        warning,
+        lacks: [{ facts: [FACTS.field(role, field)], missing: field }],
+      };
+    });
 }
 
 /** Returns whether an event changes the initial observation. Reads of missing fields are collected in `missed`. */
