@@ -5,7 +5,8 @@
  * that object. To confirm a run is to give each such node its events again, on a new object. The node throws unless the
  * object behaves as the engines computed from the views (../objects/view-table.ts).
  */
-import { roleOf } from "../define/event.ts";
+
+import { dedupe } from "../../base/lists.ts";
 import { COMPLETE_VIEW, CONFIRM, FAKES, type NodeConfirmation, type SystemScope } from "../define/host.ts";
 import type { System } from "../define/system.ts";
 import type { ActorNode } from "./actors.ts";
@@ -14,7 +15,7 @@ const getConfirmHook = ({ definition }: ActorNode): NodeConfirmation | undefined
 
 export const isObjectNode = (node: ActorNode): boolean => getConfirmHook(node) !== undefined;
 
-const listRoles = (nodes: readonly ActorNode[]) => [...new Set(nodes.map(({ identity }) => roleOf(identity.address)))];
+const listRoles = (nodes: readonly ActorNode[]) => dedupe(nodes.map(({ role }) => role));
 
 /** Returns the `confirmation` field of a system, or no field if the system has no object nodes. */
 export function createConfirmation(

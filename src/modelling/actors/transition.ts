@@ -13,13 +13,14 @@ import { freeze } from "../values/purity/freeze.ts";
 import { PlainAudit } from "../values/purity/plain-audit.ts";
 import { toSnapshotBytes, watchBytes } from "../values/purity/private-bytes.ts";
 import { asKept, createRootPath, deepCopy, requireValue, sameValue, toShortText, type Value } from "../values/value.ts";
-import type { AnyNodeDefinition, NodeIdentity } from "./actors.ts";
+import type { AnyNodeDefinition } from "./actors.ts";
 import { type EnvironmentAnswers, listTakenOptions, requireDeclared, runChoicePaths } from "./environment.ts";
 import {
   computeInitialState,
   createDeliveryStimulus,
   createLifecycleStimulus,
   type NodeReaction,
+  type ReactingNode,
   reactInFull,
   type Stimulus,
 } from "./reaction.ts";
@@ -42,11 +43,6 @@ export interface Transition<Local, M extends Message = Message, Recorded = unkno
   readonly recorded: readonly Recorded[];
   /** The model bounds that the handler has hit. If there are any, the step has no effect, unless it is the start. */
   readonly reached: readonly string[];
-}
-
-interface StandaloneNode {
-  readonly identity: NodeIdentity;
-  readonly definition: AnyNodeDefinition;
 }
 
 /**
@@ -107,7 +103,7 @@ function createFrozenCopy<T>(what: string, value: T): T {
   return toSnapshotBytes(freeze(asKept(deepCopy(value) as T), true));
 }
 
-function createStandaloneNode(definition: AnyNodeDefinition, options: TransitionOptions): StandaloneNode {
+function createStandaloneNode(definition: AnyNodeDefinition, options: TransitionOptions): ReactingNode {
   const address = options.address ?? `${definition.name} 0`;
   emitWarnings([...validateNode(address, definition)]);
   validateOptions(definition, options);
@@ -131,7 +127,7 @@ function createStandaloneNode(definition: AnyNodeDefinition, options: Transition
 
 /** Returns undefined if the event is a disabled timer or action. */
 function reactToEvent(
-  node: StandaloneNode,
+  node: ReactingNode,
   before: Value,
   event: NodeEvent,
   expired: TransitionOptions["expired"],
@@ -151,6 +147,8 @@ function reactToEvent(
     if (!isEnabled(name, step)) return undefined;
     return selectReaction(node, before, { what: `${address}: ${name}`, run: step.run }, event.chose, isExpired);
   };
+  const runHook = (hook: "restart" | "replace", state: Value) =>
+    selectReaction(node, state, createLifecycleStimulus(address, definition, hook, before), event.chose);
 
   switch (event.kind) {
     case "deliver":
@@ -160,21 +158,15 @@ function reactToEvent(
       return runSpontaneous("timer", event.timer, definition.timers);
     case "act":
       return runSpontaneous("action", event.action, definition.actions);
-    case "restart": {
+    case "restart":
       if (!definition.durable) throw new SynodError("badDefinition", `${address} cannot restart without \`durable\``);
-      const survivor = computeStateAfterCrash(computeInitialState(definition, address, index), before, definition);
-      return selectReaction(node, survivor, createLifecycleStimulus(address, definition, "restart"), event.chose);
-    }
-    case "destroy": {
-      if (!definition.replace) throw new SynodError("badDefinition", `${address} has no \`replace\` handler`);
-      const initial = computeInitialState(definition, address, index);
-      return selectReaction(
-        node,
-        initial,
-        createLifecycleStimulus(address, definition, "replace", before),
-        event.chose,
+      return runHook(
+        "restart",
+        computeStateAfterCrash(computeInitialState(definition, address, index), before, definition),
       );
-    }
+    case "destroy":
+      if (!definition.replace) throw new SynodError("badDefinition", `${address} has no \`replace\` handler`);
+      return runHook("replace", computeInitialState(definition, address, index));
     default:
       return event satisfies never;
   }
@@ -185,7 +177,7 @@ const MAX_LISTED_OUTCOMES = 4;
 
 /** Runs a handler for every sequence of choices, as a search does, and returns the reaction that `chose` selects. */
 function selectReaction(
-  node: StandaloneNode,
+  node: ReactingNode,
   before: Value,
   stimulus: Stimulus,
   chose: NodeEvent["chose"],
