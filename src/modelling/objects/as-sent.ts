@@ -5,7 +5,7 @@
  * the form in which it was sent.
  */
 import type { SentViewRestorer } from "../values/purity/sent-views.ts";
-import { extendHistory, listInputs, type ObjectCause, type ObjectHistory } from "./history.ts";
+import { buildHistory, listInputs, type ObjectCause, type ObjectHistory } from "./history.ts";
 import { rebuildObject } from "./pool.ts";
 import type { EngineContext, ObjectStepper } from "./stepper.ts";
 
@@ -22,9 +22,9 @@ export function stepAsSent(
 ): object {
   const restoreCause = (each: ObjectCause): ObjectCause =>
     each.kind === "deliver" ? { ...each, message: asSent(each.from, each.message) } : each;
-  let restoredHistory: ObjectHistory | undefined;
-  for (const input of history === undefined ? [] : listInputs(history))
-    restoredHistory = extendHistory(restoredHistory, { ...input, cause: restoreCause(input.cause) });
+  const restoredHistory = buildHistory(
+    listInputs(history).map(({ cause, chose }) => ({ cause: restoreCause(cause), chose })),
+  );
   const step = stepper.takeStep(restoredHistory && rebuildObject(stepper, restoredHistory), restoreCause(cause), {
     engine,
     recordsOutputs: false,

@@ -6,7 +6,7 @@
 import type { ObjectHistory } from "./history.ts";
 import { createChangedByViewError } from "./mismatch-errors.ts";
 import { rebuildObject } from "./pool.ts";
-import { addDigest, repeatInput } from "./result.ts";
+import { repeatAndDispose } from "./result.ts";
 import type { LiveObject, ObjectStepper } from "./stepper.ts";
 
 /** When the engines may have called `view` on an object: after each step, or only since the object was built again. */
@@ -22,26 +22,21 @@ export function buildViewedObject(stepper: ObjectStepper, history: ObjectHistory
   return live;
 }
 
-/** Takes the last step of a history on a new object, and returns its result with a digest for comparing it. */
-function repeatLastStep(stepper: ObjectStepper, { before, input }: ObjectHistory, schedule: ViewSchedule) {
-  const live = before && buildViewedObject(stepper, before, schedule);
-  const { after, result } = repeatInput(stepper, live, input);
-  stepper.dispose(after);
-  return addDigest(stepper, result);
-}
-
 /** How often the results must repeat. Otherwise the view would be blamed for an object that is not deterministic. */
 const REPEATS = 8;
 
 /** Throws SYN013 if the last step of a history has another result once `view` has been called. */
 export function requireReadOnlyView(stepper: ObjectStepper, history: ObjectHistory): void {
-  const unviewed = repeatLastStep(stepper, history, "never");
+  const { before, input } = history;
+  const repeatLastStep = (schedule: ViewSchedule) =>
+    repeatAndDispose(stepper, before && buildViewedObject(stepper, before, schedule), input);
+  const unviewed = repeatLastStep("never");
   for (const when of VIEW_SCHEDULES) {
-    const viewed = repeatLastStep(stepper, history, when);
+    const viewed = repeatLastStep(when);
     if (viewed.digest === unviewed.digest) continue;
     const alwaysGives = (schedule: ViewSchedule, digest: string) =>
-      Array.from({ length: REPEATS }).every(() => repeatLastStep(stepper, history, schedule).digest === digest);
+      Array.from({ length: REPEATS }).every(() => repeatLastStep(schedule).digest === digest);
     if (alwaysGives(when, viewed.digest) && alwaysGives("never", unviewed.digest))
-      throw createChangedByViewError(stepper, history, { when, viewed, unviewed });
+      throw createChangedByViewError(stepper, history, when, viewed, unviewed);
   }
 }

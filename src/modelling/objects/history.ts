@@ -44,11 +44,15 @@ export function extendHistory(history: ObjectHistory | undefined, input: ObjectI
   return { before, input, hash: combineHash(before?.hash ?? 0, hashText(text)) };
 }
 
+/** Returns the history that consists of these inputs, or undefined if there are none. It equals no other history. */
+export const buildHistory = (inputs: readonly ObjectInput[]) =>
+  inputs.reduce<ObjectHistory | undefined>((before, input) => extendHistory(before, input), undefined);
+
 export const isSameHistory = (a: ObjectHistory, b: ObjectHistory): boolean => a === b || a.hash === b.hash;
 
-export function listInputs(history: ObjectHistory): ObjectInput[] {
+export function listInputs(history: ObjectHistory | undefined): ObjectInput[] {
   const inputs: ObjectInput[] = [];
-  for (let at: ObjectHistory | undefined = history; at !== undefined; at = at.before) inputs.push(at.input);
+  for (let at = history; at !== undefined; at = at.before) inputs.push(at.input);
   return inputs.reverse();
 }
 

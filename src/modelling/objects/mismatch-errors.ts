@@ -27,17 +27,13 @@ export interface ObjectBehaviour {
 
 export class ObjectMismatchError extends SynodError {}
 
-/** The results of the last step of a history with and without earlier calls of `view`. `when` describes those calls. */
-export interface EffectOfView {
-  readonly when: string;
-  readonly viewed: ObjectStepResult;
-  readonly unviewed: ObjectStepResult;
-}
-
+/** Contrasts the results of the last step of a history with and without the calls of `view` that `when` describes. */
 export function createChangedByViewError(
   { identity, definition }: ObjectStepper,
   history: ObjectHistory,
-  { when, viewed, unviewed }: EffectOfView,
+  when: string,
+  viewed: ObjectStepResult,
+  unviewed: ObjectStepResult,
 ): ViewMutationError {
   const functions = definition.save === undefined ? "`view`" : "`view` or `save`";
   const step = toPrintable(getCauseName(history.input.cause));

@@ -7,7 +7,14 @@
 import { toPrintable } from "../../base/printable.ts";
 import type { SynodError } from "../../errors.ts";
 import { requireReadOnlyView } from "./changing-view.ts";
-import { extendHistory, getCauseName, listInputs, type ObjectHistory, type ObjectInput } from "./history.ts";
+import {
+  buildHistory,
+  extendHistory,
+  getCauseName,
+  listInputs,
+  type ObjectHistory,
+  type ObjectInput,
+} from "./history.ts";
 import {
   createIncompleteViewError,
   describeFieldDifference,
@@ -16,7 +23,7 @@ import {
 } from "./mismatch-errors.ts";
 import { createNondeterminismError, requireRepeatable } from "./nondeterminism.ts";
 import { rebuildObject } from "./pool.ts";
-import { addDigest, computeStateKey, repeatInput } from "./result.ts";
+import { computeStateKey, repeatAndDispose } from "./result.ts";
 import type { LiveObject, ObjectStepper } from "./stepper.ts";
 
 /** The limit on the attempts to shorten one history. */
@@ -58,10 +65,8 @@ export function diagnoseMismatch(
   function runTrial(history: ObjectHistory): MismatchTrial {
     const before = rebuildObject(stepper, history);
     const view = stepper.readState(before);
-    const { after, result } = repeatInput(stepper, before, input);
-    stepper.dispose(after);
-    const { digest } = addDigest(stepper, result);
-    return { history, view, result, digest: `${computeStateKey(view)} ${digest}` };
+    const result = repeatAndDispose(stepper, before, input);
+    return { history, view, result, digest: `${computeStateKey(view)} ${result.digest}` };
   }
 
   for (const history of [one, other]) {
@@ -91,11 +96,7 @@ function shrinkTrial(trial: MismatchTrial, runTrial: (history: ObjectHistory) =>
     // The input at position 0 creates the object, so it is never removed.
     for (let from = lastGroupStart; from > 0 && attempts < MAX_SHRINK_ATTEMPTS; from -= size) {
       attempts++;
-      const inputs = listInputs(shortest.history).toSpliced(from, size);
-      const history = inputs.reduce<ObjectHistory | undefined>(
-        (before, input) => extendHistory(before, input),
-        undefined,
-      );
+      const history = buildHistory(listInputs(shortest.history).toSpliced(from, size));
       try {
         const shorter = runTrial(history as ObjectHistory);
         if (shorter.digest === trial.digest) shortest = shorter;

@@ -70,3 +70,10 @@ export function repeatInput(stepper: ObjectStepper, live: LiveObject | undefined
 export function addDigest(stepper: ObjectStepper, result: ObjectStepResult): DigestedStepResult {
   return { ...result, digest: computeResultDigest(stepper, result, result.state && computeStateKey(result.state)) };
 }
+
+/** Gives an object its last input, and returns the result with its digest. */
+export function repeatAndDispose(stepper: ObjectStepper, live: LiveObject | undefined, input: ObjectInput) {
+  const { after, result } = repeatInput(stepper, live, input);
+  stepper.dispose(after);
+  return addDigest(stepper, result);
+}
