@@ -42,24 +42,23 @@ const LAST_DATE = 8.64e15;
 
 /** The fake clock and random source of one object, for the duration of one call of its code. */
 export class RunningFakes implements OwnSources {
-  elapsed: number | undefined;
+  /** The hidden fields as they are now. */
+  readonly fields: { -readonly [Field in keyof FakeFields]: number };
   readonly draw: RandomBitSource | undefined;
   private readonly address: Address;
-  private drawn: number | undefined;
 
-  constructor(address: Address, { fakeClock, fakeRandom }: FakeFields) {
+  constructor(address: Address, before: FakeFields) {
+    const fields = { ...before };
     this.address = address;
-    this.elapsed = fakeClock;
-    this.drawn = fakeRandom;
-    this.draw = fakeRandom === undefined ? undefined : this.createDraw(hashText(address));
+    this.fields = fields;
+    if (fields.fakeRandom === undefined) return;
+    const seed = hashText(address);
+    // A random 32-bit word depends only on the node and on its position in the stream.
+    this.draw = () => combineHash(seed, mixHash(++(fields.fakeRandom as number))) >>> 0;
   }
 
-  /** Returns a source of random 32-bit words. A word depends only on the node and on its position in the stream. */
-  private createDraw(seed: number): RandomBitSource {
-    return () => {
-      this.drawn = (this.drawn as number) + 1;
-      return combineHash(seed, mixHash(this.drawn)) >>> 0;
-    };
+  get elapsed(): number | undefined {
+    return this.fields.fakeClock;
   }
 
   advanceClock(milliseconds: Value): void {
@@ -75,13 +74,6 @@ export class RunningFakes implements OwnSources {
       );
     if (FIRST_DATE + this.elapsed + milliseconds > LAST_DATE)
       throw new SynodError("badDefinition", `${what} goes beyond the last date that JavaScript has`);
-    this.elapsed += milliseconds;
-  }
-
-  get fields(): FakeFields {
-    const fields: { -readonly [Field in keyof FakeFields]: number } = {};
-    if (this.elapsed !== undefined) fields.fakeClock = this.elapsed;
-    if (this.drawn !== undefined) fields.fakeRandom = this.drawn;
-    return fields;
+    this.fields.fakeClock = this.elapsed + milliseconds;
   }
 }
