@@ -76,30 +76,22 @@ class ContextChannel {
   /** `takeStep` sets this for the duration of each step. Using the context at any other time is an error. */
   running: RunningObjectStep | undefined;
   readonly context: ObjectContext;
+  private readonly self: Address;
   private readonly deferred: DeferredWork | undefined;
 
   constructor({ self, index, peers }: ObjectIdentity, deferred: DeferredWork | undefined) {
+    this.self = self;
     this.deferred = deferred;
     const multicast = (addresses: Iterable<Address>, message: Message, extra?: unknown) => {
+      const running = this.requireRunningStep();
       // A string is a mistake, and is passed on whole instead of being split into characters. `extra` is a surplus
       // argument, which is also left for the engine to judge.
-      const to = typeof addresses === "string" ? addresses : [...addresses];
-      this.emit(
-        self,
-        (engine) => (engine.multicast as (...args: unknown[]) => void)(to, message, extra),
-        () => [...to].map((each) => ({ kind: "sends", to: each as Address, message: deepCopy(message) as Message })),
-      );
+      const receivers = typeof addresses === "string" ? addresses : [...addresses];
+      callEngine(running, (engine) => (engine.multicast as (...args: unknown[]) => void)(receivers, message, extra));
+      if (running.recordsOutputs)
+        for (const to of receivers as Address[])
+          running.outputs.push({ kind: "sends", to, message: deepCopy(message) as Message });
     };
-    // Creates a method of the context that takes one value, and emits it as an output of the given kind.
-    const createEmitter =
-      <Given>(kind: Exclude<ObjectOutput["kind"], "sends">, pass: (engine: EngineContext, value: Given) => void) =>
-      (value: Given) =>
-        this.emit(
-          self,
-          (engine) => pass(engine, value),
-          () => [{ kind, value: deepCopy(value) }],
-        );
-    const reach = createEmitter<string>("reaches the bound", (engine, bound) => engine.reached(bound));
     this.context = {
       self,
       index,
@@ -110,48 +102,49 @@ class ContextChannel {
         requireRole(role, self);
         multicast(peers(role), message, extra);
       },
-      record: createEmitter("records", (engine, event) => engine.record(event)),
-      resetTimer: createEmitter<string>("resets the timer", (engine, name) => engine.resetTimer(name)),
+      record: (event) => this.emit("records", event, (engine) => engine.record(event)),
+      resetTimer: (name) => this.emit("resets the timer", name, (engine) => engine.resetTimer(name)),
       reached: (bound) => {
-        this.requireRunningStep(self).isCutOff = true;
-        reach(bound);
+        this.requireRunningStep().isCutOff = true;
+        this.emit("reaches the bound", bound, (engine) => engine.reached(bound));
       },
-      choose: (options) => this.choose(self, options),
-      advanceClock: (milliseconds) => this.requireRunningStep(self).fakes.advanceClock(milliseconds),
+      choose: (options) => this.choose(options),
+      advanceClock: (milliseconds) => this.requireRunningStep().fakes.advanceClock(milliseconds),
     };
   }
 
   /** Passes an output to the engine, if there is one, and records it if the step records its outputs. */
-  private emit(self: Address, pass: (engine: EngineContext) => void, outputs: () => ObjectOutput[]): void {
-    const running = this.requireRunningStep(self);
-    if (running.engine !== undefined) callEngine(running, pass);
-    if (running.recordsOutputs) running.outputs.push(...outputs());
+  private emit(
+    kind: Exclude<ObjectOutput["kind"], "sends">,
+    value: Value,
+    pass: (engine: EngineContext) => void,
+  ): void {
+    const running = this.requireRunningStep();
+    callEngine(running, pass);
+    if (running.recordsOutputs) running.outputs.push({ kind, value: deepCopy(value) });
   }
 
-  private choose<Option>(self: Address, given: Iterable<Option>): Option {
-    const running = this.requireRunningStep(self);
+  private choose<Option>(given: Iterable<Option>): Option {
+    const running = this.requireRunningStep();
     // The engine reports anything that is not a collection.
     const options = typeof given === "object" && given !== null && Symbol.iterator in given ? [...given] : given;
-    // The option is wrapped, so that undefined can only mean that there is no engine.
-    const engineChoice = running.engine && { option: callEngine(running, ({ choose }) => choose(options)) };
+    const chosen = callEngine(running, ({ choose }) => choose(options));
     if (running.recordsOutputs)
-      running.outputs.push({ kind: "offers", value: [...options].map(serialiseOption).sort() });
-    const option = engineChoice === undefined ? repeatChoice(running, [...options]) : engineChoice.option;
+      running.outputs.push({ kind: "offers", value: [...options].map((each) => canonicalText(each)).sort() });
+    const option = running.engine === undefined ? repeatChoice(running, [...options]) : (chosen as Option);
     running.taken.push(deepCopy(option));
     return option;
   }
 
-  private requireRunningStep(self: Address): RunningObjectStep {
+  private requireRunningStep(): RunningObjectStep {
     if (this.running !== undefined) return this.running;
-    const error = new SynodError("badDefinition", `the object of ${self} uses its context outside its own steps`, {
+    const error = new SynodError("badDefinition", `the object of ${this.self} uses its context outside its own steps`, {
       hint: "A callback must run before the handler returns, and not in `view`, `save`, a promise or a timer. If the library defers it, collect its work in the object, and do that in an action.",
     });
     // The error is also recorded, in case the library catches it.
     throw this.deferred?.noteFailure(error) ?? error;
   }
 }
-
-const serialiseOption = (option: unknown): string => canonicalText(option);
 
 /** Returns the option that was taken at this point the first time. Throws if it is no longer offered. */
 function repeatChoice<Option>({ chose = [], taken }: RunningObjectStep, options: readonly Option[]): Option {
@@ -161,12 +154,13 @@ function repeatChoice<Option>({ chose = [], taken }: RunningObjectStep, options:
 }
 
 /**
- * Calls the engine from within a step, without the object's fake clock and random numbers. An exception is recorded as
- * the step's `interruption`, which `takeStep` throws again even if the library has caught it.
+ * Calls the engine, if the step has one, without the object's fake clock and random numbers. An exception is recorded
+ * as the step's `interruption`, which `takeStep` throws again even if the library has caught it.
  */
-function callEngine<Result>(running: RunningObjectStep, ask: (engine: EngineContext) => Result): Result {
+function callEngine<Result>(running: RunningObjectStep, ask: (engine: EngineContext) => Result): Result | undefined {
+  const { engine } = running;
   try {
-    return runWithOwnSources(undefined, () => ask(running.engine as EngineContext));
+    return engine && runWithOwnSources(undefined, () => ask(engine));
   } catch (thrown) {
     running.interruption = { thrown };
     recordRejection(thrown);
