@@ -8,6 +8,7 @@
 
 import { findUserSite, type Site } from "../../base/site.ts";
 import { findPackageFrame, getTrimmedStack, runWithLongStacks } from "../../base/throw-site.ts";
+import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import { SynodError, summariseError } from "../../errors.ts";
 import { createFilterForEvent, type Event, isSameEvent } from "../define/event.ts";
 import type { Evidence } from "../define/evidence.ts";
@@ -132,14 +133,9 @@ function createCatchingGroup(group: Group): Group {
       });
     }
   };
-  const cutOffs = (values: StateVector, filter?: EventFilter) => {
-    try {
-      return group.cutOffs?.(values, filter) ?? [];
-    } catch {
-      // This lists the steps that a bound cuts off. The exception is not lost, since `expand` turns it into a step.
-      return [];
-    }
-  };
+  // An exception is not lost here, since `expand` turns it into a step.
+  const cutOffs = (values: StateVector, filter?: EventFilter) =>
+    tryOrUndefined(() => group.cutOffs?.(values, filter)) ?? [];
   // `alsoEnabled` would run the reducers without catching their exceptions.
   const { alsoEnabled: _, ...rest } = group;
   return { ...rest, expand, cutOffs };

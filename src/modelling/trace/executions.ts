@@ -6,6 +6,9 @@
  * Computing one step may call handlers several times, for example once for each option of `choose`. Each call is
  * recorded as an attempt, and only the attempts that belong to the step as it was taken are kept.
  */
+
+import { groupBy } from "../../base/group-by.ts";
+import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import type { NodeReaction } from "../actors/reaction.ts";
 import {
   ALL_MEMBERS,
@@ -105,19 +108,11 @@ class ExecutionRecorder {
   readonly print = (text: string): void => void this.lines.push({ text, attempt: this.running });
 
   /** Calls `run`, and returns its result with the printed lines and handler calls. There is no result if it throws. */
-  record<Result>(run: () => Result): {
-    result?: Result;
-    lines: readonly PrintedLine[];
-    attempts: readonly HandlerAttempt[];
-  } {
+  record<Result>(run: () => Result) {
     this.lines = [];
     const attempts: HandlerAttempt[] = [];
-    try {
-      const result = interceptHandlers((call) => this.runAttempt(call, attempts), run);
-      return { result, lines: this.lines, attempts };
-    } catch {
-      return { lines: this.lines, attempts };
-    }
+    const result = tryOrUndefined(() => interceptHandlers((call) => this.runAttempt(call, attempts), run));
+    return { result, lines: this.lines, attempts };
   }
 
   private runAttempt<Result>(call: HandlerCall<Result>, attempts: HandlerAttempt[]): Result {
@@ -185,8 +180,7 @@ function selectTakenAttempts(
   // In its calls of `choose`, this attempt has taken the options that the event names.
   const isChosen = ({ reaction }: HandlerAttempt) =>
     chose.every((option, at) => sameValue(option, reaction.requests?.choices?.[at]?.taken?.[0]));
-  return [...new Set(attempts.map(({ what }) => what))].flatMap((what) => {
-    const all = attempts.filter((each) => each.what === what);
+  return groupBy(attempts, ({ what }) => what).flatMap((all) => {
     const likely = all.some(isChosen) ? all.filter(isChosen) : all;
     return all.find(({ hasThrown }) => hasThrown) ?? likely.find(isWritten) ?? likely.slice(0, 1);
   });

@@ -38,19 +38,15 @@ export function trackMessages(components: readonly Component[], { states, steps 
 
 /** Returns the messages that a step sends over cut links. They never appear in a state. */
 export function listBlockedMessages(components: readonly Component[], { blocked = [] }: Effect): AddressedMessage[] {
-  return listUpdateMessages(components, blocked);
+  return listSentMessages(components, { updates: blocked });
 }
 
 /** Returns all messages that a step sends, whether they arrive or not. */
 export function listSentMessages(
   components: readonly Component[],
-  { updates, blocked = [] }: Effect,
+  { updates, blocked = [] }: Pick<Effect, "updates" | "blocked">,
 ): AddressedMessage[] {
-  return listUpdateMessages(components, [...updates, ...blocked]);
-}
-
-function listUpdateMessages(components: readonly Component[], updates: Effect["updates"]): AddressedMessage[] {
-  return updates.flatMap(([inbox, { sends = [] }]) =>
+  return [...updates, ...blocked].flatMap(([inbox, { sends = [] }]) =>
     sends.map(({ from, message }) => ({ from, to: components[inbox]?.inboxOf as Address, message })),
   );
 }
