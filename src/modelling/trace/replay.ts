@@ -189,7 +189,7 @@ export function replay(
   };
   const timetable = Timetable.create(system, initial, effects);
   if (timetable === undefined) return run;
-  return addTimerSpans(addStepTimes(run, timetable, events), system.initialClocks?.[initial] ?? [], effects);
+  return addTiming(run, timetable, getStepTimes(events), system.initialClocks?.[initial] ?? [], effects);
 }
 
 /**
@@ -219,25 +219,25 @@ function describeDiskState({ kind }: Event, unsynced: readonly string[]): string
   return isCrash(kind) ? [] : ["all writes are synced"];
 }
 
-function addTimerSpans(run: Replay, initialClocks: readonly ClockOperation[], effects: readonly Effect[]): Replay {
-  const spans = groupSpansByStep(
-    computeTimerSpans(initialClocks, effects, getStepTimes(run.steps) ?? []),
-    effects.length,
-  );
-  const steps = run.steps.map((step, at) => {
-    const timers = spans[at] ?? [];
-    if (timers.length === 0) return step;
-    return { ...step, timers, internal: [...describeTimerChanges(timers, at + 1), ...(step.internal ?? [])] };
-  });
-  return { ...run, steps };
-}
-
-/** Keeps the given times if every step has one and they satisfy all constraints. Otherwise takes the earliest ones. */
-function addStepTimes(run: Replay, timetable: Timetable, events: readonly TraceStep[]): Replay {
-  const given = getStepTimes(events);
+/**
+ * Adds the time and the timers of each step. It keeps the given times if they satisfy all constraints, and otherwise
+ * takes the earliest ones.
+ */
+function addTiming(
+  run: Replay,
+  timetable: Timetable,
+  given: readonly number[] | undefined,
+  initialClocks: readonly ClockOperation[],
+  effects: readonly Effect[],
+): Replay {
   const retimed = given && timetable.findProblem(given);
   const times = given !== undefined && retimed === undefined ? given : timetable.computeEarliestTimes();
-  const steps = run.steps.map((step, number) => ({ ...step, at: times[number] as number }));
+  const spans = groupSpansByStep(computeTimerSpans(initialClocks, effects, times), effects.length);
+  const steps = run.steps.map((step, index) => {
+    const timers = spans[index] ?? [];
+    const internal = [...describeTimerChanges(timers, index + 1), ...(step.internal ?? [])];
+    return { ...step, at: times[index] as number, ...(timers.length > 0 && { timers, internal }) };
+  });
   return { ...run, steps, ...(retimed !== undefined && { retimed }) };
 }
 
