@@ -17,7 +17,7 @@ import type { Checkable } from "../modelling/define/model.ts";
 import { ModelError } from "../modelling/trace/exception.ts";
 import { buildLedger } from "../report/run.ts";
 import type { Ledger } from "../verdict/ledger.ts";
-import { computeSearchSeconds, listProjectFiles, now, type RunningTest } from "./running-test.ts";
+import { computeSearchSeconds, listProjectFiles, type RunningTest } from "./running-test.ts";
 import { createErrorWithTrace } from "./test-result.ts";
 
 export type TestRequest = Pick<CheckRequest, "options" | "saved" | "near"> & {
@@ -37,7 +37,7 @@ export async function checkForTest(
   test: RunningTest = {},
 ): Promise<{ readonly result: ConfigurationResult; readonly ledger: Ledger }> {
   const { limits } = request.options;
-  const getSecondsLeft = () => computeSearchSeconds(test, now());
+  const getSecondsLeft = () => computeSearchSeconds(test);
   const time = Math.min(limits.time ?? Number.POSITIVE_INFINITY, getSecondsLeft());
   const options = { ...request.options, limits: { ...limits, time } };
   const signal = test.context?.signal ?? request.hooks?.signal ?? new AbortController().signal;

@@ -60,13 +60,17 @@ const RESERVED_SECONDS = 0.5;
 const MIN_SEARCH_SECONDS = 0.05;
 
 /** The real clock, which Vitest's own timestamps use. It is captured here so that fake timers do not affect it. */
-export const { now } = Date;
+const { now } = Date;
+
+/** Returns the seconds until the test times out, which are negative if it is overdue. */
+export function computeSecondsLeft({ timeout = 0, result }: RunningTest, at = now()): number {
+  return timeout > 0 ? (timeout - (at - (result?.startTime ?? at))) / 1000 : Number.POSITIVE_INFINITY;
+}
 
 /** Returns how many seconds a search may take and still finish before the test times out. */
-export function computeSearchSeconds({ timeout = 0, result }: RunningTest, now: number): number {
-  if (timeout <= 0 || !Number.isFinite(timeout)) return Number.POSITIVE_INFINITY;
-  const elapsed = now - (result?.startTime ?? now);
-  const remaining = (timeout - elapsed) / 1000;
+export function computeSearchSeconds(test: RunningTest, at?: number): number {
+  const remaining = computeSecondsLeft(test, at);
+  if (remaining === Number.POSITIVE_INFINITY) return remaining;
   return Math.max(MIN_SEARCH_SECONDS, remaining - Math.max(RESERVED_SECONDS, RESERVED_SHARE * remaining));
 }
 
@@ -81,19 +85,17 @@ export function listProjectFiles(
   return [userSite?.file, file?.filepath].filter((each) => each !== undefined);
 }
 
-/** Attaches a file to the test, if this version of Vitest supports attachments. */
-export async function attach({ context }: RunningTest, message: string, path: string): Promise<void> {
-  try {
-    await context?.annotate?.(escapeWorkflowCommands(message), "notice", { path, contentType: "application/json" });
-  } catch {
-    // The test has already finished. Its failure message includes the path anyway.
-  }
-}
+/** Attaches a trace to the test. */
+export const attach = (test: RunningTest, message: string, path: string) =>
+  annotate(test, message, { path, contentType: "application/json" });
 
 /** Adds a note to the test, which the verbose reporter and the reports for CI show. */
-export async function annotate({ context }: RunningTest, message: string): Promise<void> {
-  // It fails if the test has already finished.
-  await context?.annotate?.(escapeWorkflowCommands(message), "notice").catch(() => {});
+export async function annotate({ context }: RunningTest, message: string, attachment?: Attachment): Promise<void> {
+  try {
+    await context?.annotate?.(escapeWorkflowCommands(message), "notice", attachment);
+  } catch {
+    // The test has already finished.
+  }
 }
 
 /**

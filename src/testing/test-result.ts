@@ -27,7 +27,6 @@ import {
   computeSearchSeconds,
   type MatcherResult,
   type MatcherState,
-  now,
   type RunningTest,
   type SearchLimits,
 } from "./running-test.ts";
@@ -56,7 +55,7 @@ export async function createErrorWithTrace(
       followUp = {
         commands: { replay },
         notes: [note],
-        ...explainTestException(model, trace, files, computeSearchSeconds(test, now())),
+        ...explainTestException(model, trace, files, computeSearchSeconds(test)),
       };
   } catch {
     // The trace can still be printed without a file.
@@ -149,7 +148,7 @@ async function saveCounterexamples(outcome: AssertionOutcome, test: RunningTest)
           model,
           trace,
           files,
-          computeSearchSeconds(test, now()),
+          computeSearchSeconds(test),
           outcome.checked,
         );
         if (explanation !== undefined) explanations.set(name, explanation);

@@ -6,9 +6,9 @@ import {
   annotate,
   attach,
   computeSearchSeconds,
+  computeSecondsLeft,
   type MatcherResult,
   type MatcherState,
-  now,
   type RunningTest,
 } from "../running-test.ts";
 import { conformsWithin } from "./conforms.ts";
@@ -18,10 +18,10 @@ import type { ConformanceOptions, Departure, Implementation } from "./implementa
 const REPORT_SECONDS = 0.75;
 
 /** Returns how many seconds the test can still wait for a step before it must report a hang. */
-function computeWaitSeconds({ timeout = 0, result }: RunningTest): number {
-  const remaining = (timeout - (now() - (result?.startTime ?? now()))) / 1000;
-  // If nothing is left, the test has no timeout, or `startTime` is that of an earlier attempt.
-  return timeout > 0 && remaining > 0 ? remaining - REPORT_SECONDS : Number.POSITIVE_INFINITY;
+function computeWaitSeconds(test: RunningTest): number {
+  const remaining = computeSecondsLeft(test);
+  // If nothing is left, `startTime` is that of an earlier attempt.
+  return remaining > 0 ? remaining - REPORT_SECONDS : Number.POSITIVE_INFINITY;
 }
 
 /**
@@ -36,7 +36,7 @@ export async function toConformTo(
 ): Promise<MatcherResult> {
   const { task: test = {}, isNot } = this;
   try {
-    const seconds = { forRuns: computeSearchSeconds(test, now()), forWaiting: computeWaitSeconds(test) };
+    const seconds = { forRuns: computeSearchSeconds(test), forWaiting: computeWaitSeconds(test) };
     const { summary } = await conformsWithin(seconds, model, implementation as Implementation, options);
     await annotate(test, summary);
     return { pass: true, message: () => summary };
