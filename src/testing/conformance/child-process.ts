@@ -60,10 +60,10 @@ export class ChildProcessHost implements ImplementationHost {
     } catch (thrown) {
       if (this.hasAnswered || !(thrown instanceof Misbehaviour)) throw thrown;
       // A program that has never given a valid answer is set up wrongly, and says nothing about the model.
-      const createSilenceError = thrown instanceof TimedOut ? createNoAnswerError : createStartError;
-      const createError = this.child?.hasPrinted ? createInvalidAnswerError : createSilenceError;
+      const silence = thrown instanceof TimedOut ? "no answer from" : "cannot start";
+      const problem = this.child?.hasPrinted ? "no valid answer from" : silence;
       await this.close();
-      throw createError(this.program, appendStderr(thrown.message, this.stderr));
+      throw createSetupError(problem, this.program, appendStderr(thrown.message, this.stderr));
     }
   }
 
@@ -80,11 +80,7 @@ export class ChildProcessHost implements ImplementationHost {
 
   private waitFor<Result>(child: ImplementationProcess, promise: Promise<Result>, maxSeconds: number): Promise<Result> {
     const { seconds, text } = limitWait(maxSeconds, this.timeouts);
-    return awaitWithTimeout(
-      seconds,
-      promise,
-      () => new TimedOut(`the process did not answer ${text}${child.describeLastOutput()}`),
-    );
+    return awaitWithTimeout(seconds, promise, () => `the process did not answer ${text}${child.describeLastOutput()}`);
   }
 
   async endRun(): Promise<void> {
@@ -96,7 +92,9 @@ export class ChildProcessHost implements ImplementationHost {
   async close(): Promise<void> {
     const { child } = this;
     this.child = undefined;
-    if (child !== undefined) this.stderr = (await child.end(limitWait(EXIT_SECONDS, this.timeouts).seconds)).stderr;
+    if (child === undefined) return;
+    await child.end(limitWait(EXIT_SECONDS, this.timeouts).seconds);
+    this.stderr = child.stderr;
   }
 
   async finish(): Promise<string[]> {
@@ -104,7 +102,8 @@ export class ChildProcessHost implements ImplementationHost {
     this.child = undefined;
     if (child === undefined) return [];
     const { seconds, text } = limitWait(EXIT_CODE_SECONDS, this.timeouts);
-    const { exit, unread, stderr } = await child.end(seconds);
+    const exit = await child.end(seconds);
+    const { unread, stderr } = child;
     const remarks: string[] = [];
     if (unread.trim() !== "") {
       const surplus = `the process printed ${quote(unread)} after its last answer, so that was never compared`;
@@ -136,13 +135,6 @@ type ExitStatus = number | NodeJS.Signals;
 const describeExit = (exit: ExitStatus) =>
   typeof exit === "number" ? `exited with code ${exit}` : `was ended by ${exit}`;
 
-interface ChildExit {
-  /** It is undefined if the process had to be killed. */
-  readonly exit: ExitStatus | undefined;
-  readonly unread: string;
-  readonly stderr: string;
-}
-
 /**
  * A running program. Its event handlers append to `unread` or set `failure`, and then call `onChange`, which wakes the
  * pending `request`.
@@ -156,9 +148,9 @@ class ImplementationProcess {
   /** Resolves once the process has ended and its output has been read. */
   private readonly closed: Promise<void>;
   /** What has arrived on stdout and has not been taken as an answer, and the last line that has. */
-  private unread = "";
+  unread = "";
   private lastLine = "";
-  private stderr = "";
+  stderr = "";
   /** Why there will be no more answers. */
   private failure: (() => Error) | undefined;
   private onChange = () => {};
@@ -179,7 +171,7 @@ class ImplementationProcess {
     });
     // A broken pipe shows as the end of the process.
     child.stdin.on("error", () => {});
-    child.on("error", (thrown) => this.fail(() => createStartError(program, summariseError(thrown))));
+    child.on("error", (thrown) => this.fail(() => createSetupError("cannot start", program, summariseError(thrown))));
     this.closed = new Promise((resolve) => {
       child.on("close", (code, signal) => {
         this.fail(
@@ -220,16 +212,16 @@ class ImplementationProcess {
     return `${unfinished}; ${last.isLastLine ? "its last output was" : "it reported"} ${quote(last.message)}`;
   }
 
-  /** Closes stdin, and kills the process unless that ends it within so many seconds. */
-  async end(seconds: number): Promise<ChildExit> {
-    const waitForClose = () => awaitWithTimeout(seconds, this.closed, () => new TimedOut()).catch(() => {});
+  /** Closes stdin, and returns how the process exits. If that takes too long, kills it and returns undefined. */
+  async end(seconds: number): Promise<ExitStatus | undefined> {
+    const waitForClose = () => awaitWithTimeout(seconds, this.closed).catch(() => {});
     this.process.stdin.end();
     await waitForClose();
     const exit = this.process.exitCode ?? this.process.signalCode ?? undefined;
     this.process.kill("SIGKILL");
     await waitForClose();
     for (const stream of [this.process.stdout, this.process.stderr]) stream.destroy();
-    return { exit, unread: this.unread, stderr: this.stderr };
+    return exit;
   }
 
   private read(text: string): void {
@@ -249,17 +241,12 @@ class ImplementationProcess {
   }
 }
 
-const createStartError = ({ command }: ProcessImplementation, reason: string) =>
-  new SynodError("badDefinition", `cannot start ${command.join(" ")}: ${reason}`, {
-    hint: 'Give the executable and each argument separately, as in ["python3", "replica.py"], and check `cwd`.',
-  });
+const SETUP_HINTS = {
+  "cannot start": 'Give the executable and each argument separately, as in ["python3", "replica.py"], and check `cwd`.',
+  "no answer from":
+    "Read one line at a time, and flush each answer. A slow start needs a longer test timeout or `stepTimeout`.",
+  "no valid answer from": 'Print only answers on stdout, such as {"sent":[]}, and end each with a line break.',
+};
 
-const createNoAnswerError = ({ command }: ProcessImplementation, reason: string) =>
-  new SynodError("badDefinition", `no answer from ${command.join(" ")}: ${reason}`, {
-    hint: "Read one line at a time, and flush each answer. A slow start needs a longer test timeout or `stepTimeout`.",
-  });
-
-const createInvalidAnswerError = ({ command }: ProcessImplementation, reason: string) =>
-  new SynodError("badDefinition", `no valid answer from ${command.join(" ")}: ${reason}`, {
-    hint: 'Print only answers on stdout, such as {"sent":[]}, and end each with a line break.',
-  });
+const createSetupError = (problem: keyof typeof SETUP_HINTS, { command }: ProcessImplementation, reason: string) =>
+  new SynodError("badDefinition", `${problem} ${command.join(" ")}: ${reason}`, { hint: SETUP_HINTS[problem] });

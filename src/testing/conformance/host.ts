@@ -81,16 +81,10 @@ export function limitWait(
   return { seconds: remaining, text: `within the ${remaining.toFixed(1)} s that the timeout of the test left` };
 }
 
-/** Waits for a Promise, but rejects with the error from `createError` after so many seconds. */
-export async function awaitWithTimeout<Result>(
-  seconds: number,
-  promise: PromiseLike<Result>,
-  createError: () => TimedOut,
-) {
-  let timer: NodeJS.Timeout | undefined;
-  const expiry = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(createError()), Math.min(1000 * seconds, MAX_TIMER_DELAY));
-  });
+/** Waits for a Promise, but rejects with `TimedOut` after so many seconds. `describe` returns its message. */
+export async function awaitWithTimeout<Result>(seconds: number, promise: PromiseLike<Result>, describe = () => "") {
+  const { promise: expiry, reject } = Promise.withResolvers<never>();
+  const timer = setTimeout(() => reject(new TimedOut(describe())), Math.min(1000 * seconds, MAX_TIMER_DELAY));
   try {
     return await Promise.race([promise, expiry]);
   } finally {

@@ -20,7 +20,6 @@ import {
   limitWait,
   Misbehaviour,
   type OutgoingMessage,
-  TimedOut,
 } from "./host.ts";
 import type { ImplementedNode, InProcessImplementation, Platform } from "./implementation.ts";
 
@@ -241,7 +240,7 @@ export class InProcessHost implements ImplementationHost {
       if (!isPromise(result)) return result;
       const settled = Promise.resolve(result).catch(rethrowAsMisbehaviour);
       const { seconds, text } = limitWait(this.timeouts.step, this.timeouts);
-      return awaitWithTimeout(seconds, settled, () => new TimedOut(`it did not finish ${text}`));
+      return awaitWithTimeout(seconds, settled, () => `it did not finish ${text}`);
     } catch (thrown) {
       return rethrowAsMisbehaviour(thrown);
     }
