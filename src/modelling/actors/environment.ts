@@ -99,6 +99,8 @@ export interface EnvironmentAnswers {
   readonly rankings?: readonly (OptionRanking | undefined)[] | undefined;
   /** Takes the place of `optionIndices`: returns the index of the option to take in the nth choice. */
   readonly pick?: ((nth: number, ranking: OptionRanking) => number) | undefined;
+  /** The number of choices that earlier reducers have made in the same step. */
+  readonly earlierChoices?: number;
   /** Returns whether a timer has expired, or undefined if either answer is possible. */
   isExpired(timer: string): boolean | undefined;
   /** Is called with the nth choice as soon as it is made, since the reducer may throw before it returns. */
@@ -130,15 +132,8 @@ export function getRemainingAnswers(
   answers: EnvironmentAnswers,
 ): EnvironmentAnswers {
   if (earlier === undefined) return answers;
-  const { pick, onChoice } = answers;
-  const { length } = earlier.choices;
-  return {
-    pick: pick && ((nth, ranking) => pick(length + nth, ranking)),
-    onChoice: onChoice && ((nth, choice) => onChoice(length + nth, choice)),
-    optionIndices: answers.optionIndices.slice(length),
-    rankings: answers.rankings?.slice(length),
-    isExpired: (timer) => (earlier.resets.includes(timer) ? false : answers.isExpired(timer)),
-  };
+  const isExpired = (timer: string) => (earlier.resets.includes(timer) ? false : answers.isExpired(timer));
+  return { ...answers, earlierChoices: earlier.choices.length, isExpired };
 }
 
 /**
@@ -206,12 +201,12 @@ export class EnvironmentRecorder implements Environment {
 
   private chooseFrom<T>(given: Iterable<T>): T {
     const { choices } = this.ensureRequests();
-    const nth = choices.length;
-    if (nth >= MAX_CHOICES)
+    if (choices.length >= MAX_CHOICES)
       throw new SynodError("badDefinition", `${this.what} makes more than ${MAX_CHOICES} choices in one step`, {
         hint: "Every option is explored, so a loop must end whatever is chosen.",
       });
-    const { optionIndices, rankings, pick, onChoice } = this.requireAnswers("choose");
+    const { optionIndices, rankings, pick, onChoice, earlierChoices = 0 } = this.requireAnswers("choose");
+    const nth = earlierChoices + choices.length;
     const { option, index, count, ranking, copies } = pick
       ? pickOption(this.what, given, (all) => pick(nth, all))
       : selectOption(this.what, given, optionIndices[nth] ?? 0, rankings?.[nth]);
@@ -224,7 +219,8 @@ export class EnvironmentRecorder implements Environment {
   /** Implements `IncomingCall.choose`, whose options keep their order and need not be plain data. */
   readonly chooseInCall: IncomingCall["choose"] = (options) => {
     const { choices } = this.ensureRequests();
-    const index = this.requireAnswers("choose").optionIndices[choices.length] ?? 0;
+    const { optionIndices, earlierChoices = 0 } = this.requireAnswers("choose");
+    const index = optionIndices[earlierChoices + choices.length] ?? 0;
     choices.push({ index, count: options.length });
     return options[index] as (typeof options)[number];
   };

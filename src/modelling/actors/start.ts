@@ -7,7 +7,7 @@ import type { RecordedEvent } from "../define/observer-table.ts";
 import type { CutOff, Group, StartChoice } from "../define/system.ts";
 import { dedupeByValue, type Value } from "../values/value.ts";
 import { createOutcomeLimitError, MAX_OUTCOMES } from "./choice-options.ts";
-import { attachChoices } from "./environment.ts";
+import { listTakenOptions } from "./environment.ts";
 import type { NodeSteps } from "./node-steps.ts";
 import { createLifecycleStimulus } from "./reaction.ts";
 
@@ -39,12 +39,11 @@ export function runStartHandlers(steps: readonly NodeSteps[], before: readonly V
         const values = at === responses.length - 1 ? state.values : [...state.values];
         values[local] = reaction.local;
         for (const [component, { apply }] of updates) values[component] = apply(values[component]);
-        // Only the list of the options taken is needed, not the event.
-        const { chose } = attachChoices(START_EVENT, reaction.requests?.choices);
+        const chose = listTakenOptions(reaction.requests?.choices ?? []);
         const node = identity.address;
         return {
           values,
-          choices: chose ? [...state.choices, { node, chose }] : state.choices,
+          choices: chose.length > 0 ? [...state.choices, { node, chose }] : state.choices,
           events: [...state.events, ...reaction.recorded.map((event) => ({ step: 0, node, event }))],
         };
       }),
