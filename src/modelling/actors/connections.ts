@@ -72,14 +72,13 @@ function updateOrphanCounts(
     if (counts.length === 0) orphans.delete(link);
     else orphans.set(link, counts);
   };
-  const isRestart = effect.event.kind === "restart";
+  const { event } = effect;
+  const isRestart = event.kind === "restart";
   /** For a crash, the number of messages from its node to each node, including those of an interrupted step. */
   const inFlight = new Map<Address, number>();
-  if (effect.event.kind === "restart") {
-    const { node } = effect.event;
+  if (isRestart)
     for (const { inbox, identity } of system.nodes)
-      inFlight.set(identity.address, (read(inbox) as Inbox).filter(({ from }) => from === node).length);
-  }
+      inFlight.set(identity.address, (read(inbox) as Inbox).filter(({ from }) => from === event.node).length);
   for (const traffic of listInboxOperations(effect, read, system)) {
     const { to } = traffic;
     if (traffic.kind === "send") incrementCount(inFlight, to);

@@ -161,12 +161,8 @@ export class UnsyncedCrashes {
   private createInterruptedStepFilter(crash: RestartEvent, filter: EventFilter | undefined): EventFilter | undefined {
     if (filter === undefined) return undefined;
     // If timers have durations, `filter` also rules out those that are not due. So it must see the interrupted step.
-    const isDue: EventFilter | undefined = this.steps.timers.areTimed
-      ? (within) => filter({ ...crash, within })
-      : undefined;
-    const isWanted = filter.within;
-    if (!isWanted) return isDue;
-    return (within) => isWanted(within) && isDue?.(within) !== false;
+    const { areTimed } = this.steps.timers;
+    return (within) => filter.within?.(within) !== false && (!areTimed || filter({ ...crash, within }));
   }
 
   /** Returns the points at which a step waits in `sync()`, given the state in which its reducer began. */
