@@ -9,6 +9,7 @@
  */
 
 import { LoopAbandoned } from "../../base/long-work.ts";
+import { omitUndefined } from "../../base/records.ts";
 import type { Site } from "../../base/site.ts";
 import { findPackageSite, listUserSites, runWithLongStacks } from "../../base/throw-site.ts";
 import { isErrorOfKind, SynodError, summariseError } from "../../errors.ts";
@@ -43,7 +44,7 @@ import {
 import { describeEvent } from "./describe.ts";
 import { listStepsWithChoices } from "./interpret.ts";
 import { createRealObjectSystem, findChangingView, getReplaySystem, VIEW_ONLY_READS } from "./real-objects.ts";
-import { evaluateAtEnd, type Replay, type ReplayedStep, replay, type TraceStep } from "./replay.ts";
+import { evaluateAtEnd, type Replay, replay, type TraceStep } from "./replay.ts";
 import { type EventSequence, replayToViolation, type ViolationReplay } from "./replay-to-violation.ts";
 import { addStepHistories } from "./step-history.ts";
 import type { Trace } from "./trace-file.ts";
@@ -209,49 +210,41 @@ function* reproduceExceptions<State>(
   const run = replayToException(catchingSystem, initial, steps);
   if (run === undefined) return;
   const { start, retimed = given.retimed } = run;
-  const createException = (
-    replayedSteps: readonly ReplayedStep[],
-    failure: unknown,
-    property?: string,
-  ): ReproducedException => {
-    const original = failure instanceof SynodError ? (failure.cause ?? failure) : failure;
-    const thrownInPackage = findPackageSite(original);
-    const places = { thrownAt: listUserSites(original), ...(thrownInPackage && { thrownInPackage }) };
-    const { details } = failure instanceof SynodError ? failure : {};
+  /** Describes an exception at the end of a replay. Without a `property`, the last step has thrown it. */
+  const createException = (replayed: Replay, failure: unknown, property?: Property<State>): ReproducedException => {
+    const { steps } = property
+      ? addStepHistories(system, property, replayed)
+      : addStepHistories(catchingSystem, undefined, replayed);
+    const { cause, details } = failure instanceof SynodError ? failure : {};
+    const original = cause ?? failure;
     const known = {
       model: name,
       ...pickParameterFields(model),
-      ...places,
-      ...(details && { details }),
-      property,
-      random,
+      thrownAt: listUserSites(original),
+      ...omitUndefined({ thrownInPackage: findPackageSite(original), details }),
     };
     return {
       failure,
-      run: { ...known, initial, start, steps: replayedSteps, ...(retimed !== undefined && { retimed }) },
+      run: { ...known, property: property?.name, random, initial, start, steps, ...omitUndefined({ retimed }) },
     };
   };
   // Case 1: the last step threw.
-  const end = findException(run.states.at(-1) ?? []);
-  if (end !== undefined)
-    return yield createException(addStepHistories(catchingSystem, undefined, run).steps, end.failure);
+  const last = run.states.at(-1) ?? [];
+  const end = findException(last);
+  if (end !== undefined) return yield createException(run, end.failure);
   // Case 2: a property throws in the last state.
   for (const property of properties) {
     const evidence = evaluateAtEnd(system, createNoThrowProperty(property, run.steps.length), run);
-    if (evidence !== undefined)
-      yield createException(addStepHistories(system, property, run).steps, evidence.details.thrown, property.name);
+    if (evidence !== undefined) yield createException(run, evidence.details.thrown, property);
   }
   // Case 3: a step from the last state throws.
-  const next = listStepsWithChoices(catchingSystem, run.states.at(-1) ?? []).find(
-    ({ after }) => findException(after) !== undefined,
-  );
+  const next = listStepsWithChoices(catchingSystem, last).find(({ after }) => findException(after) !== undefined);
   if (next === undefined) return;
   // An impure step may not throw again. The run may not even replay, since every step of an object node throws once it
   // has shown a mismatch.
   const extended = replayToException(catchingSystem, initial, [...steps, next]);
   const recurrence = findException(extended?.states.at(-1) ?? []);
-  if (extended === undefined || recurrence === undefined) return;
-  yield createException(addStepHistories(catchingSystem, undefined, extended).steps, recurrence.failure);
+  if (extended && recurrence) yield createException(extended, recurrence.failure);
 }
 
 /** Replays steps up to the first exception. Returns undefined if a step is not enabled. */
