@@ -1,7 +1,7 @@
 /** Formats the part in which two values differ, however long they are. The errors in mismatch-errors.ts use it. */
 import { toPrintable } from "../../base/printable.ts";
 import { excerptAround, findFirstDifference } from "../../base/shorten.ts";
-import { formatDistinctly } from "../trace/distinct-texts.ts";
+import { formatDistinctly } from "../trace/describe.ts";
 import { isComposite, listChildren, listKeys } from "../values/parts.ts";
 import { sameValue, toPathSegment, type Value } from "../values/value.ts";
 

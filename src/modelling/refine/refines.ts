@@ -24,9 +24,8 @@ import {
 } from "../define/property.ts";
 import type { System } from "../define/system.ts";
 import { describeChanges } from "../trace/change-text.ts";
-import { describeEvent, showValue } from "../trace/describe.ts";
+import { describeEvent, formatDistinctly, formatExactly, looksAlike, showValue } from "../trace/describe.ts";
 import { diffStates, type StateChange } from "../trace/difference.ts";
-import { formatDistinctly, formatExactly, looksAlike } from "../trace/distinct-texts.ts";
 import type { StateVector } from "../trace/interpret.ts";
 import { requireFinished } from "../values/purity/call.ts";
 import { requireKind, sameValue } from "../values/value.ts";

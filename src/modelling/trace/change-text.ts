@@ -10,9 +10,8 @@ import { sendHeartbeat } from "../../base/thread-status.ts";
 import type { Event } from "../define/event.ts";
 import { isRecord } from "../define/views.ts";
 import { canonicalText, sameValue, type Value } from "../values/value.ts";
-import { formatEachField, showValue } from "./describe.ts";
+import { formatDistinctly, formatEachField, showValue } from "./describe.ts";
 import { collectIfFew, diffArrays, formatChangePlace, getItemsByKey, type StateChange } from "./difference.ts";
-import { formatDistinctly } from "./distinct-texts.ts";
 import type { ReplayedStep } from "./replay.ts";
 
 /**

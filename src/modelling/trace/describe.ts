@@ -3,7 +3,7 @@
 import { type Answer, type Event, findCall } from "../define/event.ts";
 import { isRecord } from "../define/views.ts";
 import { formatBytes, isBytes } from "../values/bytes.ts";
-import { canonicalText, type Value, type ValueRecord } from "../values/value.ts";
+import { canonicalText, sameValue, type Value, type ValueRecord } from "../values/value.ts";
 
 /** The table columns that describe an event. */
 export type EventColumns = { readonly who: string; readonly what: string; readonly details: string };
@@ -158,6 +158,18 @@ function showObject(value: object): string {
     return `{${[...value].map(([key, item]) => `${showValue(key)}: ${showValue(item)}`).join(", ")}}`;
   if (value instanceof Set) return `{${[...value].map(showValue).join(", ")}}`;
   return `(${formatFields(value as Record<string, unknown>)})`;
+}
+
+/** Returns whether two values differ, although `showValue`, which omits quotes, prints them alike. */
+export const looksAlike = (a: Value, b: Value): boolean => showValue(a) === showValue(b) && !sameValue(a, b);
+
+/** Formats a value so that no other value has the same text. */
+export const formatExactly = (value: Value): string => canonicalText(value);
+
+/** Formats two values as usual, or exactly if they would look alike: `"0"` and `0`, or `undefined` and `null`. */
+export function formatDistinctly(a: Value, b: Value): [string, string] {
+  const show = looksAlike(a, b) ? formatExactly : showValue;
+  return [show(a), show(b)];
 }
 
 /** Makes names unique by appending a number to duplicates. */

@@ -8,9 +8,8 @@ import { formatCount } from "../../base/numbers.ts";
 import { isRecord } from "../define/views.ts";
 import { isBytes } from "../values/bytes.ts";
 import { sameValue, type Value } from "../values/value.ts";
-import { showValue } from "./describe.ts";
+import { formatExactly, looksAlike, showValue } from "./describe.ts";
 import { getItemsByKey } from "./difference.ts";
-import { formatExactly, looksAlike } from "./distinct-texts.ts";
 
 export interface ExcerptFocus {
   /** Roughly how many characters a value may take. */
