@@ -37,8 +37,8 @@ import type { ResultRow } from "../report/result-rows.ts";
 import { summariseResult } from "../report/result-summary.ts";
 import { requireNoDoubt } from "../verdict/doubts.ts";
 import { concludeJob, type JobMember } from "../verdict/verdict.ts";
+import { requireFields } from "./arguments.ts";
 import { checkForTest, type TestRequest } from "./job-for-test.ts";
-import { requireKnownKeys } from "./matchers.ts";
 import { annotate, createErrorAt, listProjectFiles, type RunningTest, toTestError } from "./running-test.ts";
 import { buildMatcherResult, formatTestReport } from "./test-result.ts";
 
@@ -142,15 +142,10 @@ function defineTests(model: unknown, testOptions: TestModelOptions, callSite: Er
     vitest.test.skip(formatTitle(`${model.modelName}/${path}`, ` (saved from ${trace.file})`), () => {});
 }
 
-/**
- * Validates and converts the options. Tests run without type checking, and a misspelt option would silently weaken
- * them.
- */
+/** Validates and converts the options. */
 function toJobOptions(testOptions: TestModelOptions): JobOptions {
   requireKind("the options argument of testModel", testOptions, "an object");
-  requireKnownKeys("testModel has no option", testOptions, Object.keys(OPTION_KINDS));
-  for (const [name, value] of Object.entries(testOptions))
-    if (value !== undefined) requireKind(`testModel: ${name}`, value, OPTION_KINDS[name as keyof typeof OPTION_KINDS]);
+  requireFields("testModel", testOptions, OPTION_KINDS, "has no option");
   const { set = {}, full = false, seed, runs, timeout = 0 } = testOptions;
   if (timeout < 0) throw new SynodError("badDefinition", "testModel: timeout cannot be negative");
   if (seed !== undefined) requireSeed(seed);

@@ -3,12 +3,10 @@
 import { SynodError } from "../../errors.ts";
 import { requireFixed } from "../../modelling/define/instances.ts";
 import { type Checkable, isModel, isSystem, requireCheckable } from "../../modelling/define/model.ts";
-import { suggestName } from "../../modelling/define/names.ts";
-import { type DefinitionValueKind, requireKind } from "../../modelling/values/value.ts";
+import { requireKind } from "../../modelling/values/value.ts";
 import { requireSeed } from "../../random/walk/random.ts";
+import { type FieldKindTable, requireFields } from "../arguments.ts";
 import type { ConformanceOptions, Implementation } from "./implementation.ts";
-
-type FieldKindTable = Readonly<Record<string, DefinitionValueKind>>;
 
 const ROLE_FIELDS: FieldKindTable = { role: "a string", view: "a function" };
 const IN_PROCESS_FIELDS: FieldKindTable = { ...ROLE_FIELDS, create: "a function" };
@@ -61,14 +59,4 @@ export function requireOptions(options: ConformanceOptions): void {
   const runOption = (["runs", "seed", "depth", "time"] as const).find((name) => options[name] !== undefined);
   if (options.trace !== undefined && runOption !== undefined)
     throw new SynodError("badParameter", `\`trace\` is the only run, so \`${runOption}\` cannot be given with it`);
-}
-
-function requireFields(label: string, object: object, kinds: FieldKindTable): void {
-  for (const [name, value] of Object.entries(object)) {
-    if (!Object.hasOwn(kinds, name))
-      throw new SynodError("badDefinition", `${label} has the unknown field ${name}`, {
-        hint: suggestName(name, Object.keys(kinds)),
-      });
-    if (value !== undefined) requireKind(`${label}: ${name}`, value, kinds[name] as DefinitionValueKind);
-  }
 }
