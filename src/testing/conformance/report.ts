@@ -96,15 +96,13 @@ function describeMismatch({ node, step, problems, hasTimedOut }: ConformanceMism
   return `${node} ${hasTimedOut ? "hangs" : "departs from the model"} ${where}: ${clauses}`;
 }
 
-type DepartureFiles = Pick<Departure, "trace" | "page" | "stderr">;
-
 function writeDepartureFiles(
   { model, name, properties }: RoleUnderTest,
   counterexample: Counterexample,
   run: Replay,
   stderr: string,
 ) {
-  const files: { -readonly [Name in keyof DepartureFiles]: DepartureFiles[Name] } & { failure?: string } = {};
+  const files: Partial<Record<"trace" | "page" | "stderr" | "failure", string>> = {};
   // Tests often check one model with many parameter values and implementations.
   const digest = computeShortDigest(JSON.stringify(model.parameters) + serialiseEvents(counterexample));
   const path = `${TRACE_FOLDER}/${formatTraceFileName(model.name, name, CONFORMS, digest)}`;

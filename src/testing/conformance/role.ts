@@ -58,16 +58,17 @@ export class RoleUnderTest {
     const system = checkable.system.fresh("checked", "take all");
     const { components } = system;
     // Each node has one inbox, so this lists the addresses of all nodes.
-    const all = components.flatMap(({ inboxOf }) => inboxOf ?? []);
-    const roles = [...new Set(all.map(roleOf))];
+    const byRole = Map.groupBy(
+      components.flatMap(({ inboxOf }) => inboxOf ?? []),
+      roleOf,
+    );
+    const roles = [...byRole.keys()];
     this.name = name;
     this.properties = checkable.properties;
     this.model = { ...checkable, system, properties: [] };
     this.unaudited = system.fresh("uncached");
-    this.addresses = Object.fromEntries(roles.map((role) => [role, all.filter((each) => roleOf(each) === role)]));
-    this.nodes = new Map(
-      all.filter((each) => roleOf(each) === name).map((each, index) => [each, createRoleNode(system, each, index)]),
-    );
+    this.addresses = Object.fromEntries(byRole);
+    this.nodes = new Map(byRole.get(name)?.map((each, index) => [each, createRoleNode(system, each, index)]));
     this.network = {
       isOrdered: components.some(({ isOrdered }) => isOrdered),
       isSet: components.some(({ isSet }) => isSet),
