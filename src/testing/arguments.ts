@@ -4,8 +4,20 @@
  */
 
 import { SynodError } from "../errors.ts";
+import type { Checkable } from "../modelling/define/model.ts";
 import { suggestName } from "../modelling/define/names.ts";
 import { type DefinitionValueKind, requireKind } from "../modelling/values/value.ts";
+
+/**
+ * Returns a model that may have been written by hand, with the fields that its traces need. Throws SYN006 if it has no
+ * name, under which they are saved.
+ */
+export function requireNamedModel<State>(caller: string, model: Checkable<State>): Checkable<State> {
+  if (typeof model.name === "string") return { ...model, parameters: model.parameters ?? {} };
+  throw new SynodError("badDefinition", `${caller} cannot use this model: it has no \`name\``, {
+    hint: 'Write it as in { name: "counter", system, properties }, or use defineModel.',
+  });
+}
 
 export type FieldKindTable = Readonly<Record<string, DefinitionValueKind>>;
 

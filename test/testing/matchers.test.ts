@@ -1,6 +1,18 @@
 // How the matchers handle their arguments and a test environment that has been modified.
 
-import { always, check, defineModel, integer, over, simulate, transitionSystem, violation } from "synod";
+import * as fc from "fast-check";
+import {
+  always,
+  check,
+  conforms,
+  defineModel,
+  integer,
+  over,
+  schedules,
+  simulate,
+  transitionSystem,
+  violation,
+} from "synod";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { resolveProperty, toHaveStates, toHold, toReach, toViolate } from "../../src/testing/matchers.ts";
 import { attach, computeSearchSeconds } from "../../src/testing/running-test.ts";
@@ -151,4 +163,18 @@ test("an assertion that needs a search leaves out the configurations that draw t
   const negated = { isNot: true };
   expect(await toReach.call(negated, model, ({ n }: State) => n === 6)).toMatchObject({ pass: false });
   expect(await toViolate.call(negated, model, "small", { within: 2 })).toMatchObject({ pass: false });
+});
+
+test("a model that is written by hand needs a name, but no parameters", async () => {
+  const nameless = { system, properties: [small] } as never;
+  const errorOf = (caller: string) => ({
+    code: "SYN006",
+    message: `${caller} cannot use this model: it has no \`name\``,
+  });
+  expect(() => schedules(nameless)).toThrow(expect.objectContaining(errorOf("schedules")));
+  await expect(toHold.call(running, nameless)).rejects.toMatchObject(errorOf("toHold"));
+  await expect(conforms(nameless, { role: "server", create: () => ({}) })).rejects.toMatchObject(errorOf("conforms"));
+
+  const named = schedules({ name: "counter", system, properties: [small] } as never);
+  expect(await fc.sample(named, { seed: 1, numRuns: 1 })).toMatchObject([{ parameters: {}, holds: false }]);
 });

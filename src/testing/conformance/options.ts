@@ -5,7 +5,7 @@ import { requireFixed } from "../../modelling/define/instances.ts";
 import { type Checkable, isModel, isSystem, requireCheckable } from "../../modelling/define/model.ts";
 import { requireKind } from "../../modelling/values/value.ts";
 import { requireSeed } from "../../random/walk/random.ts";
-import { type FieldKindTable, requireFields } from "../arguments.ts";
+import { type FieldKindTable, requireFields, requireNamedModel } from "../arguments.ts";
 import type { ConformanceOptions, Implementation } from "./implementation.ts";
 
 const ROLE_FIELDS: FieldKindTable = { role: "a string", view: "a function" };
@@ -26,7 +26,7 @@ export function toConformanceModel(subject: unknown): Checkable {
   if (isSystem(subject)) return { name: "system", parameters: {}, system: subject, properties: [] };
   requireCheckable("conforms", subject as Checkable);
   requireFixed("conforms", subject as Checkable);
-  return subject as Checkable;
+  return requireNamedModel("conforms", subject as Checkable);
 }
 
 export function requireImplementation(implementation: Implementation): void {
