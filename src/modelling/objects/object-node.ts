@@ -27,7 +27,7 @@ import { createLoadCause, type ObjectCause } from "./history.ts";
 import { attributeException } from "./object-errors.ts";
 import { stepRealObject } from "./real-step.ts";
 import { type EngineContext, ObjectStepper } from "./stepper.ts";
-import { ViewTable } from "./view-table.ts";
+import { ViewTable, viewTables } from "./view-table.ts";
 
 const DEFINITION_FIELDS: Fields = {
   isOfModel: true,
@@ -108,8 +108,9 @@ function createNodeDefinition(definition: AnyObjectNode) {
 
   /** Takes a step of the object behind the state `before`, in the way that the calling engine needs. */
   function computeNextState(before: ObjectNodeState, cause: ObjectCause, context: EngineContext): object {
-    const { scope = standaloneScope, currentRun, isTrusting }: EngineHost = Reflect.get(context, HOST) ?? {};
-    const table = getViewTable(definition, scope, context);
+    const host: EngineHost = Reflect.get(context, HOST) ?? {};
+    const { scope = standaloneScope, currentRun, isTrusting } = host;
+    const table = getViewTable(definition, scope, context, host);
     try {
       // This kind of system never merges objects with equal views (real-step.ts).
       if (scope.hasRealObjects) return stepRealObject(table, before, cause, context);
@@ -137,7 +138,7 @@ function createNodeDefinition(definition: AnyObjectNode) {
       ...each,
       run: (self: ObjectNodeState, context: EngineContext) => step(self, { kind, name }, context),
     }));
-  const confirm: NodeConfirmation = (run) => tables.get(run.scope)?.get(run.address)?.confirm(run);
+  const confirm: NodeConfirmation = (run) => viewTables.get(run.scope)?.get(run.address)?.confirm(run);
   return {
     name,
     // `create` needs the node's address, and may send messages, so the real state comes from `start`.
@@ -161,14 +162,13 @@ function createNodeDefinition(definition: AnyObjectNode) {
   };
 }
 
-/** Each node of a system has a table, which lives as long as that system. */
-const tables = new WeakMap<SystemScope, Map<Address, ViewTable>>();
-
-function getViewTable(definition: AnyObjectNode, scope: SystemScope, context: EngineContext): ViewTable {
-  const address = context.self;
-  const tablesByAddress = tables.getOrInsertComputed(scope, () => new Map<Address, ViewTable>());
-  return tablesByAddress.getOrInsertComputed(address, () => {
-    const stepper = new ObjectStepper(definition, context, Reflect.get(context, HOST) ?? {});
-    return new ViewTable(stepper, scope, (other) => tables.get(other)?.get(address));
-  });
+function getViewTable(
+  definition: AnyObjectNode,
+  scope: SystemScope,
+  context: EngineContext,
+  host: EngineHost,
+): ViewTable {
+  return viewTables
+    .getOrInsertComputed(scope, () => new Map())
+    .getOrInsertComputed(context.self, () => new ViewTable(new ObjectStepper(definition, context, host), scope));
 }

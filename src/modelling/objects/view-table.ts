@@ -44,16 +44,6 @@ const MAX_HISTORIES = 20_000;
  */
 const histories = new Map<string, ObjectHistory>();
 
-function recordReplayedHistory(address: Address, key: string, history: ObjectHistory): void {
-  const name = `${address} ${key}`;
-  histories.delete(name);
-  histories.set(name, history);
-  if (histories.size > MAX_HISTORIES) histories.delete(histories.keys().next().value as string);
-}
-
-const findReplayedHistory = (address: Address, key: string): ObjectHistory | undefined =>
-  histories.get(`${address} ${key}`);
-
 interface ViewEntry {
   readonly key: string;
   readonly representative: ObjectHistory;
@@ -110,11 +100,12 @@ function getNextKind(source: AlternateKind | undefined, isSilent: boolean): Alte
   return (source === "merged" || source === "silent") && !isSilent ? "next" : "later";
 }
 
+/** Each node of a system has a table, which lives as long as that system. */
+export const viewTables = new WeakMap<SystemScope, Map<Address, ViewTable>>();
+
 export class ViewTable {
   readonly stepper: ObjectStepper;
   private readonly scope: SystemScope;
-  /** Returns the same node's table in another system. */
-  private readonly findTable: (scope: SystemScope) => ViewTable | undefined;
   private readonly entries = new Map<string, ViewEntry>();
   /** The comparisons still to be made: a view, one of its histories, and a step that this history must repeat. */
   private readonly pending: (readonly [ViewEntry, AlternateHistory, KnownViewStep])[] = [];
@@ -124,10 +115,9 @@ export class ViewTable {
   /** The position at which the last confirmed run has ended. */
   private confirmed: HistoryPosition | undefined;
 
-  constructor(stepper: ObjectStepper, scope: SystemScope, findTable: ViewTable["findTable"]) {
+  constructor(stepper: ObjectStepper, scope: SystemScope) {
     this.stepper = stepper;
     this.scope = scope;
-    this.findTable = findTable;
   }
 
   /**
@@ -138,7 +128,7 @@ export class ViewTable {
     const { asSent }: EngineHost = Reflect.get(engine, HOST) ?? {};
     // This call only repeats a step for the audit of bytes in messages, and must not change the table.
     if (asSent !== undefined) {
-      const history = isCreation(cause) ? undefined : this.getEntry(state).representative;
+      const history = isCreation(cause) ? undefined : this.getRepresentative(state);
       return stepAsSent(this.stepper, history, cause, engine, asSent);
     }
     const result = this.runGuarded(() => {
@@ -164,7 +154,7 @@ export class ViewTable {
       if (current !== undefined && current.run !== run) discardObject(current.history);
       const isCurrent = current?.run === run && sameValue(current.state, state);
       let history: ObjectHistory | undefined;
-      if (!isCreation(cause)) history = isCurrent ? current.history : this.getEntry(state).representative;
+      if (!isCreation(cause)) history = isCurrent ? current.history : this.getRepresentative(state);
       const before =
         history &&
         acquireObject(stepper, history, (live) => requireView(stepper, history, live, computeStateKey(state)));
@@ -191,7 +181,7 @@ export class ViewTable {
         position !== undefined && sameValue(position.state, state);
       // A continuation begins where the last confirmed run ended, which may have been in a related system.
       const earlier = extent === "continuation" ? this.relatedTables.map((table) => table.confirmed) : [];
-      const history = earlier.find(isAtStart)?.history ?? this.getEntry(state as object).representative;
+      const history = earlier.find(isAtStart)?.history ?? this.getRepresentative(state as object);
       const end = this.replayEvents({ history, state: state as object }, events);
       if (extent !== "continuation") this.confirmed = end;
       // Only the latest dead end is followed, so the alternates of earlier ones are dropped.
@@ -217,7 +207,7 @@ export class ViewTable {
     const verifyAndDispose = () => {
       for (const each of [live, rebuild()]) stepper.dispose(each);
     };
-    recordReplayedHistory(stepper.identity.self, computeStateKey(state), history);
+    this.recordReplayedHistory(state, history);
     for (const event of events) {
       const input = toObjectInput(event, stepper.definition, state);
       if (input === undefined) continue;
@@ -229,10 +219,17 @@ export class ViewTable {
       if (result.state === undefined || result.isCutOff) break;
       history = next ?? extendHistory(history, input, serialiseInput(input));
       state = result.state;
-      recordReplayedHistory(stepper.identity.self, computeStateKey(state), history);
+      this.recordReplayedHistory(state, history);
     }
     verifyAndDispose();
     return { history, state };
+  }
+
+  private recordReplayedHistory(state: object, history: ObjectHistory): void {
+    const name = `${this.stepper.identity.self} ${computeStateKey(state)}`;
+    histories.delete(name);
+    histories.set(name, history);
+    if (histories.size > MAX_HISTORIES) histories.delete(histories.keys().next().value as string);
   }
 
   /** Returns the first history that has led to a state. */
@@ -249,7 +246,7 @@ export class ViewTable {
   }
 
   private get relatedTables(): ViewTable[] {
-    return this.scopes.flatMap((scope) => this.findTable(scope) ?? []);
+    return this.scopes.flatMap((scope) => viewTables.get(scope)?.get(this.stepper.identity.self) ?? []);
   }
 
   /**
@@ -276,7 +273,7 @@ export class ViewTable {
         const history = current && sameValue(current.state, state) ? current.history : entries.get(key)?.representative;
         if (history !== undefined) return createEntry(key, history);
       }
-      const replayed = findReplayedHistory(this.stepper.identity.self, key);
+      const replayed = histories.get(`${this.stepper.identity.self} ${key}`);
       if (replayed !== undefined) return createEntry(key, replayed);
       throw new SynodError("badDefinition", `${this.stepper.identity.self} has a state that no object of it has had`, {
         hint: "Only the handlers of an object node can make or change its state.",
