@@ -11,7 +11,6 @@ import {
   type ClockOperation,
   type DeadlineTracker,
   parseClockName,
-  type RunningClock,
   toTimerClock,
 } from "../define/clocks.ts";
 import { SCALE, UNBOUNDED } from "../define/durations.ts";
@@ -38,11 +37,11 @@ export class Timetable {
 
   /** Returns undefined unless the system has time and starts at time 0. */
   static create(system: System<unknown>, initial: number, effects: readonly TimetableStep[]): Timetable | undefined {
-    return system.initialClocks?.[initial] === undefined ? undefined : new Timetable(system, initial, effects);
+    const initialClocks = system.initialClocks?.[initial];
+    return initialClocks && new Timetable(initialClocks, effects, findZoneComponent(system));
   }
 
-  private constructor(system: System<unknown>, initial: number, effects: readonly TimetableStep[]) {
-    const zone = findZoneComponent(system);
+  private constructor(initialClocks: readonly ClockOperation[], effects: readonly TimetableStep[], zone: number) {
     const started: Omit<TimeConstraint, "to">[] = [];
     let step = 0;
     // `applyClockOperations` calls these functions, during the current `step`. A deadline is an index into `started`.
@@ -54,7 +53,7 @@ export class Timetable {
       meet: (deadline) => void this.constraints.push({ ...started[deadline]!, to: step }),
       lift: (deadline) => void this.constraints.push({ ...started[deadline]!, least: 0, to: step }),
     };
-    let running: readonly RunningClock[] = applyClockOperations([], system.initialClocks?.[initial] ?? [], deadlines);
+    let running = applyClockOperations([], initialClocks, deadlines);
     for (const effect of effects) {
       step++;
       running = applyClockOperations(running, listClockOperations(effect, zone), deadlines);

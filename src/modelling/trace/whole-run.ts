@@ -12,7 +12,7 @@ import { toDisplayedEvent } from "../define/display.ts";
 import { explainMissingGoal, isExempt, isGoal, isTriggered } from "../define/evaluate.ts";
 import { type Event, stripOutcome } from "../define/event.ts";
 import { type Evidence, listFollowUpSections } from "../define/evidence.ts";
-import { type Ending, type Eventual, findStarvedEvent, type GoalProperty, type Possible } from "../define/liveness.ts";
+import { type Ending, type Eventual, findStarvedEvent, type Possible } from "../define/liveness.ts";
 import { listCutOffs, type System } from "../define/system.ts";
 import { canonicalText, sameValue } from "../values/value.ts";
 import { describeEvent } from "./describe.ts";
@@ -49,9 +49,9 @@ export function checkGoalReachable<State>(
     for (const { after } of listEnabledSteps(trusting, values)) seen.set(canonicalText(after), after);
     for (const { bound } of listCutOffs(trusting, values)) bounds.add(bound);
   }
-  const missing = describeMissing(property, createStateView(system, [...seen.values()].at(-1) ?? from));
+  const last = createStateView(system, [...seen.values()].at(-1) ?? from);
   return createDeadEndEvidence(property, createStateView(system, from), seen.size - 1, {
-    missing,
+    missing: explainMissingGoal(property, last)?.message ?? "",
     bounds: [...bounds],
     repeating: describeRepeatingStep(system, from),
   });
@@ -68,14 +68,14 @@ export function createDeadEndEvidence<State>(
   reachableCount: number,
   all?: { readonly missing: string; readonly bounds: readonly string[]; readonly repeating: string | undefined },
 ): Evidence {
-  const missing = describeMissing(property, state);
+  const { message: missing = "", details: goalDetails } = explainMissingGoal(property, state) ?? {};
   const isCounted = all !== undefined;
   const { missing: last = "", bounds = [], repeating = "no step is enabled" } = all ?? {};
   const details = {
     goal: property.name,
     following: reachableCount,
     isCounted,
-    ...explainMissingGoal(property, state)?.details,
+    ...goalDetails,
   };
   const cutOffBy = bounds.length === 0 ? "" : `cut off by the bound ${bounds.join(" and ")}`;
   if (reachableCount === 0) {
@@ -103,14 +103,9 @@ export function checkDeadlock<State>(
   const repeating = describeRepeatingStep(system, values);
   const standstill = `no step can change anything any more${repeating === undefined ? "" : ` (${repeating})`}`;
   const problem = listEnabledSteps(system, values).length === 0 ? "no step is enabled" : standstill;
-  return {
-    message: appendReason(problem, describeMissing(property, state)),
-    details: { ...explainMissingGoal(property, state)?.details },
-  };
+  const { message = "", details } = explainMissingGoal(property, state) ?? {};
+  return { message: appendReason(problem, message), details: { ...details } };
 }
-
-const describeMissing = <State>(property: GoalProperty<State>, state: State): string =>
-  explainMissingGoal(property, state)?.message ?? "";
 
 const appendReason = (problem: string, missing: string): string =>
   missing === "" ? problem : `${problem}: ${missing}`;
