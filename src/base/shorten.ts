@@ -95,8 +95,7 @@ export function findFittingForm(
   fits: (form: string) => boolean,
   strings?: readonly StringInText[],
 ): string | undefined {
-  for (const form of generateShorterForms(text, strings)) if (fits(form)) return form;
-  return undefined;
+  return generateShorterForms(text, strings).find((form) => fits(form));
 }
 
 /** Returns the longest form that fits. If none does, the shortest one loses its last fields, or else its last words. */

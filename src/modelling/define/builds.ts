@@ -4,6 +4,7 @@
  * system remembers its build, and whatever begins or resumes work on a system first calls `restoreBuild`.
  */
 
+import { getSharedState } from "../../base/shared-state.ts";
 import { runningFunction } from "../../base/thread-status.ts";
 import { SynodError, summariseError } from "../../errors.ts";
 import { DeferredWork } from "../values/deferred/deferred-work.ts";
@@ -30,16 +31,10 @@ interface ThreadBuildState {
   isSuspended: boolean;
 }
 
-/**
- * The keys of a system's build and of the thread's state. They are registered symbols, because a model may import its
- * own copy of Synod.
- */
-const BUILD = Symbol.for("synod.build");
-const THREAD_STATE = Symbol.for("synod.builds-of-thread");
+const thread = getSharedState<ThreadBuildState>("builds-of-thread", { latest: undefined, isSuspended: false });
 
-const shared: typeof globalThis & { [THREAD_STATE]?: ThreadBuildState } = globalThis;
-shared[THREAD_STATE] ??= { latest: undefined, isSuspended: false };
-const thread = shared[THREAD_STATE];
+/** The key of a system's build. It is a registered symbol, because a model may import its own copy of Synod. */
+const BUILD = Symbol.for("synod.build");
 
 type SystemWithBuild<State> = System<State> & { readonly [BUILD]?: BuildCall | undefined };
 

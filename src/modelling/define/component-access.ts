@@ -18,16 +18,13 @@ import { findNearestName, requireKnown } from "./names.ts";
 import type { ReadComponent } from "./system.ts";
 import { defineComponentGetters } from "./views.ts";
 
-/** Returns the index of a component. Throws SYN006, blaming `reader`, if it does not exist. */
-function requireComponentIndex(name: string, reader: string, components: readonly string[]): number {
-  const place = components.indexOf(name);
-  if (place < 0) requireKnown(`${reader} names`, name, components);
-  return place;
-}
-
-/** Returns the indices of the named components, sorted and deduplicated. */
+/**
+ * Returns the indices of the named components, sorted and deduplicated. Throws SYN006, blaming `reader`, if one does
+ * not exist.
+ */
 export function toComponentIndices(names: readonly string[], reader: string, components: readonly string[]): number[] {
-  return [...new Set(names.map((name) => requireComponentIndex(name, reader, components)))].sort((a, b) => a - b);
+  for (const name of names) requireKnown(`${reader} names`, name, components);
+  return components.flatMap((name, at) => (names.includes(name) ? at : []));
 }
 
 export function toComponentNames(reads: readonly number[], components: readonly string[]): string[] {

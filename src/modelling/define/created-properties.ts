@@ -6,20 +6,16 @@
  */
 
 import { dedupe, listNames } from "../../base/lists.ts";
+import { getSharedState } from "../../base/shared-state.ts";
 import { findSecondCaller, isProjectFile, type LazyCallStack } from "../../base/site.ts";
+import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import { isKind } from "../values/value.ts";
 import type { PropertyMetadata } from "./evidence.ts";
 import { isProperty } from "./misplaced-options.ts";
 import type { ParameterValues } from "./parameters.ts";
 
-/**
- * The global keys of the list that receives new properties, and of `loadedDefinitions`. Both are global because a model
- * may import its own copy of this package.
- */
-const CREATED = Symbol.for("synod.created-properties");
-const LOADED = Symbol.for("synod.loaded-definitions");
-const shared: typeof globalThis & { [CREATED]?: PropertyMetadata[] | undefined; [LOADED]?: LoadedDefinitions } =
-  globalThis;
+/** The list that receives new properties while `collectCreated` runs. */
+const collecting = getSharedState<{ list?: PropertyMetadata[] | undefined }>("collecting", {});
 
 /**
  * The properties and models that were defined outside `collectCreated`. Under Vitest, Synod does not load the user's
@@ -39,8 +35,10 @@ export interface RecordedModel {
   listProperties(configuration: string | ParameterValues): readonly PropertyMetadata[];
 }
 
-shared[LOADED] ??= { properties: [], models: [] };
-export const loadedDefinitions: LoadedDefinitions = shared[LOADED];
+export const loadedDefinitions = getSharedState<LoadedDefinitions>("loaded-definitions", {
+  properties: [],
+  models: [],
+});
 
 /** The limit on the properties, and on the models, that are kept. A test may generate any number of them. */
 const MAX_RECORDED = 2000;
@@ -54,7 +52,7 @@ function pushBounded<Item>(list: Item[], item: Item): void {
  * inspects the call stack.
  */
 export function recordCreatedProperty<Property extends PropertyMetadata>(property: Property): Property {
-  if (shared[CREATED] !== undefined) shared[CREATED].push(property);
+  if (collecting.list !== undefined) collecting.list.push(property);
   else {
     // Keep only the properties that the user's project creates. The engines create some too, and the call stacks that
     // those carry would keep a whole search in memory.
@@ -66,16 +64,16 @@ export function recordCreatedProperty<Property extends PropertyMetadata>(propert
 
 /** Adds a new model to `loadedDefinitions`, unless `collectCreated` is running. */
 export function recordModel(model: RecordedModel): void {
-  if (shared[CREATED] === undefined) pushBounded(loadedDefinitions.models, model);
+  if (collecting.list === undefined) pushBounded(loadedDefinitions.models, model);
 }
 
 /** Starts a new list. Until it ends, an enclosing list receives no properties. */
 function beginList() {
-  const outer = shared[CREATED];
+  const outer = collecting.list;
   const created: PropertyMetadata[] = [];
-  shared[CREATED] = created;
+  collecting.list = created;
   const end = () => {
-    shared[CREATED] = outer;
+    collecting.list = outer;
   };
   return { created, end };
 }
@@ -94,6 +92,13 @@ export function collectCreated<Result>(run: () => Result): CreationResult<Result
     end();
   }
 }
+
+/**
+ * Runs a part of a definition with values that nobody has asked for. It is no error if it rejects them, and the
+ * properties that it creates are not recorded as the user's.
+ */
+export const tryUnrecorded = <Result>(run: () => Result): Result | undefined =>
+  tryOrUndefined(() => collectCreated(run).result);
 
 /** Like `collectCreated`, for loading a module. Nothing else may create properties meanwhile. */
 export async function collectCreatedAsync<Result>(run: () => Promise<Result>): Promise<CreationResult<Result>> {
@@ -117,15 +122,9 @@ export function collectReturnedProperties<Values>(
   factory: (values: Values) => unknown,
   valueSets: readonly Values[],
 ): PropertyMetadata[] {
-  return valueSets.flatMap((values) => {
-    try {
-      // `collectCreated` keeps the properties of this trial call from being recorded as the user's.
-      const { result } = collectCreated(() => factory(values));
-      return flattenGroups(result).filter(isProperty) as PropertyMetadata[];
-    } catch {
-      return [];
-    }
-  });
+  return valueSets.flatMap(
+    (values) => flattenGroups(tryUnrecorded(() => factory(values))).filter(isProperty) as PropertyMetadata[],
+  );
 }
 
 /** Returns whether a value is an array, a Set, a Map or an object in which properties may be grouped. */

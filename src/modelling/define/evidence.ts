@@ -1,5 +1,6 @@
 /** Property metadata, and the evidence that a violated property returns. */
 
+import { getSharedState } from "../../base/shared-state.ts";
 import { captureCallers, computeStackKey, type LazyCallStack } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
 import { describeKind, isKind, requireKind } from "../values/value.ts";
@@ -145,32 +146,29 @@ export function validatePropertyOptions(
   return warnings.length === 0 ? {} : { warnings };
 }
 
-/**
- * Counts calls to `violation`. `if (n > 2) violation("…")` compiles but forgets to return the evidence, and this
- * counter detects that mistake. It is global because a model may import its own copy of this package.
- */
-const EVIDENCE_COUNT = Symbol.for("synod.evidence-made");
-/** The key of the function that `traceEvidence` installs, to be told of each such call. */
-const TRACER = Symbol.for("synod.evidence-tracer");
-const shared: typeof globalThis & {
-  [EVIDENCE_COUNT]?: number;
-  [TRACER]?: ((creator: EvidenceCreator) => void) | undefined;
-} = globalThis;
+interface EvidenceTracking {
+  /** Counts calls to `violation`. `if (n > 2) violation("…")` compiles, and this detects that it returns nothing. */
+  count: number;
+  /** The function that `traceEvidence` installs, to be told of each such call. */
+  tracer?: ((creator: EvidenceCreator) => void) | undefined;
+}
+
+const tracking = getSharedState<EvidenceTracking>("evidence", { count: 0 });
 
 type EvidenceCreator = (...args: never) => Evidence;
 
 /** Counts a call of `creator`, the running function that creates evidence, and reports it to any tracer. */
 export function recordEvidence(creator: EvidenceCreator): void {
-  shared[EVIDENCE_COUNT] = getEvidenceCount() + 1;
-  shared[TRACER]?.(creator);
+  tracking.count++;
+  tracking.tracer?.(creator);
 }
 
 export function getEvidenceCount(): number {
-  return shared[EVIDENCE_COUNT] ?? 0;
+  return tracking.count;
 }
 
 export function setEvidenceCount(count: number): void {
-  shared[EVIDENCE_COUNT] = count;
+  tracking.count = count;
 }
 
 /** The distinct call stacks at which a property has created evidence. */
@@ -182,13 +180,13 @@ const MAX_ORIGINS = 100;
 /** Runs an evaluation, and adds the call stacks of the evidence that it creates to `origins`. */
 export function traceEvidence<Result>(origins: EvidenceOrigins | undefined, evaluate: () => Result): Result {
   if (origins === undefined || origins.size >= MAX_ORIGINS) return evaluate();
-  const outer = shared[TRACER];
+  const outer = tracking.tracer;
   // Capture each distinct call stack only once.
-  shared[TRACER] = (creator) =>
+  tracking.tracer = (creator) =>
     void origins.getOrInsertComputed(computeStackKey(creator), () => captureCallers(creator));
   try {
     return evaluate();
   } finally {
-    shared[TRACER] = outer;
+    tracking.tracer = outer;
   }
 }

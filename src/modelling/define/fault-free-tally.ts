@@ -6,6 +6,7 @@
  * only the state. So the engine installs a tally with `runWithTally`, and the property's `check` fetches it once.
  */
 
+import { getSharedState } from "../../base/shared-state.ts";
 import { SynodError } from "../../errors.ts";
 import type { Value } from "../values/value.ts";
 import type { Event } from "./event.ts";
@@ -53,17 +54,13 @@ export function createFaultFreeTally(needs: "verdicts" | "evidence"): FaultFreeT
 /** Explains why a property proves nothing if `hasWaited` is still false at the end of a check. */
 export const NEVER_WAITED = "its goal is already true in every state that was tried";
 
-/** The key of the running evaluation's state. It is global because a model may import its own copy of Synod. */
-const CURRENT = Symbol.for("synod.continuations");
 type FaultFreeEvaluationState = {
   /** Set for the duration of `runWithTally`. */
   tally: FaultFreeTally | undefined;
   /** `evaluateUnlessCutOff` clears it, the run sets it with `recordCutOff`, and the former then reads it. */
   cutOff: string | undefined;
 };
-const shared: typeof globalThis & { [CURRENT]?: FaultFreeEvaluationState } = globalThis;
-shared[CURRENT] ??= { tally: undefined, cutOff: undefined };
-const current = shared[CURRENT];
+const current = getSharedState<FaultFreeEvaluationState>("continuations", { tally: undefined, cutOff: undefined });
 
 /** Runs evaluations, and adds their fault-free runs to a tally. */
 export function runWithTally<Result>(tally: FaultFreeTally, evaluate: () => Result): Result {

@@ -1,7 +1,6 @@
 /** A budget or an observer may name a node that exists only in a larger configuration of the model. */
-import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import { parseWarning } from "../../base/warning.ts";
-import { collectCreated } from "./created-properties.ts";
+import { tryUnrecorded } from "./created-properties.ts";
 import type { System } from "./system.ts";
 
 /** Removes the warnings about the addresses that some configuration has. It builds those only if there is a warning. */
@@ -11,9 +10,7 @@ export function dropKnownAddresses<State, Values>(
   build: (values: Values) => { readonly system: System<State> },
 ): System<State> {
   if (!system.oversights?.some((each) => parseWarning(each).name === "unknown-address")) return system;
-  const components = listValues().flatMap(
-    (values) => tryOrUndefined(() => collectCreated(() => build(values)).result.system.components) ?? [],
-  );
+  const components = listValues().flatMap((values) => tryUnrecorded(() => build(values).system.components) ?? []);
   const oversights = system.oversights.filter(
     (each) => !components.some(({ name }) => each.includes(`[unknown-address: ${name}: `)),
   );

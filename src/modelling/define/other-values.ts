@@ -5,7 +5,7 @@
  */
 import { type ApplicabilityContext, type BoundRestrictions, findPropertySkipReason } from "./applicability.ts";
 import type { Configuration } from "./configuration.ts";
-import { collectCreated } from "./created-properties.ts";
+import { tryUnrecorded } from "./created-properties.ts";
 import { type Parameters, type ParameterValues, resolveParameters } from "./parameters.ts";
 
 interface TrialDefinition {
@@ -57,14 +57,8 @@ export class OtherValuesProbe {
   /** Builds the model with the given values, and returns what its bounds rule out. */
   private computeRestrictions(values: ParameterValues): BoundRestrictions {
     return this.restrictionsCache.getOrInsertComputed(JSON.stringify(values), () => {
-      try {
-        // `collectCreated` keeps the properties of this trial build from being recorded as the user's.
-        const { cannotProgress, idealises } = collectCreated(() => this.model.build(values as never)).result;
-        return { cannotProgress, idealises };
-      } catch {
-        // Nobody has asked for these values, so it is no error if the model rejects them.
-        return {};
-      }
+      const { cannotProgress, idealises } = tryUnrecorded(() => this.model.build(values as never)) ?? {};
+      return { cannotProgress, idealises };
     });
   }
 }

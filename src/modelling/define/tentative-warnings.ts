@@ -6,6 +6,8 @@
  * inconclusive.
  */
 
+import { dedupe } from "../../base/lists.ts";
+
 /** Creates the facts that a check can see. They are strings, so that threads and shards can exchange them. */
 export const FACTS = {
   /** A value exists at this path in the view that a property reads. The empty path is the view itself. */
@@ -93,14 +95,11 @@ export const createTriggeredFact = ({ name }: { readonly name: string }): SeenFa
 
 /** Returns one entry for each set of properties. The result does not depend on the order of the entries. */
 export function mergeSeenFacts(all: readonly SeenFacts[]): SeenFacts[] {
-  const joined = new Map<string, Set<string>>();
-  for (const { properties, facts } of all) {
-    const key = JSON.stringify([...new Set(properties)].sort());
-    const known = joined.get(key) ?? new Set();
-    for (const fact of facts) known.add(fact);
-    if (known.size > 0) joined.set(key, known);
-  }
-  return [...joined]
+  const withFacts = all.filter(({ facts }) => facts.length > 0);
+  return [...Map.groupBy(withFacts, ({ properties }) => JSON.stringify(dedupe(properties).sort()))]
     .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([key, facts]) => ({ properties: JSON.parse(key), facts: [...facts].sort() }));
+    .map(([key, group]) => ({
+      properties: JSON.parse(key),
+      facts: dedupe(group.flatMap(({ facts }) => facts)).sort(),
+    }));
 }

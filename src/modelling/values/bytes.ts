@@ -6,6 +6,7 @@
  * handlers their own copies of the snapshots.
  */
 import { hashText } from "../../base/hash.ts";
+import { getSharedState } from "../../base/shared-state.ts";
 
 /**
  * Declared here because the browser code of the HTML reports imports types that lead to this file, and is compiled
@@ -28,13 +29,11 @@ interface BytesRegistry {
   readonly watched: Map<object, readonly Uint8Array[]>;
 }
 
-/**
- * The key of the registry. It is global, because a model may import another copy of Synod than the one that runs it.
- */
-const REGISTRY = Symbol.for("synod.bytes");
-const shared: typeof globalThis & { [REGISTRY]?: BytesRegistry } = globalThis;
-shared[REGISTRY] ??= { areInUse: false, snapshots: new WeakMap(), watched: new Map() };
-const registry = shared[REGISTRY];
+const registry = getSharedState<BytesRegistry>("bytes", {
+  areInUse: false,
+  snapshots: new WeakMap(),
+  watched: new Map(),
+});
 
 export const watchedBytes = registry.watched;
 
@@ -88,11 +87,7 @@ export const isSnapshot = (bytes: object): boolean => registry.snapshots.has(byt
 
 /** Returns equal bytes that no code of the model owns. */
 export function toBytesSnapshot(bytes: Uint8Array): Uint8Array {
-  return isSnapshot(bytes) ? bytes : createSnapshot(bytes);
-}
-
-/** Like `toBytesSnapshot`, but always returns a new object. */
-function createSnapshot(bytes: Uint8Array): Uint8Array {
+  if (isSnapshot(bytes)) return bytes;
   const snapshot = copyBytes(bytes);
   registry.snapshots.set(snapshot, formatCurrentContent(snapshot));
   origins.set(snapshot, getBytesExtent(bytes));

@@ -9,7 +9,8 @@
  */
 
 import { listNames } from "../../base/lists.ts";
-import { isProjectFile, listStackFiles } from "../../base/site.ts";
+import { isLoadedFromProject } from "../../base/site.ts";
+import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import { hasNoMembers } from "../../modelling/define/evaluate.ts";
 import { roleOf } from "../../modelling/define/event.ts";
 import type { Inbox } from "../../modelling/define/network.ts";
@@ -142,9 +143,7 @@ function listViews<State>(property: Property<State>): ViewedProperty["view"][] {
 /** Returns the views of a property, if the user has written or added that property. */
 function listUserViews<State>(property: Property<State>): ViewedProperty["view"][] {
   const views = listViews(property).filter((view) => view !== identityView);
-  return views.length > 0 && (property.isAdded || listStackFiles(property.definedAt).slice(0, 1).some(isProjectFile))
-    ? views
-    : [];
+  return views.length > 0 && (property.isAdded || isLoadedFromProject(property.definedAt)) ? views : [];
 }
 
 export class Census<State> {
@@ -291,11 +290,7 @@ function listComponentFacts({ name, hasChanged, fields }: ComponentTally): strin
 
 /** Runs a view. An exception only means that this state shows nothing, since the checks report the real ones. */
 function tryView(run: () => unknown): void {
-  try {
-    runWithShiftedClocks(() => callUserCode("a view", run));
-  } catch {
-    // See above.
-  }
+  tryOrUndefined(() => runWithShiftedClocks(() => callUserCode("a view", run)));
 }
 
 const UNKNOWN = new Error("the value is not known");

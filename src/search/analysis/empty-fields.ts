@@ -10,7 +10,7 @@
  * search.
  */
 
-import { isProjectFile, type LazyCallStack, listStackFiles } from "../../base/site.ts";
+import { isLoadedFromProject, type LazyCallStack } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
 import type { Property, ViewedProperty } from "../../modelling/define/property.ts";
 import type { ReadComponent, SeenValuesLookup, System } from "../../modelling/define/system.ts";
@@ -106,7 +106,7 @@ export function findMisreadFields<State>(
 ): LikelyMistake[] {
   if (missing.size === 0 && readAsObjects.length === 0) return [];
   // The properties of a library read optional fields on purpose.
-  if (!isAdded && !listStackFiles(definedAt).slice(0, 1).some(isProjectFile)) return [];
+  if (!isAdded && !isLoadedFromProject(definedAt)) return [];
   const absent = [...missing].flatMap(([field, each]) => {
     if (mayBeEmpty.includes(field)) return [];
     const isUnseen = isAbsent(each);

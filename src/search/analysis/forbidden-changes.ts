@@ -29,66 +29,50 @@ interface FieldEdit {
   readonly change: TrialChange;
 }
 
-export class ForbiddenChanges {
-  private readonly viewed: ViewedProperty;
-  private readonly isOfSteps: boolean;
-  private readonly sample: () => Iterable<RepeatedEvaluation>;
-  private readonly source: ModelSource;
-  /**
-   * The values of the other fields that the property has read. `tryChanging` clears it, and each evaluation adds to it.
-   */
-  private readonly neighbours = new Set<unknown>();
-
-  constructor(
-    viewed: ViewedProperty,
-    isOfSteps: boolean,
-    sample: () => Iterable<RepeatedEvaluation>,
-    source: ModelSource,
-  ) {
-    this.viewed = viewed;
-    this.isOfSteps = isOfSteps;
-    this.sample = sample;
-    this.source = source;
+/** Evaluates a property with other values in a field, and returns whether it forbids the field to change. */
+export function forbidsChange(
+  { view, property }: ViewedProperty,
+  isOfSteps: boolean,
+  sample: () => Iterable<RepeatedEvaluation>,
+  source: ModelSource,
+  path: FieldPath,
+): boolean {
+  /** The values of the other fields that the property has read. Each evaluation adds to it. */
+  const neighbours = new Set<unknown>();
+  let real: unknown;
+  const accessedKeys = new Set<PropertyKey>();
+  // The first trial also explores: it learns the real value, the keys that are read from a stand-in, and the
+  // neighbours.
+  const first = evaluateWith(Number.POSITIVE_INFINITY, (value) => {
+    real = value;
+    return value === undefined || value === null
+      ? createStandIn(1, accessedKeys)
+      : changeValue(value, createStandIn(1, accessedKeys));
+  });
+  // The property allows some change. It may still forbid one particular string.
+  if (first === "held") return typeof real === "string" && forbidsSomeString();
+  if (mayRelateToOthers()) return false;
+  let isViolated = first === "violated";
+  for (const change of listChanges()) {
+    const result = evaluateWith(LIMITS.states, change);
+    if (result === "held") return false;
+    isViolated ||= result === "violated";
   }
-
-  /** Evaluates the property with other values in a field, and returns whether it forbids the field to change. */
-  tryChanging(path: FieldPath): boolean {
-    let real: unknown;
-    const accessedKeys = new Set<PropertyKey>();
-    this.neighbours.clear();
-    // The first trial also explores: it learns the real value, the keys that are read from a stand-in, and the
-    // neighbours.
-    const first = this.evaluateWith(path, Number.POSITIVE_INFINITY, (value) => {
-      real = value;
-      return value === undefined || value === null
-        ? createStandIn(1, accessedKeys)
-        : changeValue(value, createStandIn(1, accessedKeys));
-    });
-    // The property allows some change. It may still forbid one particular string.
-    if (first === "held") return typeof real === "string" && this.forbidsSomeString(path);
-    if (this.mayRelateToOthers(accessedKeys)) return false;
-    let isViolated = first === "violated";
-    for (const change of this.listChanges(real, accessedKeys)) {
-      const result = this.evaluateWith(path, LIMITS.states, change);
-      if (result === "held") return false;
-      isViolated ||= result === "violated";
-    }
-    return isViolated;
-  }
+  return isViolated;
 
   /** Returns whether the property forbids one value of a string, as in "`status` is never `corrupt`". */
-  private forbidsSomeString(path: FieldPath): boolean {
-    const strings = this.source.literals.filter((each) => typeof each === "string").slice(0, LIMITS.values);
-    const isBad = (text: string) => this.evaluateWith(path, LIMITS.states, () => text) === "violated";
-    return strings.some(isBad) && this.neighbours.size === 0;
+  function forbidsSomeString(): boolean {
+    const strings = source.literals.filter((each) => typeof each === "string").slice(0, LIMITS.values);
+    const isBad = (text: string) => evaluateWith(LIMITS.states, () => text) === "violated";
+    return strings.some(isBad) && neighbours.size === 0;
   }
 
   /**
    * Returns whether the property may relate the field to another collection, or to several fields. No trial value is
    * likely to satisfy such a relation, so violations would prove nothing.
    */
-  private mayRelateToOthers(accessedKeys: ReadonlySet<PropertyKey>): boolean {
-    const others = [...this.neighbours];
+  function mayRelateToOthers(): boolean {
+    const others = [...neighbours];
     const looksInside = [...accessedKeys].some((key) => typeof key === "string" && !SIZE_KEYS.includes(key));
     return others.some((each) => typeof each === "object" && each !== null) || (others.length > 0 && looksInside);
   }
@@ -96,11 +80,11 @@ export class ForbiddenChanges {
   /**
    * Returns the changes to try. An absent field has no type, but the keys that were read from its stand-in suggest one.
    */
-  private listChanges(real: unknown, accessedKeys: ReadonlySet<PropertyKey>): TrialChange[] {
+  function listChanges(): TrialChange[] {
     const isAbsent = real === undefined || real === null;
     // For a boolean or a number, the first trial is enough.
     if (typeof real === "boolean" || typeof real === "number" || (isAbsent && accessedKeys.has(AS_NUMBER))) return [];
-    const known = [...this.neighbours, ...this.source.literals.slice(0, LIMITS.values)];
+    const known = [...neighbours, ...source.literals.slice(0, LIMITS.values)];
     const plain = [...new Set([0, 1, -1, 1e9, true, false, "", "?", ...known])];
     const trials = plain.flatMap((value) => [value, createStandIn(value), createUniformObject(value)]);
     // An empty collection gets each trial as its only member.
@@ -116,12 +100,12 @@ export class ForbiddenChanges {
    * Evaluates the property on the sample, with the field changed. Returns "held" if it holds even once, and undefined
    * if it never reads the field, or always throws.
    */
-  private evaluateWith(path: FieldPath, maxStates: number, change: TrialChange): "violated" | "held" | undefined {
+  function evaluateWith(maxStates: number, change: TrialChange): "violated" | "held" | undefined {
     let result: "violated" | undefined;
     let states = 0;
-    for (const evaluation of this.sample()) {
+    for (const evaluation of sample()) {
       const results = Array.from({ length: path.includes(EACH) ? LIMITS.elements : 1 }, (_, element) =>
-        this.evaluateOnce(evaluation, { path, element, change }),
+        evaluateOnce(evaluation, { path, element, change }),
       );
       if (results.includes("held")) return "held";
       if (results.includes("violated")) result = "violated";
@@ -132,29 +116,28 @@ export class ForbiddenChanges {
     return result;
   }
 
-  private evaluateOnce(evaluation: RepeatedEvaluation, edit: FieldEdit): "violated" | "held" | "unread" | "thrown" {
+  function evaluateOnce(evaluation: RepeatedEvaluation, edit: FieldEdit): "violated" | "held" | "unread" | "thrown" {
     let isRead = false;
     const change: TrialChange = (real) => {
       isRead = true;
       return edit.change(real);
     };
     try {
-      const fails = runWithShiftedClocks(() =>
-        callUserCode("a property", () => this.fails(evaluation, { ...edit, change })),
+      const hasFailed = runWithShiftedClocks(() =>
+        callUserCode("a property", () => fails(evaluation, { ...edit, change })),
       );
       if (!isRead) return "unread";
-      return fails ? "violated" : "held";
+      return hasFailed ? "violated" : "held";
     } catch {
       // The value does not have the type that the property expects.
       return isRead ? "thrown" : "unread";
     }
   }
 
-  /** Returns whether the property fails with the edit. For a step property, only the state after the step is edited. */
-  private fails({ span, before, after }: RepeatedEvaluation, edit: FieldEdit): boolean {
-    const { view, property } = this.viewed;
-    const last = applyEdit(view(after), edit, this.neighbours);
-    const first = this.isOfSteps ? view(before) : last;
+  /** Returns whether the property fails with the edit. For a step, only the state after it is edited. */
+  function fails({ span, before, after }: RepeatedEvaluation, edit: FieldEdit): boolean {
+    const last = applyEdit(view(after), edit, neighbours);
+    const first = isOfSteps ? view(before) : last;
     if (property.each === undefined) return property.check(first, last) !== undefined;
     const end = Math.min(span.to, property.each.count(first));
     for (let member = span.from; member < end; member++)

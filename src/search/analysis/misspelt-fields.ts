@@ -93,8 +93,8 @@ export class ModelSource {
    * The short strings and the integers in the file of the last definition. A property may compare a value with them.
    */
   get literals(): (string | number)[] {
-    const [file] = listStackFiles(this.definitions.at(-1));
-    const found = file === undefined ? [] : readSourceText(file).matchAll(/(["'`])([\w -]{1,30})\1|\b\d+\b/g);
+    const [file = ""] = listStackFiles(this.definitions.at(-1));
+    const found = readSourceText(file).matchAll(/(["'`])([\w -]{1,30})\1|\b\d+\b/g);
     return [...new Set([...found].map(([all, , text]) => text ?? Number(all)))];
   }
 

@@ -5,7 +5,7 @@
  */
 
 import { isForMessage } from "../../base/rewrite/value-flow.ts";
-import { captureCallers, computeStackKey, isUserCode, listStackFiles } from "../../base/site.ts";
+import { captureCallers, computeStackKey, isUserCode, listStackFiles, type StackBoundary } from "../../base/site.ts";
 import { ASSERTION_LIBRARY } from "../../base/throw-site.ts";
 import { wrapNetworkView } from "../../modelling/actors/actors.ts";
 import type { MemberSpan } from "../../modelling/define/evaluate.ts";
@@ -58,13 +58,11 @@ const OTHER_SIZE = new Map([
 /** The fields that JavaScript itself looks up, in `await` and `JSON.stringify`. */
 const PROBED = ["then", "toJSON"];
 
-type ProxyTrap = (...args: never) => unknown;
-
 /**
  * Returns whether the user's code has triggered a proxy trap. Libraries do not count, since they list the keys of any
  * value that they compare or print. Frames of built-in functions, which have no file, are skipped.
  */
-function isCalledByUser(trap: ProxyTrap): boolean {
+function isCalledByUser(trap: StackBoundary): boolean {
   const frames = computeStackKey(trap).split(",");
   const caller = frames.find((frame) => !/<anonymous>\)?$/.test(frame)) ?? "";
   return !ASSERTION_LIBRARY.test(caller) && isUserCode(listStackFiles(captureCallers(trap))[0] ?? "node_modules");
@@ -74,7 +72,7 @@ function isCalledByUser(trap: ProxyTrap): boolean {
  * Returns whether an assertion library has triggered a trap. It probes the values that it compares, for example for a
  * `size`, which is no mistake of the property.
  */
-const isCalledByAssertion = (trap: ProxyTrap): boolean =>
+const isCalledByAssertion = (trap: StackBoundary): boolean =>
   ASSERTION_LIBRARY.test(computeStackKey(trap).split(",", 1).join());
 
 /**
@@ -219,7 +217,7 @@ export class RecordedReads {
   }
 
   /** Records a failed lookup. `trap` is the proxy trap that is running, from which the caller is found on the stack. */
-  private recordMissing(holder: object, path: FieldPath, trap: ProxyTrap): void {
+  private recordMissing(holder: object, path: FieldPath, trap: StackBoundary): void {
     const field = path.at(-1) as string;
     // The system itself warns about the fields of envelopes (actors/envelopes.ts).
     if (PROBED.includes(field) || isEnvelope(path.slice(0, -1))) return;
@@ -256,7 +254,7 @@ export class RecordedReads {
       collection instanceof Map
         ? new Map([...collection].map(([key, value]) => [key, wrapMember(value)]))
         : new Set([...collection].map(wrapMember));
-    const recordMisread = (trap: ProxyTrap, isSerialised = false) => {
+    const recordMisread = (trap: StackBoundary, isSerialised = false) => {
       const field = formatFieldPath(path);
       if (this.misread.has(field) || !isCalledByUser(trap)) return;
       // Serialising a Map for the text of a message does not affect the verdict.
@@ -298,7 +296,7 @@ export class RecordedReads {
   }
 
   /** Reads a field or method of an array, Map or Set. */
-  private readField(collection: object, key: PropertyKey, path: FieldPath, trap: ProxyTrap): unknown {
+  private readField(collection: object, key: PropertyKey, path: FieldPath, trap: StackBoundary): unknown {
     const found = Reflect.get(collection, key);
     // A missing index is normal, even `undefined`. A missing name is suspect, as in `array.size`, or `nodes.log` for
     // `nodes[0].log`.

@@ -30,7 +30,7 @@ import { warnAboutIneffectiveGoal } from "./discarded-violations.ts";
 import { type CheckedStates, findEmptyFields, findMisreadFields } from "./empty-fields.ts";
 import { type FieldPath, formatFieldPath } from "./field-paths.ts";
 import { mayBeWritten } from "./field-writers.ts";
-import { ForbiddenChanges } from "./forbidden-changes.ts";
+import { forbidsChange } from "./forbidden-changes.ts";
 import { ModelSource } from "./misspelt-fields.ts";
 import { RecordedReads, type RepeatedEvaluation } from "./recorded-reads.ts";
 import { findViewMistakes } from "./view-fields.ts";
@@ -144,7 +144,7 @@ function inspectReads<State>(
     // This needs a complete search. It applies only to invariants and step properties, since a goal forbids nothing.
     const mayForbid = checked.listSeenValues !== undefined && isEvaluable(property) && !isRecovery(property);
     if (!mayForbid || !mayBeWritten(path, reads.views[0], checked.system, source)) return false;
-    const isForbidden = new ForbiddenChanges(viewed, property.kind === "step", sample, source).tryChanging(path);
+    const isForbidden = forbidsChange(viewed, property.kind === "step", sample, source, path);
     if (isForbidden) facts.add(FACTS.forbidden(formatFieldPath(path)));
     return isForbidden;
   };

@@ -10,7 +10,16 @@
 import { basename, sep } from "node:path";
 import { hashText } from "../../../base/hash.ts";
 import { readTextFile } from "../../../base/read-text.ts";
-import { formatSite, isSynodFile, isUserCode, parseSites, type Site, toFilePath } from "../../../base/site.ts";
+import {
+  captureFrames,
+  captureSites,
+  formatSite,
+  isSynodFile,
+  isUserCode,
+  type Site,
+  type StackBoundary,
+  toFilePath,
+} from "../../../base/site.ts";
 import { runningFunction } from "../../../base/thread-status.ts";
 import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
 
@@ -22,9 +31,6 @@ export interface DeferredWorkOrigin {
   readonly call: string;
   readonly callers: string | undefined;
 }
-
-/** A running function at which a captured stack begins. The stack has only its callers. */
-type StackBoundary = (...given: never) => unknown;
 
 const UNKNOWN: DeferredWorkOrigin = { place: "an unknown line", file: "unknown", call: "0000", callers: undefined };
 
@@ -76,21 +82,18 @@ function describeCallers(boundary: StackBoundary): DeferredWorkOrigin {
   const { what } = runningFunction;
   runningFunction.what = "";
   try {
-    return describeOrigin(parseSites(captureStack(boundary, MAX_FRAMES, Error.prepareStackTrace)));
+    return describeOrigin(captureSites(boundary, MAX_FRAMES));
   } finally {
     runningFunction.what = what;
   }
 }
-
-const keepFrames = (_: Error, frames: NodeJS.CallSite[]) => frames;
 
 /** Enough frames to see past those of Node's hooks. */
 const HOOK_FRAMES = 6;
 
 /** Returns whether the promise that `hook` is told about only waits for other code to resolve it. */
 export function isPassivePromise(hook: StackBoundary): boolean {
-  const frames = (captureStack(hook, HOOK_FRAMES, keepFrames) ?? []) as NodeJS.CallSite[];
-  const creator = frames.find((frame) => !/^node:.*_hooks$/.test(frame.getFileName() ?? ""));
+  const creator = captureFrames(hook, HOOK_FRAMES)?.find((frame) => !/^node:.*_hooks$/.test(frame.getFileName() ?? ""));
   return ["Promise", "withResolvers"].includes(creator?.getFunctionName() ?? "");
 }
 
@@ -99,10 +102,10 @@ export function isPassivePromise(hook: StackBoundary): boolean {
  * ignored. The key is empty if the work is not the model's, and undefined if no stack can be captured.
  */
 function findStackKey(boundary: StackBoundary, limit: number): string | undefined {
-  const frames = captureStack(boundary, limit, keepFrames);
-  if (!Array.isArray(frames)) return undefined;
+  const frames = captureFrames(boundary, limit);
+  if (frames === undefined) return undefined;
   let key = "";
-  for (const frame of frames as NodeJS.CallSite[]) {
+  for (const frame of frames) {
     const file = files.getOrInsertComputed(frame.getFileName() ?? "", classifyFile);
     if (file === "housekeeping" || isWriteOfFileStream(frame)) return "";
     // Node has called a package that patches its file system, such as graceful-fs, which reads the clock.
@@ -130,21 +133,6 @@ function classifyFile(file: string): number | "housekeeping" | "Synod" | "built 
   if (path === undefined) return "built in";
   // The size of the cache is a number that no other file has yet.
   return isSynodFile(path) ? "Synod" : files.size;
-}
-
-/** Captures the callers of `boundary` in the given format. Returns undefined if the application has frozen `Error`. */
-function captureStack(boundary: StackBoundary, limit: number, format: typeof Error.prepareStackTrace): unknown {
-  const { prepareStackTrace, stackTraceLimit } = Error;
-  if (!Reflect.set(Error, "stackTraceLimit", limit)) return undefined;
-  Error.prepareStackTrace = format;
-  try {
-    const holder: { stack?: unknown } = {};
-    Error.captureStackTrace(holder, boundary);
-    return holder.stack;
-  } finally {
-    Error.prepareStackTrace = prepareStackTrace;
-    Error.stackTraceLimit = stackTraceLimit;
-  }
 }
 
 const PACKAGES = `${sep}node_modules${sep}`;

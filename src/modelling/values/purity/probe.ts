@@ -3,18 +3,16 @@
  * a correct one may print errors or loop forever. Its console is silenced, and a timeout stops it.
  */
 
-import { Console } from "node:console";
-import { Writable } from "node:stream";
 import { type Context, createContext, Script } from "node:vm";
 import { runTracked } from "../../../base/thread-status.ts";
 import { watchSilently } from "../deferred/watch.ts";
+import { silentConsole } from "./ambient.ts";
 import { runWithPlainClones } from "./structured-clone.ts";
 
 /** About a thousand times what a batch of probes needs. With much more, a loop that allocates could fill the heap. */
 const TIMEOUT_MS = 1000;
 
 let isActive = false;
-let silentConsole: Console | undefined;
 /** The probes run inside a `vm` script, because only a script can be stopped without ending its thread. */
 let runner: { readonly script: Script; readonly context: Context } | undefined;
 
@@ -23,7 +21,6 @@ export const isProbing = (): boolean => isActive;
 /** Runs a batch of probes under one timeout. The timeout starts a thread, which takes longer than several probes. */
 export function runProbes(makeProbes: () => void): "finished" | "timed out" {
   const outer = { isActive, console: globalThis.console };
-  silentConsole ??= new Console(new Writable({ write: (_chunk, _encoding, done) => done() }));
   runner ??= { script: new Script("makeProbes()"), context: createContext() };
   const { script, context } = runner;
   globalThis.console = silentConsole;

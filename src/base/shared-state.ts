@@ -1,0 +1,9 @@
+/** State that all copies of Synod in a thread share, since a model may import its own copy. */
+
+/** Returns the state with this name. The first copy to ask for it supplies the initial value. */
+export function getSharedState<State extends object>(name: string, initial: State): State {
+  const shared = globalThis as Record<symbol, State>;
+  const key = Symbol.for(`synod.${name}`);
+  shared[key] ??= initial;
+  return shared[key];
+}
