@@ -39,6 +39,29 @@ export function observeSubmission(history: MachineHistory, fact: SubmittedFact, 
 }
 
 /**
+ * Remembers the client of a request, and warns if another client has used its id. The guarantees take that for a
+ * retry, and so would accept that one of the two requests is never executed. Nodes of other roles may all record the
+ * same request, as servers do when a model has no clients.
+ */
+export function observeClient(
+  history: MachineHistory,
+  { id, readOnly }: SubmittedFact,
+  node: string,
+  { settings, warnings }: GuaranteeContext,
+): MachineHistory {
+  // The id of a read may be used again.
+  if (readOnly || settings.isClientSupplied || !/^client \d+$/.test(node)) return history;
+  const first = history.clients?.get(id);
+  if (first === undefined) return { ...history, clients: new Map(history.clients).set(id, node) };
+  if (first !== node) warnings.add(SHARED_ID_WARNING);
+  return history;
+}
+
+const SHARED_ID_WARNING =
+  "two clients submit the same id, so their requests count as one; " +
+  "add the client's address to each id [shared-request-id]";
+
+/**
  * Returns whether the user's program cannot run, because a decided request has no submitted command. The checks that
  * need the program then wait, since integrity is violated anyway. Without clients, the id is the command.
  */

@@ -14,7 +14,7 @@ import { checkReply, checkState } from "./exactly-once.ts";
 import { checkSnapshot, forgetDisk, observeDiscard, observeSnapshot } from "./gc-safety.ts";
 import type { GuaranteeContext } from "./guarantee.ts";
 import { observeExecution, resumeAt } from "./in-order-execution.ts";
-import { lacksCommand, observeSubmission } from "./integrity.ts";
+import { lacksCommand, observeClient, observeSubmission } from "./integrity.ts";
 import { beginRead, checkRead, endRead } from "./no-stale-reads.ts";
 
 export function createHistory(settings: MachineSettings): MachineHistory {
@@ -33,7 +33,7 @@ export function applyFact(
   context: GuaranteeContext,
 ): MachineHistory {
   const { settings } = context;
-  const history = checkWaitingClaims(dispatchFact(before, fact, node, settings), context);
+  const history = checkWaitingClaims(dispatchFact(before, fact, node, context), context);
   if (history.storage === undefined) return history;
   return { ...history, storage: applyFactToStorage(history.storage, fact, node, history.decided, settings) };
 }
@@ -49,10 +49,11 @@ export function applyCrash(
   return { ...history, storage: applyCrashToStorage(storage, crash, node, decided, settings) };
 }
 
-function dispatchFact(history: MachineHistory, fact: AnyFact, node: string, settings: MachineSettings): MachineHistory {
+function dispatchFact(history: MachineHistory, fact: AnyFact, node: string, context: GuaranteeContext): MachineHistory {
+  const { settings } = context;
   switch (fact.type) {
     case "submitted":
-      return beginRead(observeSubmission(history, fact, node), fact);
+      return beginRead(observeClient(observeSubmission(history, fact, node), fact, node, context), fact);
     case "decided":
       return observeDecision(history, fact, node, settings);
     case "executed":

@@ -87,8 +87,8 @@ const RULES: Readonly<Record<string, readonly Rule[]>> = {
   "guarantees/rules.ts": [
     [
       "a waiting claim is never checked",
-      "checkWaitingClaims(dispatchFact(before, fact, node, settings), context)",
-      '(fact.type === "decided" ? (each) => each : checkWaitingClaims)(dispatchFact(before, fact, node, settings), context)',
+      "checkWaitingClaims(dispatchFact(before, fact, node, context), context)",
+      '(fact.type === "decided" ? (each) => each : checkWaitingClaims)(dispatchFact(before, fact, node, context), context)',
     ],
     ["restoring does not move a replica", "resumeAt(history, node, fact.next, settings)", "history"],
     [

@@ -1,6 +1,6 @@
 // Reports on `replicatedStateMachine` show the log and the facts, and not the fields of its observer.
-import { check } from "synod";
-import type { Fact, StateMachineOptions, StorageFact } from "synod/properties";
+import { actorSystem, check, defineNode, fifo } from "synod";
+import { type Fact, replicatedStateMachine, type StateMachineOptions, type StorageFact } from "synod/properties";
 import { describe, expect, test } from "vitest";
 import { buildRunPageData } from "../../src/report/page/build-run-page-data.ts";
 import type { RunPageData } from "../../src/report/page/run-page-data.ts";
@@ -14,6 +14,30 @@ test("advice names what the user can change", async () => {
     "use fewer nodes or smaller parameters, so that the nodes record fewer distinct events",
     "lower a bound: slots is 6",
   ]);
+});
+
+test.each([
+  ["two clients share one", "client", () => "1", ["shared-request-id"]],
+  ["each client repeats its own", "client", String, []],
+  ["all servers record the same", "server", () => "1", []],
+])("request ids: %s", async (_, role, idOf: (index: number) => string, expected) => {
+  const node = defineNode<object, never, Fact>({
+    name: role,
+    initial: () => ({}),
+    start(_, { index, record }) {
+      const submitted = { type: "submitted", id: idOf(index) } as const;
+      for (const fact of [submitted, submitted, { type: "decided", slot: index, id: submitted.id } as const])
+        record(fact);
+    },
+    on: {},
+  });
+  const { observers, properties } = replicatedStateMachine({
+    without: ["in-order-execution", "exactly-once", "gc-safety"],
+  });
+  const system = actorSystem({ nodes: { [role]: [node, node] }, network: fifo(), observers });
+  const { verdict, namedWarnings = [] } = await check({ name: "ids", parameters: {}, system, properties });
+  expect(namedWarnings.map(({ name }) => name)).toEqual(expected);
+  expect(verdict).toBe(expected.length > 0 ? "inconclusive" : "held");
 });
 
 describe("a cause names the facts that differ", () => {
