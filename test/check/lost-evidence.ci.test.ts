@@ -177,4 +177,5 @@ test("the usual callbacks of forEach cause none", () =>
       if (each > 1) return;
       seen[each] = true;
     });
+    return all.size > 1 ? violation("too many") : undefined;
   }));

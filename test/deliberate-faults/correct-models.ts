@@ -64,7 +64,7 @@ export const correctModelFaults: readonly CaughtByTest[] = [
   {
     what: "an imported function that asserts was taken for a discarded value",
     file: "src/base/rewrite/effects.ts",
-    right: " || isImportedAssertion(this.file, chain)",
+    right: '"source" in each || ',
     wrong: "",
     test: "test/check/silent/idle-checks.ci.test.ts",
     name: "correct properties get none",

@@ -1,43 +1,154 @@
 /**
- * Resolves the names in a user's file to their declarations, for static warnings (ineffective-checks.ts). It does not
- * analyse scopes, so a name that is declared twice stays unknown.
+ * Resolves the names in a user's code to their definitions, for static warnings (ineffective-checks.ts). It follows
+ * imports and re-exports through the files of the project. It does not analyse scopes, so a name that a file declares
+ * twice has two definitions.
  */
-import type { Function as FunctionNode, Node } from "@babel/types";
-import { type AstPath, findAstPaths, isFunction, unwrapExpression } from "./ast-path.ts";
+import type { Function as FunctionNode, Node, Statement } from "@babel/types";
+import {
+  type AstPath,
+  findAstPaths,
+  isCall,
+  isFunction,
+  isMember,
+  listChainNames,
+  unwrapExpression,
+} from "./ast-path.ts";
+import { loadSyntaxTree, resolveImport } from "./source-files.ts";
+import { readName } from "./tree.ts";
+
+/** The source of a package is not read, so only its name or the name of its export can show that it asserts. */
+const ASSERTING_PACKAGE = /^(node:)?assert($|\/)|invariant/;
+const ASSERTING_NAMES = ["assert", "expect"];
+
+interface FileBindings {
+  readonly statements: readonly Statement[];
+  readonly declarations: ReadonlyMap<string, readonly AstPath[]>;
+}
+
+export const getFileOf = (node: Node): string => node.loc?.filename ?? "";
 
 export class Bindings {
-  private readonly declarations = new Map<string, AstPath[]>();
-  readonly tree: Node | undefined;
+  private readonly files = new Map<string, FileBindings>();
 
-  constructor(tree: Node | undefined) {
-    this.tree = tree;
-    for (const path of findAstPaths(tree, (node) => node.type === "Identifier")) {
-      const [node] = path;
-      if (node.type === "Identifier" && isDeclaration(path)) this.declarations.getOrInsert(node.name, []).push(path);
-    }
+  /** Returns the code that an expression names, if that is certain, and otherwise the expression itself. */
+  resolve(expression: Node): Node {
+    const node = unwrapExpression(expression);
+    const [definition = node, ...others] = new Set(this.listDefinitions(node));
+    return others.length > 0 ? node : definition;
   }
 
   /** Returns the function that an expression is, or that it names. */
   resolveFunction(expression: Node | undefined): FunctionNode | undefined {
-    const node = expression && unwrapExpression(expression);
-    if (node?.type !== "Identifier") return isFunction(node) ? node : undefined;
-    const [declaration, ...others] = this.declarations.get(node.name) ?? [];
-    if (declaration === undefined || others.length > 0) return undefined;
-    const [name, parent] = declaration;
-    if (parent?.type === "FunctionDeclaration") return parent.id === name ? parent : undefined;
-    const value = parent?.type === "VariableDeclarator" && parent.init ? unwrapExpression(parent.init) : undefined;
-    return isFunction(value) ? value : undefined;
+    const node = expression && this.resolve(expression);
+    return isFunction(node) ? node : undefined;
   }
 
-  /** Returns whether a name is a function of the user's project, as opposed to a global or an import from a package. */
-  isProjectFunction(name: string): boolean {
-    return (this.declarations.get(name) ?? []).some((path) => {
-      const imported = path.find((node) => node.type === "ImportDeclaration");
-      return imported === undefined
-        ? this.resolveFunction(path[0]) !== undefined
-        : imported.source.value.startsWith(".");
+  /** Returns a function, and all functions that it refers to directly or indirectly. */
+  collectHelpers(fn: FunctionNode): FunctionNode[] {
+    return collectReferred(fn, ([node]) => [this.resolveFunction(node) ?? []].flat());
+  }
+
+  /**
+   * Returns some code, and all that it may run: the functions that it names, and the values that it imports or calls.
+   * An assertion of a package is represented by the statement that imports it.
+   */
+  collectReachable(code: Node): Node[] {
+    return collectReferred(code, ([node, parent]) => {
+      const isCalled = parent === undefined || (isCall(parent) && parent.callee === node);
+      return this.listDefinitions(node).filter(
+        (each) => isCalled || isFunction(each) || "source" in each || getFileOf(each) !== getFileOf(node),
+      );
     });
   }
+
+  /** Returns whether a callee is from the user's project, as opposed to a global or an import from a package. */
+  isProjectFunction(callee: Node): boolean {
+    const code = this.resolve(callee);
+    return isFunction(code) || (getFileOf(code) !== getFileOf(callee) && !("source" in code));
+  }
+
+  private listDefinitions(node: Node): Node[] {
+    const file = getFileOf(node);
+    const isDeclared = node.type === "Identifier" && this.load(file).declarations.has(node.name);
+    if (isDeclared) return this.findDeclared(file, node.name);
+    const chain = listChainNames(node);
+    return chain.length <= 2 && !isCall(node) ? this.findImported(file, chain) : [];
+  }
+
+  /** Returns what each declaration of a name defines. An identifier stands for a value that is not known. */
+  private findDeclared(file: string, name: string, isWanted = (_: AstPath) => true): Node[] {
+    const declarations = this.load(file).declarations.get(name) ?? [];
+    return declarations.filter(isWanted).flatMap(([id, parent, statement]) => {
+      if (statement?.type === "ImportDeclaration") return this.findImported(file, [name]);
+      if (parent?.type === "FunctionDeclaration" && parent.id === id) return parent;
+      const value = parent?.type === "VariableDeclarator" && parent.init ? unwrapExpression(parent.init) : id;
+      const isConstant = statement?.type === "VariableDeclaration" && statement.kind === "const";
+      return isConstant || isFunction(value) ? value : id;
+    });
+  }
+
+  /** Follows an imported name, or a namespace and a name. They may come from the compiled code of the file. */
+  private findImported(file: string, [first = "", second]: readonly string[]): Node[] {
+    return this.load(file).statements.flatMap((statement) => {
+      if (statement.type !== "ImportDeclaration") return [];
+      return statement.specifiers.flatMap((each) => {
+        const isLocalName = each.local.name === first;
+        if (each.type === "ImportNamespaceSpecifier") {
+          // A compiler may drop the name of the namespace, so that `logs.compare` has only the name `compare`.
+          const isMatch = second === undefined ? statement.source.value.startsWith(".") : isLocalName;
+          return isMatch ? this.findExported(statement, second ?? first) : [];
+        }
+        // A compiler may replace the local name with the exported one.
+        const name = each.type === "ImportSpecifier" ? readName(each.imported) : "default";
+        return second === undefined && (isLocalName || name === first) ? this.findExported(statement, name) : [];
+      });
+    });
+  }
+
+  /** Follows an import or a re-export to the module that it names. `via` has the re-exports so far. */
+  private findExported(from: Statement, name: string, via: readonly Statement[] = []): Node[] {
+    const specifier = ("source" in from && from.source?.value) || "";
+    if (!specifier.startsWith("."))
+      return ASSERTING_PACKAGE.test(specifier) || ASSERTING_NAMES.includes(name) ? [from] : [];
+    const file = resolveImport(getFileOf(from), specifier);
+    if (file === undefined || via.includes(from)) return [];
+    const findAtTopLevel = (local: string) => this.findDeclared(file, local, isAtTopLevel);
+    const forwarded = this.load(file).statements.flatMap((statement): Node[] => {
+      const follow = (local: string) => this.findExported(statement, local, [...via, from]);
+      if (statement.type === "ExportAllDeclaration") return follow(name);
+      if (statement.type === "ExportDefaultDeclaration") return name === "default" ? [statement.declaration] : [];
+      if (statement.type !== "ExportNamedDeclaration") return [];
+      return statement.specifiers.flatMap((each) => {
+        if (each.type !== "ExportSpecifier" || readName(each.exported) !== name) return [];
+        return (statement.source ? follow : findAtTopLevel)(readName(each.local));
+      });
+    });
+    const isExported = (path: AstPath) => isAtTopLevel(path) && path.at(-3)?.type === "ExportNamedDeclaration";
+    return [...forwarded, ...this.findDeclared(file, name, isExported)];
+  }
+
+  private load(file: string): FileBindings {
+    return this.files.getOrInsertComputed(file, () => {
+      const tree = loadSyntaxTree(file);
+      const declared = findAstPaths(tree, ({ type }) => type === "Identifier").filter(isDeclaration);
+      return {
+        statements: tree?.type === "File" ? tree.program.body : [],
+        declarations: Map.groupBy(declared, ([node]) => readName(node)),
+      };
+    });
+  }
+}
+
+const isAtTopLevel = ([id, ...ancestors]: AstPath): boolean =>
+  ancestors.every((each) => !isFunction(each) || ("id" in each && each.id === id));
+
+/** Returns some code, and all that `follow` finds for the names in it, directly or indirectly. */
+function collectReferred<Code extends Node>(code: Code, follow: (reference: AstPath) => readonly Code[]): Code[] {
+  const all = new Set([code]);
+  for (const each of all)
+    for (const path of findAstPaths(each, (node) => node.type === "Identifier" || isMember(node)))
+      if (path.length === 1 || isReference(path)) for (const found of follow(path)) all.add(found);
+  return [...all];
 }
 
 /** Returns whether an identifier declares a variable, an import, a class, a function or a parameter. */

@@ -4,18 +4,21 @@
  * unclear expression counts as having an effect, so that it causes no warning.
  */
 
-import type { Function as FunctionNode, Node } from "@babel/types";
+import type { Function as FunctionNode, Node, VariableDeclarator } from "@babel/types";
 import {
   type AstPath,
   type CallNode,
   findAstPaths,
+  findNodes,
+  isCall,
   isFunction,
   isMember,
   listChainNames,
   unwrapExpression,
 } from "./ast-path.ts";
 import type { Bindings } from "./bindings.ts";
-import { isImportedAssertion } from "./imported-assertions.ts";
+import { readName } from "./tree.ts";
+import { classifyUse } from "./value-flow.ts";
 
 /** A constant or a variable is `inert`. A `computed` expression, such as a comparison, does work only for its value. */
 export type ExpressionPurpose = "inert" | "computed" | "effect";
@@ -37,6 +40,9 @@ const ASSERTION_NAME = /^(assert|expect|should|check|verify|ensure|require|valid
 const mayAssert = (chain: readonly string[]): boolean =>
   ASSERTION_NAME.test(chain[0] ?? "") || ["should", "to", "assert"].some((name) => chain.includes(name));
 
+/** Returns whether a callee is a class of exceptions, such as `Error` or `assert.AssertionError`. */
+const isError = (callee: Node): boolean => /^([A-Z]\w*)?Error$/.test(listChainNames(callee).at(-1) ?? "");
+
 /** Returns whether a node calls something without a name, as in `(() => {})()`. A chain has `(…)` for such a callee. */
 const isImmediateCall = (node: Node): boolean => listChainNames(node).join("") === "(…)()";
 
@@ -48,14 +54,30 @@ export function listReturnedExpressions(fn: FunctionNode): Node[] {
   );
 }
 
+/** Returns the variables that some code declares, apart from those in patterns. */
+export const listVariables = (code: Node) =>
+  findNodes(code, (node): node is VariableDeclarator => node.type === "VariableDeclarator" && readName(node.id) !== "");
+
+/** Returns whether an expression creates an object, which nothing else can refer to yet. */
+export const isNewObject = (node: Node | null | undefined): boolean =>
+  !!node && /^(Array|Object|New)Expression$/.test(unwrapExpression(node).type);
+
+const holdsNewObject = (code: Node, name: string): boolean =>
+  listVariables(code).some(({ id, init }) => readName(id) === name && isNewObject(init));
+
+/** Returns whether a change goes to a variable of `code` itself, or to an object that it has created for one. */
+function isLocal(target: Node, code: Node): boolean {
+  const [name = "", ...fields] = listChainNames(target);
+  if (fields.length === 0) return listVariables(code).some(({ id }) => readName(id) === name);
+  return fields.length === 1 && holdsNewObject(code, name);
+}
+
 export class EffectAnalyser {
-  /** The functions that are being examined. A recursive call is unclear. */
+  /** The functions whose results are being examined. A recursive call is unclear. */
   private readonly inProgress = new Set<Node>();
   private readonly bindings: Bindings;
-  private readonly file: string;
 
-  constructor(bindings: Bindings, file: string) {
-    this.file = file;
+  constructor(bindings: Bindings) {
     this.bindings = bindings;
   }
 
@@ -82,6 +104,8 @@ export class EffectAnalyser {
       case "CallExpression":
       case "OptionalCallExpression":
         return this.isQuery(node) ? "computed" : "effect";
+      case "NewExpression":
+        return isError(node.callee) ? "computed" : "effect";
       default:
         // Chai asserts in getters, as in `expect(x).to.be.true`.
         if (isMember(node)) return mayAssert(listChainNames(node)) ? "effect" : "inert";
@@ -90,53 +114,45 @@ export class EffectAnalyser {
   }
 
   /** Returns whether a function has no effect, and returns something that it computes. */
-  isPureComputation(fn: FunctionNode | undefined): boolean {
-    if (fn === undefined || this.hasEffect(fn)) return false;
-    const purposes = this.guardRecursion(fn, ["effect"], () =>
-      listReturnedExpressions(fn).map((result) => this.classify(result)),
+  private isPureComputation(fn: FunctionNode | undefined): boolean {
+    if (fn === undefined || this.inProgress.has(fn) || this.hasEffect(fn)) return false;
+    this.inProgress.add(fn);
+    const purposes = listReturnedExpressions(fn).map((result) =>
+      holdsNewObject(fn, readName(result)) ? "computed" : this.classify(result),
     );
+    this.inProgress.delete(fn);
     // Several constants, such as `true` and `false`, are chosen by a computation.
     return purposes.includes("computed") || (purposes.length > 1 && !purposes.includes("effect"));
   }
 
-  /** Returns whether a function may throw or change something. A call whose result it uses is presumed not to. */
-  hasEffect(fn: FunctionNode): boolean {
-    return this.guardRecursion(fn, true, () => findAstPaths(fn.body).some((each) => this.isEffect(each)));
+  /**
+   * Returns whether some code, or any that it names, may throw or change something outside itself. A call of an unknown
+   * function is presumed not to if its result is used.
+   */
+  hasEffect(code: Node): boolean {
+    return this.bindings
+      .collectReachable(code)
+      .some((each) => "source" in each || findAstPaths(each).some((path) => this.isEffect(path, each)));
   }
 
-  /** Returns the result of `examine`, or `ifRecursive` if the function is already being examined. */
-  private guardRecursion<Result>(fn: FunctionNode, ifRecursive: Result, examine: () => Result): Result {
-    if (this.inProgress.has(fn)) return ifRecursive;
-    this.inProgress.add(fn);
-    const result = examine();
-    this.inProgress.delete(fn);
-    return result;
-  }
-
-  private isEffect([node, parent]: AstPath): boolean {
-    switch (node.type) {
-      case "ThrowStatement":
-        return true;
-      case "AssignmentExpression":
-      case "UpdateExpression":
-        // The counter in the head of a `for` loop does not count.
-        return parent?.type !== "ForStatement";
-      case "ExpressionStatement":
-        return this.classify(node.expression) === "effect";
-      case "CallExpression":
-      case "OptionalCallExpression":
-        return this.mayHaveEffect(node.callee) || MUTATORS.includes(listChainNames(node.callee).at(-1) ?? "");
-      default:
-        return false;
-    }
-  }
-
-  /** Returns whether a function, or the one that an expression names, may assert or change something. */
-  mayHaveEffect(callee: Node): boolean {
-    const fn = this.bindings.resolveFunction(callee);
-    if (fn !== undefined) return this.hasEffect(fn);
-    const chain = listChainNames(callee);
-    return mayAssert(chain) || isImportedAssertion(this.file, chain);
+  private isEffect(path: AstPath, code: Node): boolean {
+    const [node] = path;
+    if (node.type === "ThrowStatement") return true;
+    if (node.type === "AssignmentExpression") return !isLocal(node.left, code);
+    if (node.type === "UpdateExpression") return !isLocal(node.argument, code);
+    const isDiscarded = classifyUse(path) === "discarded";
+    if (!isCall(node))
+      return isDiscarded && /Member|New|Unary|Await|Tagged/.test(node.type) && this.classify(node) === "effect";
+    const helper = this.bindings.resolveFunction(node.callee);
+    const chain = helper ? [] : listChainNames(node.callee);
+    const name = chain.at(-1) ?? "";
+    if (mayAssert(chain)) return true;
+    if (MUTATORS.includes(name)) return !isLocal(node.callee, code);
+    // The code of a known function is examined by itself, but a call that it returns may be there for its effect.
+    const called = name === "forEach" ? this.bindings.resolveFunction(node.arguments[0]) : helper;
+    return (
+      isDiscarded && chain[0] !== "console" && (called === undefined || listReturnedExpressions(called).length > 0)
+    );
   }
 
   /** Returns whether a call only computes a value, like `list.includes(x)`. */
@@ -146,10 +162,12 @@ export class EffectAnalyser {
     const chain = listChainNames(callee);
     const name = chain.at(-1) ?? "";
     if (mayAssert(chain)) return false;
-    if (QUERIES.includes(name) || chain.join(".") === "Object.is") return true;
+    if (QUERIES.includes(name) || chain.join(".") === "Object.is" || isError(callee)) return true;
     const isMethod = chain.length !== 1;
     if (callback === undefined || !isMethod) return false;
-    if (SEARCHES.includes(name)) return !this.mayHaveEffect(callback);
-    return MAPPINGS.includes(name) && this.isPureComputation(this.bindings.resolveFunction(callback));
+    const fn = this.bindings.resolveFunction(callback);
+    if (SEARCHES.includes(name))
+      return !this.hasEffect(callback) && (fn !== undefined || !mayAssert(listChainNames(callback)));
+    return MAPPINGS.includes(name) && this.isPureComputation(fn);
   }
 }

@@ -8,7 +8,7 @@ import type { Node } from "@babel/types";
 import type { Site } from "../site.ts";
 import { type AstPath, findAstPaths, isCall, isFunction, isMember, listChainNames } from "./ast-path.ts";
 import { isReference } from "./bindings.ts";
-import { loadSyntaxTree, mayHaveScript, mayImport } from "./source-files.ts";
+import { loadSyntaxTree, mayHaveScript, mayUse } from "./source-files.ts";
 import { isDiscarded } from "./value-flow.ts";
 
 type SiteStack = readonly Site[];
@@ -21,7 +21,7 @@ export class LaterUseAnalyser {
   private readonly deferred: readonly AstPath[];
   /** The top-level calls that create the values known to be used, with all nodes around those calls. */
   private readonly roots: ReadonlySet<Node>;
-  /** For each exported name, whether another script may import it. */
+  /** For each exported name, whether another script may use it. */
   private readonly imported = new Map<string, boolean>();
 
   /** `roots` are the call stacks of values known to be used. A variable or statement that creates one is used too. */
@@ -55,11 +55,16 @@ export class LaterUseAnalyser {
 
   /** Returns whether an expression's value may be used after loading. `seen` has the variables already followed. */
   private mayBeUsed(path: AstPath, seen: Set<Node>): boolean {
-    // A function may run later, and an `await` at the top level may be a script that checks the value itself.
-    if (path.some((node) => isDeferred(node) || node.type === "AwaitExpression")) return true;
+    // An `await` at the top level may be a script that checks the value itself.
+    if (path.some(({ type }) => type === "AwaitExpression")) return true;
+    // A function may run later, unless it has a name that nothing uses.
+    const outermost = path.findLastIndex(isDeferred);
+    const [fn, parent] = outermost < 0 ? [] : path.slice(outermost);
+    const isDeclared = fn?.type === "FunctionDeclaration" && parent?.type !== "ExportDefaultDeclaration";
+    if (fn && !isDeclared && parent?.type !== "VariableDeclarator") return true;
     const exported = path.find(({ type }) => type === "ExportDefaultDeclaration");
     if (exported !== undefined) return this.roots.has(exported) || this.isImported("default");
-    const declarator = path.find((each) => each.type === "VariableDeclarator");
+    const declarator = isDeclared ? fn : path.findLast((each) => each.type === "VariableDeclarator");
     if (declarator === undefined) {
       const statement = path.find(({ type }) => type === "ExpressionStatement");
       return statement === undefined || this.roots.has(statement) || mayPassOn(path);
@@ -67,7 +72,7 @@ export class LaterUseAnalyser {
     // The value goes into a declaration, so it is used if one of the declared variables is.
     if (seen.has(declarator)) return false;
     seen.add(declarator);
-    const variables = findAstPaths(declarator.id, ({ type }) => type === "Identifier")
+    const variables = findAstPaths(declarator.id ?? undefined, ({ type }) => type === "Identifier")
       .filter(([, ...within]) => !within.some(({ type }) => type === "TSTypeAnnotation"))
       .flatMap(([name]) => listChainNames(name));
     return this.roots.has(declarator) || variables.some((each) => this.isVariableUsed(each, seen));
@@ -86,9 +91,7 @@ export class LaterUseAnalyser {
 
   private isImported(name: string): boolean {
     const { file } = this;
-    return this.imported.getOrInsertComputed(name, () =>
-      mayHaveScript(file, (script) => mayImport(script, file, name)),
-    );
+    return this.imported.getOrInsertComputed(name, () => mayHaveScript(file, (script) => mayUse(script, file, name)));
   }
 }
 

@@ -17,7 +17,12 @@ export function parseFile(path: string, text: string): File {
   if (/\.[mc]?tsx?$/.test(path)) plugins.push("typescript");
   if (path.endsWith("x")) plugins.push("jsx");
   const parseWith = (decorators: ParserPlugin) =>
-    parse(text, { sourceType: "unambiguous", plugins: [decorators, ...plugins], createParenthesizedExpressions: true });
+    parse(text, {
+      sourceFilename: path,
+      sourceType: "unambiguous",
+      plugins: [decorators, ...plugins],
+      createParenthesizedExpressions: true,
+    });
   // Only the legacy syntax has decorators on parameters, and only the standard one has them after `export`.
   return tryOrUndefined(() => parseWith("decorators-legacy")) ?? parseWith("decorators");
 }

@@ -4,8 +4,17 @@
  */
 import type { Node } from "@babel/types";
 import { isUserCode, type Site } from "../site.ts";
-import { type AstPath, findAstPaths, isCall, isMember, listChainNames, unwrapExpression } from "./ast-path.ts";
+import {
+  type AstPath,
+  findAstPaths,
+  isCall,
+  isFunction,
+  isMember,
+  listChainNames,
+  unwrapExpression,
+} from "./ast-path.ts";
 import { loadSyntaxTree } from "./source-files.ts";
+import { readName } from "./tree.ts";
 
 /** What the enclosing function does with a value. */
 type ValueUse = "discarded" | "returned" | "used";
@@ -54,7 +63,7 @@ function holdsMessage(node: Node, child: Node | undefined): boolean {
 }
 
 /** Returns what the enclosing function does with the value of the first node, given its ancestors. */
-function classifyUse([node, ...ancestors]: readonly Node[]): ValueUse {
+export function classifyUse([node, ...ancestors]: readonly Node[]): ValueUse {
   const [parent] = ancestors;
   if (parent !== undefined && unwrapExpression(parent) !== parent) return classifyUse(ancestors);
   switch (parent?.type) {
@@ -66,6 +75,13 @@ function classifyUse([node, ...ancestors]: readonly Node[]): ValueUse {
       return "returned";
     case "ArrowFunctionExpression":
       return parent.body === node ? "returned" : "used";
+    case "ArrayExpression":
+      return classifyUse(ancestors);
+    case "VariableDeclarator": {
+      // A variable of a module may be exported, and a pattern has no name.
+      const isMention = (each: Node) => each.type === "Identifier" && each.name === readName(parent.id);
+      return findAstPaths(ancestors.find(isFunction), isMention).length === 1 ? "discarded" : "used";
+    }
     case "ConditionalExpression":
       return parent.test === node ? "used" : classifyUse(ancestors);
     case "LogicalExpression":

@@ -81,6 +81,7 @@ const BUILT: Fields = {
     "needs",
     "expect",
     "skipped",
+    "created",
     "partOfJob",
     "family",
     "exempted",

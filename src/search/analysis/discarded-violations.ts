@@ -7,10 +7,11 @@
  * An *ineffective check* is code that only looks like a check, such as `expect(x)` without a matcher. It gets a
  * warning.
  */
+import { dedupeBy } from "../../base/lists.ts";
 import { findIneffectiveChecks, type IneffectiveCheck } from "../../base/rewrite/ineffective-checks.ts";
 import { isDiscarded } from "../../base/rewrite/value-flow.ts";
 import { isProjectFile, type LazyCallStack, listStackFiles } from "../../base/site.ts";
-import { createWarning, DistinctWarnings } from "../../base/warning.ts";
+import { createWarning } from "../../base/warning.ts";
 import type { EvidenceOrigins, PropertyMetadata } from "../../modelling/define/evidence.ts";
 
 export const DISCARDED_VIOLATION = "it calls violation(…), but never returns the result";
@@ -46,45 +47,31 @@ export const warnAboutIneffectiveGoal = (property: PropertyMetadata): string[] =
   formatWarnings(property, listIneffectiveChecks(property));
 
 function formatWarnings({ name }: PropertyMetadata, mistakes: readonly (keyof typeof WARNINGS)[]): string[] {
-  const warnings = new DistinctWarnings();
-  for (const mistake of mistakes) {
-    const [kind, formatSentence] = WARNINGS[mistake];
-    warnings.add(createWarning(kind, [name], formatSentence(name)));
-  }
-  return [...warnings.values()];
+  // Mistakes of one kind share their label, so only the first is reported.
+  return dedupeBy(mistakes, (each) => WARNINGS[each][0]).map((mistake) => {
+    const [kind, problem] = WARNINGS[mistake];
+    return createWarning(kind, [name], `property ${name} ${problem}`);
+  });
 }
 
 const WARNINGS = {
   "withheld violation": [
     "unreturned-violation",
-    (name: string) =>
-      `property ${name} creates a violation that it does not return; create it only where it is returned`,
+    "creates a violation that it does not return; create it only where it is returned",
   ],
-  "value for forEach": [
-    "unreturned-violation",
-    (name: string) => `property ${name} returns a value to forEach, which ignores it; use a for loop`,
-  ],
-  "discarded value": [
-    "unreturned-violation",
-    (name: string) => `property ${name} computes a value that it never returns, so that code checks nothing`,
-  ],
-  "no matcher": [
+  "value for forEach": ["unreturned-violation", "returns a value to forEach, which ignores it; use a for loop"],
+  "discarded value": ["unreturned-violation", "computes a value that it never returns, so that code checks nothing"],
+  "no matcher": ["unchecked-property", "has an expect(…) that calls no matcher; end it with one, such as .toBe(true)"],
+  "asserted function": ["unchecked-property", "asserts a function, which always counts as true; assert its result"],
+  "tested object": [
     "unchecked-property",
-    (name: string) => `property ${name} has an expect(…) that calls no matcher; end it with one, such as .toBe(true)`,
-  ],
-  "asserted function": [
-    "unchecked-property",
-    (name: string) => `property ${name} asserts a function, which always counts as true; assert its result`,
+    "tests an array or an object, which always counts as true; use every, some or its length",
   ],
   "identity of a literal": [
     "unchecked-property",
-    (name: string) =>
-      `property ${name} compares with a new array or object by identity, which never matches; use sameValue`,
+    "compares with a new array or object by identity, which never matches; use sameValue",
   ],
-  "console.assert": [
-    "unchecked-property",
-    (name: string) => `console.assert cannot make ${name} fail; use node:assert instead`,
-  ],
+  "console.assert": ["unchecked-property", "calls console.assert, which cannot make it fail; use node:assert instead"],
 } as const;
 
 /**
@@ -98,5 +85,5 @@ function listIneffectiveChecks({
 }: UnviolatedProperty["property"]): readonly IneffectiveCheck[] {
   if (parts !== undefined) return parts.flatMap(listIneffectiveChecks);
   const [file] = listStackFiles(definedAt);
-  return written !== undefined && file !== undefined && isProjectFile(file) ? findIneffectiveChecks(written, file) : [];
+  return written && file && isProjectFile(file) ? findIneffectiveChecks(written, file) : [];
 }

@@ -1,14 +1,22 @@
 /**
  * Warns about a property that the user has defined but never added to a model, so that it is never checked. It
  * considers the model's file, the `invariants` file that `synod init` creates, and each imported file of the project
- * that supplies a listed property. Any other file may be a library, whose properties need not all be used.
+ * that supplies a listed property or an unused import. Any other file may be a library, whose properties need not all
+ * be used.
  */
 
 import { basename } from "node:path";
 import { dedupe } from "../../base/lists.ts";
 import { LaterUseAnalyser } from "../../base/rewrite/later-uses.ts";
-import { collectWithImports, readSourceText } from "../../base/rewrite/source-files.ts";
-import { isProjectFile, type LazyCallStack, listDefiningSites, listStackFiles } from "../../base/site.ts";
+import { collectWithImports, listNeedlessImports, readSourceText } from "../../base/rewrite/source-files.ts";
+import { isDiscarded } from "../../base/rewrite/value-flow.ts";
+import {
+  isLoadedFromProject,
+  isProjectFile,
+  type LazyCallStack,
+  listDefiningSites,
+  listStackFiles,
+} from "../../base/site.ts";
 import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import { createWarning } from "../../base/warning.ts";
 import { listUnusedNames, loadedDefinitions } from "../../modelling/define/created-properties.ts";
@@ -36,8 +44,21 @@ export function warnAboutUnlistedProperties<State>(model: Checkable<State>): str
       const sentence = `${basename(file)} defines property ${name}, but it is never checked; add it to ${where}`;
       return createWarning("unchecked-property", [name], sentence);
     });
-  return dedupe(warnings);
+  const ofBuild = model.created
+    ?.filter((each) => !isAmong(listed, each) && isDropped(each))
+    .map(({ name }) =>
+      createWarning(
+        "unchecked-property",
+        [name],
+        `\`build\` creates property ${name}, but it is never checked; add it to \`properties\``,
+      ),
+    );
+  return dedupe(warnings.concat(ofBuild ?? []));
 }
+
+/** Returns whether `build` drops a property. One that it merely does not list may be meant for other values. */
+const isDropped = ({ definedAt }: PropertyMetadata): boolean =>
+  isLoadedFromProject(definedAt) && isDiscarded(listDefiningSites(definedAt));
 
 const isAmong = (listed: readonly PropertyMetadata[], property: PropertyMetadata): boolean =>
   listUnusedNames([property], listed).length === 0;
@@ -53,10 +74,8 @@ function findUnlisted<State>({ definedAt }: Checkable<State>, listed: readonly P
   const missing = findMissing(definedAt, listed).filter(({ property, file }) => usedLaterIn.get(property) !== file);
   if (missing.length === 0) return [];
 
-  const ownFile = listStackFiles(definedAt).find(isProjectFile);
-  const models = loadedDefinitions.models.filter((each) =>
-    listStackFiles(each.definedAt).some((file) => file === ownFile),
-  );
+  const ownFile = listStackFiles(definedAt).find(isProjectFile) ?? "";
+  const models = loadedDefinitions.models.filter((each) => listStackFiles(each.definedAt).includes(ownFile));
   const findUnused = (used: readonly PropertyMetadata[]) => {
     // The statement that creates a model, or a property that is used, may have wrapped other properties in it.
     const roots = [...models.flatMap((each) => [each.definedAt, each.addedAt]), ...used.map((each) => each.definedAt)];
@@ -87,10 +106,9 @@ function findMissing(definedAt: LazyCallStack | undefined, listed: readonly Prop
     .map(({ file }) => file)
     .filter(isProjectFile)
     .slice(0, 1);
-  const suppliers = listed.map((each) => listStackFiles(each.definedAt)[0]);
-  const propertyFiles = collectWithImports(ownFiles, isProjectFile).filter(
-    (file) => suppliers.includes(file) || hasInvariantList(file),
-  );
+  const files = collectWithImports(ownFiles, isProjectFile);
+  const suppliers = [...listed.map((each) => listStackFiles(each.definedAt)[0]), ...files.flatMap(listNeedlessImports)];
+  const propertyFiles = files.filter((file) => suppliers.includes(file) || hasInvariantList(file));
   return dedupe([...ownFiles, ...propertyFiles]).flatMap((file) =>
     missing
       .filter((each) => each.definedAt?.().some((site) => site.file === file))

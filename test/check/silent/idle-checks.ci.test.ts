@@ -3,7 +3,14 @@ import assert from "node:assert";
 import { always, alwaysEach, eventually, over, type Property, stepEach, violation } from "synod";
 import { describe, expect, test } from "vitest";
 import * as imported from "./imported-checks.ts";
-import { bothSmall, comparisons, isSmallServer, smallOrThrow as renamed } from "./imported-checks.ts";
+import {
+  bothSmall,
+  comparisons,
+  expectSmall,
+  isSmallServer,
+  listLarge,
+  smallOrThrow as renamed,
+} from "./imported-checks.ts";
 import { all, first, type Loose, ROUTES } from "./tally.ts";
 
 const invariant = (check: (view: Loose) => Loose) => always("p", check);
@@ -23,6 +30,7 @@ const DISCARDED = "property p computes a value that it never returns, so that co
 const FOR_EACH = "property p returns a value to forEach, which ignores it; use a for loop";
 const NO_MATCHER = "property p has an expect(…) that calls no matcher; end it with one, such as .toBe(true)";
 const FUNCTION = "property p asserts a function, which always counts as true; assert its result";
+const OBJECT = "property p tests an array or an object, which always counts as true; use every, some or its length";
 const IDENTITY = "property p compares with a new array or object by identity, which never matches; use sameValue";
 
 const MISTAKES: [string, string, ...Property<Loose>[]][] = [
@@ -139,9 +147,102 @@ const MISTAKES: [string, string, ...Property<Loose>[]][] = [
   ],
 ];
 
+/** Every route shares the analysis, so these take only one. */
+const FURTHER_MISTAKES: typeof MISTAKES = [
+  ["an asserted array", OBJECT, invariant((view) => assert(all(view).map(isSmall)))],
+  [
+    "an array that is expected to be truthy",
+    OBJECT,
+    invariant((view) => expect(all(view).filter(isSmall)).toBeTruthy()),
+  ],
+  [
+    "a negated array in a variable",
+    OBJECT,
+    invariant((view) => {
+      const smallOnes = all(view).filter(isSmall);
+      return !smallOnes ? violation("none is small") : undefined;
+    }),
+  ],
+  [
+    "an error that is not thrown",
+    DISCARDED,
+    invariant((view) => {
+      assert(first(view).n >= 0);
+      if (first(view).n > 9) new RangeError("large");
+    }),
+  ],
+  [
+    "problems that are only collected",
+    DISCARDED,
+    invariant((view) => {
+      const problems: string[] = [];
+      all(view).forEach(({ n }) => n > 9 && problems.push("large"));
+      assert(first(view).n >= 0);
+    }),
+  ],
+  [
+    "problems that are only logged",
+    DISCARDED,
+    invariant((view) => {
+      const problems = new Set<number>();
+      for (const { n } of all(view)) if (n > 9) problems.add(n);
+      if (problems.size > 0) console.error(problems);
+    }),
+  ],
+  ["an imported helper without a return", DISCARDED, invariant((view) => expectSmall(first(view)))],
+  ["such a helper in a namespace", DISCARDED, invariant((view) => all(view).forEach(imported.expectSmall))],
+  [
+    "problems that an imported helper returns",
+    DISCARDED,
+    invariant((view) => {
+      listLarge(all(view));
+    }),
+  ],
+];
+
 const library = { assert: { isArray: (value: unknown) => assert(Array.isArray(value)) } };
 
+const rules = { small: ({ n }: Loose) => assert(n < 9) };
+const applyRule = (server: Loose) => rules.small(server);
+
 const CORRECT = [
+  invariant((view) => {
+    const servers = all(view);
+    servers.forEach((server) => rules.small(server));
+  }),
+  invariant((view) => {
+    const server = first(view);
+    applyRule(server);
+  }),
+  invariant((view) => assert(all(view).map(isSmall).every(Boolean))),
+  invariant((view) => assert(all(view).filter(isSmall).length, "none is small")),
+  invariant((view) => assert(first(view).log?.map(Object))),
+  invariant((view) => assert(imported.readCount(first(view)) < 9)),
+  invariant((view) => assert.deepEqual(listLarge(all(view)), [])),
+  invariant((view) => {
+    const error = new Error("large");
+    if (first(view).n > 9) throw error;
+  }),
+  invariant((view) => {
+    const problems: string[] = [];
+    for (const { n } of all(view)) if (n > 9) problems.push("large");
+    return problems.length > 0 ? violation("large", { problems }) : undefined;
+  }),
+  invariant((view) => {
+    const byCount = new Map<number, number[]>();
+    for (const { n } of all(view)) {
+      const group = byCount.getOrInsert(n, []);
+      group.push(n);
+    }
+    assert(byCount.size < 9);
+  }),
+  invariant((view) => {
+    const { n } = first(view);
+    const _parsed = BigInt(n);
+  }),
+  invariant((view) => {
+    if (first(view).n > 0) all(view).every(imported.alias);
+  }),
   invariant((view) => {
     library.assert.isArray(first(view).log);
   }),
@@ -204,4 +305,8 @@ describe.each(ROUTES)("with %s", (_, warningsOf) => {
   test("correct properties get none", async () => {
     expect(await warningsOf(...CORRECT)).toEqual([]);
   });
+});
+
+test.each(FURTHER_MISTAKES)("%s gets a warning", async (_, warning, ...properties) => {
+  expect(await ROUTES[0]?.[1](...properties)).toContain(warning);
 });

@@ -18,4 +18,22 @@ const compare = ({ n }: Server) => strictEqual(n < 9, true);
 
 export const smallOrThrow = (server: Server): boolean => [server].map(compare).length > 0;
 
+export function expectSmall({ n }: Server): void {
+  n < 9;
+}
+
+export function listLarge(servers: readonly Server[]): string[] {
+  const large: string[] = [];
+  for (const { n } of servers) if (n > 9) large.push(`${n} is large`);
+  return large;
+}
+
+/** A function of a protocol, whose logging is not meant as a check. */
+export function readCount({ n }: Server): number {
+  console.assert(n >= 0);
+  return n;
+}
+
 export const comparisons = { bothSmall: (one: Server, other: Server) => bothSmall(one, other) };
+
+export const alias = smallOrThrow;

@@ -7,6 +7,8 @@ export interface Form {
   readonly before?: string;
   readonly after?: string;
   readonly listed?: string;
+  /** Statements at the start of `build`. */
+  readonly build?: string;
   /** Statements at the end of invariants.ts. */
   readonly list?: string;
   /** Statements at the end of rules.ts, which exports the property `rule`. */
@@ -38,6 +40,16 @@ export const UNLISTED: Readonly<Record<string, Form>> = {
     listed: "rule",
     rules: `export const p = ${P};`,
   },
+  "an import that nothing uses": {
+    before: 'import "./rules.ts";\nimport { p } from "./rules.ts";',
+    rules: `export const p = ${P};\nglobalThis.rule = rule;`,
+  },
+  "a function that nothing calls": { before: `const p = ${P};\nexport const extra = () => [p];` },
+  "a chain of such functions": {
+    before: `const p = ${P};\nfunction inner() { return p; }\nconst outer = () => inner();`,
+  },
+  "a bare statement in `build`": { build: `${P};` },
+  "an array in `build` that nothing lists": { build: `const more = [${P}];` },
   alwaysEach: { before: 'export const p = alwaysEach("p", (state) => [state], isSmall);' },
 };
 
@@ -73,7 +85,25 @@ export const USED: Readonly<Record<string, Form>> = {
   "created after an await, in a callback": {
     after: `async function make() { await null; ${P}; }\nqueueMicrotask(async () => { await make(); });\nawait new Promise(setImmediate);`,
   },
-  "imported by a test": { before: `export const p = ${P};`, test: 'import { p } from "./model.ts";' },
+  "imported by a test": { before: `export const p = ${P};`, test: 'import { p } from "./model.ts";\ntest(p);' },
+  "imported under another name": {
+    before: `export const p = ${P};`,
+    test: 'import { counter, p as mine } from "./model.ts";\ntest(mine);',
+  },
+  "re-exported": { before: `export const p = ${P};`, test: 'export { p } from "./model.ts";' },
+  "returned by a function that a test imports": {
+    before: `const p = ${P};\nexport function extra() { return [p]; }`,
+    test: 'import { extra } from "./model.ts";\ntest(extra());',
+  },
+  "returned by a function that `build` may call": {
+    before: `const p = ${P};\nconst extra = () => [p];`,
+    listed: "...(limit > 5 ? extra() : [])",
+  },
+  "created in `build` for other values": { build: `const more = [${P}];`, listed: "...(limit > 5 ? more : [])" },
+  "in a library from which a helper is imported": {
+    before: 'import { names } from "./rules.ts";\nassert(names);',
+    rules: `export const names = [];\nexport const p = ${P};`,
+  },
 };
 
 const COMMON = `import assert from "node:assert";
@@ -83,7 +113,7 @@ const isSmall = ({ n }: State) => assert(n < 9);`;
 
 /** Creates a project, and returns its folder. */
 export function writeProject(root: string, form: Form, type = "module"): string {
-  const { before = "", after = "", listed = "", list = "", rules = "", test } = form;
+  const { before = "", after = "", listed = "", build = "", list = "", rules = "", test } = form;
   const folder = mkdtempSync(join(root, "project-"));
   const model = `${COMMON}
 import { invariants } from "./invariants.ts";
@@ -94,13 +124,14 @@ const define = (name, own) =>
     about: "counts to a limit",
     parameters: { limit: integer({ default: 2, about: "the last number" }) },
     configurations: [{ name: "", about: "two" }, { name: "three", about: "three", set: { limit: 3 } }],
-    build: ({ limit }) => ({
-      system: transitionSystem({
+    build: ({ limit }) => {
+      ${build}
+      const system = transitionSystem({
         initial: { n: 0 },
         actions: [{ name: "add", reads: ["n"], next: ({ n }) => (n < limit ? { n: n + 1 } : undefined) }],
-      }),
-      properties: [...invariants, ...own, ${listed}],
-    }),
+      });
+      return { system, properties: [...invariants, ...own, ${listed}] };
+    },
   });
 export const counter = define("counter", []);
 ${after}`;

@@ -234,5 +234,5 @@ describe("it is an error", () => {
 
 test("console.assert gets a warning, since it only prints", async () => {
   const { warnings } = await check(modelWith(always<State>("p", (state) => console.assert(first(state).n < 9))));
-  expect(warnings).toEqual([expect.stringContaining("console.assert cannot make p fail")]);
+  expect(warnings).toEqual([expect.stringContaining("p calls console.assert, which cannot make it fail")]);
 });
