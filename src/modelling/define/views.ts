@@ -141,6 +141,6 @@ export function freezeView<View>(view: View): View {
   makeGettersPrintable(view);
   // `freeze` also disables the mutating methods of a Map or a Set.
   Object.freeze(freeze(view));
-  for (const { value } of Object.values(Object.getOwnPropertyDescriptors(view))) freezeView(value);
+  for (const name of Object.getOwnPropertyNames(view)) freezeView(Object.getOwnPropertyDescriptor(view, name)?.value);
   return view;
 }

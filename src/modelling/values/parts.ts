@@ -104,4 +104,4 @@ export const listDifferingFields = (one: object, other: object): string[] =>
   Object.keys({ ...one, ...other }).filter((field) => !sameValue(Reflect.get(one, field), Reflect.get(other, field)));
 
 export const hasGetters = (object: object): boolean =>
-  Object.values(Object.getOwnPropertyDescriptors(object)).some(({ get }) => get !== undefined);
+  Object.getOwnPropertyNames(object).some((name) => Object.getOwnPropertyDescriptor(object, name)?.get);
