@@ -27,7 +27,7 @@ test("its protocol has at most 850 lines and is longer than its scaffolding, and
 test("the project passes a small search, and fails with quorums of one", async () => {
   const { synod } = await paxosProject();
   expect(synod("check", "paxos/model.ts", "--set", "requests=1", "--strict")).toMatchObject({ status: 0 });
-  const { status, stdout } = synod("check", "--set", "quorum=1");
+  const { status, stdout } = synod("check", "paxos/pipelining", "--set", "quorum=1");
   expect(stdout).toContain("✗ agreement");
   expect(status).toBe(1);
 });
