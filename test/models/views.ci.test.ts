@@ -26,9 +26,11 @@ async function samplesOf({ configurations: all, configured }: Model): Promise<Sa
   const samples: Sample[] = [];
   for (const { name } of configurations) {
     const { system, view, parameters } = configured(name);
-    for (const { states } of await fc.sample(schedules(system, { depth: 60 }), { seed: 1, numRuns }))
-      for (const state of [states[0], states[states.length >> 1], states.at(-1)])
-        samples.push({ parameters, view: (view?.(state) ?? state) as Fields });
+    // With `runSeed`, there is no preliminary simulation, which would take far longer than these runs.
+    for (let runSeed = 1; runSeed <= numRuns; runSeed++)
+      for (const { states } of await fc.sample(schedules(system, { depth: 60, runSeed }), { seed: 1, numRuns: 1 }))
+        for (const state of [states[0], states[states.length >> 1], states.at(-1)])
+          samples.push({ parameters, view: (view?.(state) ?? state) as Fields });
   }
   return samples;
 }

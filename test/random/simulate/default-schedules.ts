@@ -7,8 +7,8 @@ import { detailsOf } from "../../support/run-details.ts";
 
 export async function expectSchedulesToFind(bug: string, seeds: readonly number[]): Promise<void> {
   let found = 0;
+  const holding = fc.property(schedules(replicatedLog.configured(bug)), ({ holds }) => holds);
   for (const seed of seeds) {
-    const holding = fc.property(schedules(replicatedLog.configured(bug)), ({ holds }) => holds);
     if ((await detailsOf(holding, { seed, endOnFailure: true })).counterexample?.[0].failure !== undefined) found++;
     // The remaining seeds cannot undo a majority.
     if (2 * found > seeds.length) break;

@@ -86,14 +86,14 @@ const large = (onLog?: (self: Peer) => void) =>
   modelOf(peers({ timeouts: 60, ...(onLog && { onLog }) }), shorterThan(99));
 
 /** Its invariant fails once in a while, but only on the simulator's live states, which are not frozen. */
-function overflowing() {
+function overflowing(timeouts = 60) {
   let calls = 0;
   const isLive = ({ nodes }: View) => !Object.isFrozen(nodes);
   // The intervals grow, so that a repeated run never fails in the same step.
   const flaky = always<View>("short", (state) =>
     isLive(state) && Number.isInteger(Math.sqrt(++calls)) ? violation("long") : undefined,
   );
-  return modelOf(peers({ timeouts: 60 }), flaky);
+  return modelOf(peers({ timeouts }), flaky);
 }
 
 const SIMULATED = { seed: 1, runs: 2, strategy: "in-place" };
@@ -413,7 +413,8 @@ test("a check reports a suspect run that does not replay", async () => {
 });
 
 test("schedules fail on a suspect run that does not replay", async () => {
-  const model = { ...overflowing(), acceptWarnings: { "shared-object": "it is the cause" } };
+  // Without a verdict, the preliminary simulation goes on for long, so the model is small.
+  const model = { ...overflowing(3), acceptWarnings: { "shared-object": "it is the cause" } };
   await expect(async () => fc.sample(schedules(model), { seed: 1, numRuns: 400 })).rejects.toThrow(
     "[unconfirmed-run: short]",
   );
