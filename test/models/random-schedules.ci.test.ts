@@ -3,5 +3,6 @@ import { describe } from "vitest";
 import { flagship, testRandomSchedules } from "./random-schedules.ts";
 
 describe("replicated-log, with five servers and three clients", () => {
-  testRandomSchedules(flagship, 3);
+  // One value is many executions, and takes seconds. The full suite has more.
+  testRandomSchedules(flagship, 1);
 });

@@ -54,7 +54,8 @@ export function testRandomSchedules({ build, faults, guarantees }: Subject, numR
   test("has a run with a reply, a snapshot and every kind of fault", async () => {
     const wanted = ["reply", "snapshot", ...faults];
     const isTrivial = (labels: readonly string[]) => !wanted.every((label) => labels.includes(label));
-    const allAreTrivial = fc.property(schedules(build("none")), ({ events }) => isTrivial(events.map(labelOf)));
+    const runs = schedules({ ...build("none"), properties: [] });
+    const allAreTrivial = fc.property(runs, ({ events }) => isTrivial(events.map(labelOf)));
     const { failed, errorInstance } = await detailsOf(allAreTrivial, { seed, numRuns: 1000, endOnFailure: true });
     expect(failed).toBe(true);
     expect(String(errorInstance)).toContain("returning false");
