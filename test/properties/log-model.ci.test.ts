@@ -27,8 +27,9 @@ const server = ({ repeats = false, discards = false }: Record<string, unknown>) 
     },
   });
 
-const acceptWarnings = { "never-enabled: server: read": "only some tests have reads" };
-const BASE = { name: "lone", about: "one working server", server, without: ["gc-safety"], acceptWarnings } as const;
+/** Only some tests have reads. */
+const idle = ["server: read"];
+const BASE = { name: "lone", about: "one working server", server, without: ["gc-safety"], idle } as const;
 const parameters = { repeats: flag({ default: false, about: "retries are executed again" }) };
 
 async function violatedIn(model: Parameters<typeof check>[0]) {
@@ -98,7 +99,6 @@ test("a server whose fields are all durable need not crash", async () => {
   const model = logModel({
     ...BASE,
     termination: false,
-    idle: ["server: read"],
     server: (values) => ({ ...server(values), durable: ["log", "isFresh"] as const }),
   });
   expect(await simulate(model.configured("drawn"), { seed: 1, runs: 4 })).toMatchObject({
@@ -123,15 +123,15 @@ test("a wrong reply gets no advice on what the supplied client records", async (
 });
 
 test("reads and round trips are checked on request", async () => {
-  expect(await violatedIn(logModel({ ...BASE, reads: true })({ requests: 2 }))).toEqual(["exactly-once"]);
+  expect(await violatedIn(logModel({ ...BASE, reads: true, idle: [] })({ requests: 2 }))).toEqual(["exactly-once"]);
   const model = logModel({ ...BASE, roundTrips: "majority", termination: false });
   expect(await violatedIn(model({ thorough: true }))).toEqual(["answers-follow-a-round-trip"]);
   expect(model().leavesOut).toContain("round trips");
 });
 
 test("the drawn runs must use every handler, unless it is idle", async () => {
-  const unusedWith = async (idle: string[]) => {
-    const model = logModel({ ...BASE, termination: false, idle });
+  const unusedWith = async (names: string[]) => {
+    const model = logModel({ ...BASE, termination: false, idle: names });
     const { inconclusive } = await simulate(model.configured("drawn"), { seed: 1, runs: 2 });
     return inconclusive?.kind === "vacuous" ? inconclusive.actions : [];
   };
