@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { run } from "../support/run-cli.ts";
-import { Scratch } from "../testing/scratch.ts";
+import { ONLY_VERDICTS, Scratch } from "../testing/scratch.ts";
 import { TESTED } from "./model.ts";
 import { type Case, ELSEWHERE, type Expected, expectedOf, type Route } from "./table.ts";
 
@@ -98,7 +98,7 @@ function testFileFor(cases: readonly Placed[]): string {
   });
   return `import { testModel } from "synod/vitest";
 import { describe, expect, test } from "vitest";
-process.env.SYNOD_NO_SOURCE = "1";
+${ONLY_VERDICTS}
 ${lines.join("\n")}`;
 }
 

@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { run } from "../support/run-cli.ts";
-import { Scratch } from "../testing/scratch.ts";
+import { ONLY_VERDICTS, Scratch } from "../testing/scratch.ts";
 import type { Version } from "./saved-model.ts";
 
 type Expected = "passes" | "violated" | "warned";
@@ -109,7 +109,7 @@ beforeAll(async () => {
   ]);
   const head = `import { testModel } from "synod/vitest";
 import { describe, expect, test } from "vitest";
-process.env.SYNOD_NO_SOURCE = "1";
+${ONLY_VERDICTS}
 function withOneStep(model) {
   const built = model({ voters: 4 });
   const acceptWarnings = { "constant-field": "one step changes little", "empty-field": "one step fills little" };
