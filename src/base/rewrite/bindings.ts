@@ -29,6 +29,19 @@ export const getFileOf = (node: Node): string => node.loc?.filename ?? "";
 
 export class Bindings {
   private readonly files = new Map<string, FileBindings>();
+  private readonly locals = new WeakSet<Node>();
+
+  /**
+   * Keeps the names that a function declares from resolving to the top level of its file. A function that is parsed
+   * from its text only counts as part of that file, and may come from another.
+   */
+  markLocals(fn: FunctionNode): void {
+    const identifiers = findAstPaths(fn, ({ type }) => type === "Identifier");
+    const declared = identifiers
+      .filter((path) => isDeclaration(path) && !isAtTopLevel(path))
+      .map(([id]) => readName(id));
+    for (const [id] of identifiers) if (declared.includes(readName(id))) this.locals.add(id);
+  }
 
   /** Returns the code that an expression names, if that is certain, and otherwise the expression itself. */
   resolve(expression: Node): Node {
@@ -69,6 +82,7 @@ export class Bindings {
 
   private listDefinitions(node: Node): Node[] {
     const file = getFileOf(node);
+    if (this.locals.has(node)) return this.findDeclared(file, readName(node), (path) => !isAtTopLevel(path));
     const isDeclared = node.type === "Identifier" && this.load(file).declarations.has(node.name);
     if (isDeclared) return this.findDeclared(file, node.name);
     const chain = listChainNames(node);

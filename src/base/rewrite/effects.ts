@@ -32,7 +32,10 @@ const QUERIES = [
 const SEARCHES = ["every", "some", "filter", "find", "findIndex", "findLast", "findLastIndex"];
 const MAPPINGS = ["map", "flatMap", "reduce"];
 
-const MUTATORS = ["add", "set", "delete", "clear", "push", "pop", "shift", "unshift", "splice", "sort", "assign"];
+const MUTATORS = [
+  ...["add", "set", "delete", "clear", "assign"],
+  ...["push", "pop", "shift", "unshift", "splice", "sort", "reverse", "fill", "copyWithin"],
+];
 /** A compiler replaces the name of a default import, such as `assert`, with `default`. */
 const ASSERTION_NAME = /^(assert|expect|should|check|verify|ensure|require|validate|invariant|fail|must|default$|to$)/;
 
@@ -58,9 +61,15 @@ export function listReturnedExpressions(fn: FunctionNode): Node[] {
 export const listVariables = (code: Node) =>
   findNodes(code, (node): node is VariableDeclarator => node.type === "VariableDeclarator" && readName(node.id) !== "");
 
-/** Returns whether an expression creates an object, which nothing else can refer to yet. */
-export const isNewObject = (node: Node | null | undefined): boolean =>
-  !!node && /^(Array|Object|New)Expression$/.test(unwrapExpression(node).type);
+/**
+ * Returns whether an expression creates a plain object or a collection, which nothing else can refer to yet. An instance
+ * of another class does not count, since its methods may assert.
+ */
+export function isNewObject(expression: Node | null | undefined): boolean {
+  const node = expression && unwrapExpression(expression);
+  if (node?.type === "NewExpression") return /^(Array|Map|Set)$/.test(readName(node.callee));
+  return node?.type === "ArrayExpression" || node?.type === "ObjectExpression";
+}
 
 const holdsNewObject = (code: Node, name: string): boolean =>
   listVariables(code).some(({ id, init }) => readName(id) === name && isNewObject(init));
@@ -73,8 +82,8 @@ function isLocal(target: Node, code: Node): boolean {
 }
 
 export class EffectAnalyser {
-  /** The functions whose results are being examined. A recursive call is unclear. */
-  private readonly inProgress = new Set<Node>();
+  private readonly isPure = new Map<Node, boolean>();
+  private readonly hasOwnEffect = new Map<Node, boolean>();
   private readonly bindings: Bindings;
 
   constructor(bindings: Bindings) {
@@ -115,14 +124,18 @@ export class EffectAnalyser {
 
   /** Returns whether a function has no effect, and returns something that it computes. */
   private isPureComputation(fn: FunctionNode | undefined): boolean {
-    if (fn === undefined || this.inProgress.has(fn) || this.hasEffect(fn)) return false;
-    this.inProgress.add(fn);
+    if (fn === undefined || this.hasEffect(fn)) return false;
+    const known = this.isPure.get(fn);
+    if (known !== undefined) return known;
+    // A recursive call is unclear.
+    this.isPure.set(fn, false);
     const purposes = listReturnedExpressions(fn).map((result) =>
       holdsNewObject(fn, readName(result)) ? "computed" : this.classify(result),
     );
-    this.inProgress.delete(fn);
     // Several constants, such as `true` and `false`, are chosen by a computation.
-    return purposes.includes("computed") || (purposes.length > 1 && !purposes.includes("effect"));
+    const isPure = purposes.includes("computed") || (purposes.length > 1 && !purposes.includes("effect"));
+    this.isPure.set(fn, isPure);
+    return isPure;
   }
 
   /**
@@ -130,9 +143,8 @@ export class EffectAnalyser {
    * function is presumed not to if its result is used.
    */
   hasEffect(code: Node): boolean {
-    return this.bindings
-      .collectReachable(code)
-      .some((each) => "source" in each || findAstPaths(each).some((path) => this.isEffect(path, each)));
+    const examine = (each: Node) => "source" in each || findAstPaths(each).some((path) => this.isEffect(path, each));
+    return this.bindings.collectReachable(code).some((each) => this.hasOwnEffect.getOrInsertComputed(each, examine));
   }
 
   private isEffect(path: AstPath, code: Node): boolean {
@@ -156,9 +168,12 @@ export class EffectAnalyser {
   }
 
   /** Returns whether a call only computes a value, like `list.includes(x)`. */
-  private isQuery({ callee, arguments: [callback] }: CallNode): boolean {
+  private isQuery({ callee, arguments: args }: CallNode): boolean {
     const helper = this.bindings.resolveFunction(callee);
-    if (helper !== undefined) return this.isPureComputation(helper);
+    // A helper may call a function that it is given.
+    const mayAct = (given: Node) => this.bindings.resolveFunction(given) !== undefined && this.hasEffect(given);
+    if (helper !== undefined) return this.isPureComputation(helper) && !args.some(mayAct);
+    const [callback] = args;
     const chain = listChainNames(callee);
     const name = chain.at(-1) ?? "";
     if (mayAssert(chain)) return false;

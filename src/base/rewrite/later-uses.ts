@@ -53,8 +53,11 @@ export class LaterUseAnalyser {
     );
   }
 
-  /** Returns whether an expression's value may be used after loading. `seen` has the variables already followed. */
-  private mayBeUsed(path: AstPath, seen: Set<Node>): boolean {
+  /**
+   * Returns whether an expression's value may be used after loading. `seen` has the variables already followed. If the
+   * value is hidden in a function, the running program does not show what becomes of it.
+   */
+  private mayBeUsed(path: AstPath, seen: Set<Node>, isHidden = false): boolean {
     // An `await` at the top level may be a script that checks the value itself.
     if (path.some(({ type }) => type === "AwaitExpression")) return true;
     // A function may run later, unless it has a name that nothing uses.
@@ -67,7 +70,7 @@ export class LaterUseAnalyser {
     const declarator = isDeclared ? fn : path.findLast((each) => each.type === "VariableDeclarator");
     if (declarator === undefined) {
       const statement = path.find(({ type }) => type === "ExpressionStatement");
-      return statement === undefined || this.roots.has(statement) || mayPassOn(path);
+      return statement === undefined || this.roots.has(statement) || isHidden || mayPassOn(path);
     }
     // The value goes into a declaration, so it is used if one of the declared variables is.
     if (seen.has(declarator)) return false;
@@ -75,16 +78,17 @@ export class LaterUseAnalyser {
     const variables = findAstPaths(declarator.id ?? undefined, ({ type }) => type === "Identifier")
       .filter(([, ...within]) => !within.some(({ type }) => type === "TSTypeAnnotation"))
       .flatMap(([name]) => listChainNames(name));
-    return this.roots.has(declarator) || variables.some((each) => this.isVariableUsed(each, seen));
+    const isUsed = (variable: string) => this.isVariableUsed(variable, seen, isHidden || fn !== undefined);
+    return this.roots.has(declarator) || variables.some(isUsed);
   }
 
-  private isVariableUsed(variable: string, seen: Set<Node>): boolean {
+  private isVariableUsed(variable: string, seen: Set<Node>, isHidden: boolean): boolean {
     const references = findAstPaths(this.tree, (node) => node.type === "Identifier" && node.name === variable);
     const isUse = (reference: AstPath) => {
       const [, parent] = reference;
       // An importer knows a renamed export by another name, so it counts as used.
       if (parent?.type === "ExportSpecifier") return listChainNames(parent.exported).join() !== variable;
-      return this.mayBeUsed(reference, seen);
+      return this.mayBeUsed(reference, seen, isHidden);
     };
     return references.filter(isReference).some(isUse) || this.isImported(variable);
   }

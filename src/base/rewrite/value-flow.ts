@@ -16,8 +16,8 @@ import {
 import { loadSyntaxTree } from "./source-files.ts";
 import { readName } from "./tree.ts";
 
-/** What the enclosing function does with a value. */
-type ValueUse = "discarded" | "returned" | "used";
+/** What the enclosing function does with a value. An `unread` one goes into a variable that nothing mentions. */
+type ValueUse = "discarded" | "unread" | "returned" | "used";
 
 /** The methods of arrays that only collect what their callback returns. The others act on it. */
 const COLLECTING_METHODS = ["map", "flatMap"];
@@ -34,7 +34,7 @@ export function isDiscarded(stack: readonly Site[]): boolean {
     if (method === "forEach") return true;
     if (method !== undefined && method in Array.prototype && !COLLECTING_METHODS.includes(method)) return false;
     const use = classifyUse(call);
-    if (use !== "returned") return use === "discarded";
+    if (use !== "returned") return use !== "used";
   }
   return false;
 }
@@ -80,7 +80,7 @@ export function classifyUse([node, ...ancestors]: readonly Node[]): ValueUse {
     case "VariableDeclarator": {
       // A variable of a module may be exported, and a pattern has no name.
       const isMention = (each: Node) => each.type === "Identifier" && each.name === readName(parent.id);
-      return findAstPaths(ancestors.find(isFunction), isMention).length === 1 ? "discarded" : "used";
+      return findAstPaths(ancestors.find(isFunction), isMention).length === 1 ? "unread" : "used";
     }
     case "ConditionalExpression":
       return parent.test === node ? "used" : classifyUse(ancestors);

@@ -189,6 +189,23 @@ const FURTHER_MISTAKES: typeof MISTAKES = [
       if (problems.size > 0) console.error(problems);
     }),
   ],
+  [
+    "a result in a variable that is never read",
+    DISCARDED,
+    invariant((view) => {
+      const _isFine = all(view).every(isSmall);
+    }),
+  ],
+  [
+    "a value for forEach beside a variable that is never read",
+    FOR_EACH,
+    invariant((view) =>
+      all(view).forEach(({ n }) => {
+        const _text = String(n);
+        return n < 9;
+      }),
+    ),
+  ],
   ["an imported helper without a return", DISCARDED, invariant((view) => expectSmall(first(view)))],
   ["such a helper in a namespace", DISCARDED, invariant((view) => all(view).forEach(imported.expectSmall))],
   [
@@ -205,7 +222,33 @@ const library = { assert: { isArray: (value: unknown) => assert(Array.isArray(va
 const rules = { small: ({ n }: Loose) => assert(n < 9) };
 const applyRule = (server: Loose) => rules.small(server);
 
+class SmallCounts {
+  add(n: number) {
+    assert(n < 9);
+  }
+}
+
+function collect(servers: Loose[], visit: (server: Loose) => unknown) {
+  const results = [];
+  for (const server of servers) results.push(visit(server));
+  return results;
+}
+
 const CORRECT = [
+  invariant(imported.checkLocalName),
+  invariant((view) => {
+    const counts = new SmallCounts();
+    for (const { n } of all(view)) counts.add(n);
+  }),
+  invariant((view) => {
+    collect(all(view), ({ n }) => assert(n < 9));
+  }),
+  invariant((view) => assert(imported.sumCounts(all(view)) < 99)),
+  invariant((view) => {
+    const counts = [0];
+    imported.fillWith(counts, first(view));
+    assert(counts.every((n) => n < 9));
+  }),
   invariant((view) => {
     const servers = all(view);
     servers.forEach((server) => rules.small(server));

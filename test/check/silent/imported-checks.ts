@@ -34,6 +34,20 @@ export function readCount({ n }: Server): number {
   return n;
 }
 
+export function sumCounts(servers: readonly Server[]): number {
+  const log: number[] = [];
+  for (const { n } of servers) log.push(n);
+  return servers.reduce((sum, { n }) => sum + n, 0);
+}
+
+export const fillWith = (list: number[], { n }: Server): boolean => list.fill(n).length > 0;
+
+/** The file that lists it has a function `isSmall`. */
+export function checkLocalName(): void {
+  const isSmall = Math.min(1, 2) < 9;
+  if (!isSmall) throw new Error("large");
+}
+
 export const comparisons = { bothSmall: (one: Server, other: Server) => bothSmall(one, other) };
 
 export const alias = smallOrThrow;

@@ -99,6 +99,10 @@ export const USED: Readonly<Record<string, Form>> = {
     before: `const p = ${P};\nconst extra = () => [p];`,
     listed: "...(limit > 5 ? extra() : [])",
   },
+  "returned by a function that is pushed to a list": {
+    before: `const p = ${P};\nconst groups = [];\nconst extra = (n) => (n > 5 ? [p] : []);\ngroups.push(extra);`,
+    listed: "...groups.flatMap((group) => group(limit))",
+  },
   "created in `build` for other values": { build: `const more = [${P}];`, listed: "...(limit > 5 ? more : [])" },
   "in a library from which a helper is imported": {
     before: 'import { names } from "./rules.ts";\nassert(names);',
