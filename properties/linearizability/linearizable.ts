@@ -3,11 +3,11 @@
  * and its completion. This file provides a model property, and functions for histories recorded elsewhere.
  */
 import { type Always, alwaysEach, sameValue, violation } from "synod";
+import { tryOrUndefined } from "../speculation.ts";
 import { hasReturned } from "./history.ts";
 import { type HistoryLimits, settledHistory, type Unexplained } from "./judge-history.ts";
 import { describeMinimalViolation } from "./minimal-violation.ts";
 import type { SequentialObject } from "./sequential-object.ts";
-import { tryOrUndefined } from "./speculation.ts";
 import { hasResult, type RecordedHistory, type TimedOperation, timed } from "./timed-operation.ts";
 import { validateHistory, validatePurity, validateResult } from "./validate-history.ts";
 

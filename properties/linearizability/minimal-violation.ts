@@ -3,11 +3,11 @@
  * not linearizable without it. Its call stays, since the read of a removed write would be a violation of its own.
  */
 import { sameValue } from "synod";
+import { tryOrUndefined } from "../speculation.ts";
 import { describeCulprit, describeOperation, MAX_SHOWN_OPERATIONS } from "./describe-violation.ts";
 import type { Culprit } from "./find-order.ts";
 import { judgeHistory } from "./judge-history.ts";
 import type { SequentialObject } from "./sequential-object.ts";
-import { tryOrUndefined } from "./speculation.ts";
 import { hasResult, isRefused, type TimedOperation } from "./timed-operation.ts";
 
 /** Shrinking a run evaluates many violations, so the reduction is limited to short histories and brief searches. */

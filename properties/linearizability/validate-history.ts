@@ -3,10 +3,10 @@
  * with misnamed fields would be linearizable regardless of what the clients observed.
  */
 import { canonicalText, type Fields, SynodError, sameValue, validateFields } from "synod";
+import { tryOrUndefined } from "../speculation.ts";
 import type { Culprit } from "./find-order.ts";
 import { hasReturned, type Operation } from "./history.ts";
 import type { SequentialObject } from "./sequential-object.ts";
-import { tryOrUndefined } from "./speculation.ts";
 import { hasResult, isRefused, type RecordedHistory, type TimedOperation } from "./timed-operation.ts";
 
 /** The times are checked by `timed`. `call` may be `undefined` if the object has only one operation. */

@@ -1,5 +1,6 @@
 /** Compares the state of a replica or a snapshot with that of the sequential machine, and explains a difference. */
 import { sameValue } from "synod";
+import { tryOrUndefined } from "../speculation.ts";
 import type { Breach, ExecutedFact, SnapshotFact } from "./facts.ts";
 import type { DecidedLog, ExecutionFilter, SequentialMachine } from "./sequential.ts";
 import { formatId, formatValue } from "./text.ts";
@@ -11,14 +12,15 @@ export interface StateClaim {
   readonly slots: readonly number[];
 }
 
-/** Returns whether a recorded state is the result of executing the duplicates too. */
-export function isResultOfDuplicates(
-  machine: SequentialMachine,
-  log: DecidedLog,
-  { fact, slots }: StateClaim,
-): boolean {
-  return sameValue(fact.state, machine.runSlots(log, slots, () => true).state);
+/** Returns whether a recorded state is the result of executing the requests that a filter chooses. */
+function isResultOf(machine: SequentialMachine, log: DecidedLog, claim: StateClaim, choice: ExecutionFilter): boolean {
+  const run = tryOrUndefined(() => machine.runSlots(log, claim.slots, choice));
+  return run !== undefined && sameValue(claim.fact.state, run.state);
 }
+
+/** Returns whether a recorded state is the result of executing the duplicates too. */
+export const isResultOfDuplicates = (machine: SequentialMachine, log: DecidedLog, claim: StateClaim): boolean =>
+  isResultOf(machine, log, claim, () => true);
 
 /**
  * Returns a violation if a recorded state differs from the expected one. To explain it, this tests whether executing
@@ -32,7 +34,7 @@ export function findStateDifference(
   const { node, fact, slots } = claim;
   const { state, executions } = machine.runSlots(log, slots);
   if (sameValue(fact.state, state)) return undefined;
-  const isExplainedBy = (choice: ExecutionFilter) => sameValue(fact.state, machine.runSlots(log, slots, choice).state);
+  const isExplainedBy = (choice: ExecutionFilter) => isResultOf(machine, log, claim, choice);
   const states = `${formatValue(fact.state)} instead of ${formatValue(state)}`;
   if (fact.type !== "executed") {
     const message = `${node} ${fact.type} a wrong state for the slots before ${fact.next}: ${states}`;

@@ -476,6 +476,20 @@ describe("the guarantees hold with", () => {
       { without: ["exactly-once"] },
     ],
     [
+      "duplicates that are executed by a program that would throw if a request were skipped",
+      [[0, submitted("a"), submitted("b"), decided(0, ["a", "b", "b"]), executed(0, "abb")]],
+      {
+        without: ["exactly-once", "gc-safety"],
+        program: {
+          initial: [],
+          apply(state: readonly string[], command: string) {
+            if (state.length === 0 && command !== "a") throw new Error("a must come first");
+            return { state: [...state, command], reply: [...state, command] };
+          },
+        },
+      },
+    ],
+    [
       "no clients",
       [[0, decided(0, "a"), decided(1, "b"), executed(1, "ab", { first: 0 })]],
       { without: ["integrity", "exactly-once", "gc-safety"] },

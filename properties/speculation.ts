@@ -1,6 +1,6 @@
 /**
  * Messages and validation try calls that the search has not applied, such as one that was refused because it is
- * invalid. A sequential specification may then throw, which must not hide the verdict.
+ * invalid. A sequential specification or a program may then throw, which must not hide the verdict.
  */
 
 /** Returns undefined if `attempt` throws. */
