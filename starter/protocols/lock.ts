@@ -1,6 +1,6 @@
 /** Clients request a lock from a server, use it and release it. Use this as a starting point for your own protocol. */
-import { type Address, actorSystem, bag, defineModel, defineNode, integer, possible, sometimes } from "synod";
-import { type Clients, mutualExclusion } from "./mutual-exclusion.js";
+import { type Address, actorSystem, bag, defineModel, defineNode, integer, recovers, sometimes } from "synod";
+import { type Clients, mutualExclusion, type Phase } from "./mutual-exclusion.js";
 
 type Message =
   /** A client requests the lock. */
@@ -11,7 +11,7 @@ type Message =
   | { readonly type: "release" };
 
 interface Client {
-  phase: "idle" | "waiting" | "holding" | "done";
+  phase: Phase;
 }
 
 interface Server {
@@ -23,9 +23,10 @@ interface Server {
 const client = defineNode<Client, Message>({
   name: "client",
   initial: () => ({ phase: "idle" }),
-  // Actions are steps that a client may take on its own whenever they are enabled.
+  // Actions are steps that a client may take on its own whenever they are enabled. It must take a fair one.
   actions: {
     ask: {
+      fair: true,
       // synod-dismiss [phase === "idle" → true]: endless requests would make the state space infinite.
       enabled: ({ phase }) => phase === "idle",
       run(self, { send }) {
@@ -35,6 +36,7 @@ const client = defineNode<Client, Message>({
       },
     },
     leave: {
+      fair: true,
       enabled: ({ phase }) => phase === "holding",
       run(self, { send }) {
         self.phase = "done";
@@ -96,8 +98,8 @@ export const lock = defineModel({
     }),
     properties: [
       mutualExclusion,
-      // This goal must stay reachable from every state, so the check fails if a waiting client is forgotten.
-      possible("everybody-can-finish", allAreDone),
+      // This goal must be reached from every state, so the check fails if a waiting client is forgotten.
+      recovers("everybody-can-finish", allAreDone),
       // A witness guards against a vacuous pass: the check fails if no such state is reached.
       sometimes("everybody-had-it", allAreDone),
     ],
