@@ -116,7 +116,7 @@ test("the JSON reports of --near follow the schema", async () => {
     JSON.parse((await synod(`${NEAR} --set repair=${repair} --runs 200 --reporter json`)).stdout);
   const [half, full] = [await reportOn("half"), await reportOn("full")];
   expect([isValid(half), isValid(full)]).toEqual([true, true]);
-  expect(half.simulations[0].failures[0].shrunk).toMatchObject({ parameters: { requests: 2 } });
+  expect(half.simulations[0].failures[0]?.shrunk).toMatchObject({ parameters: { requests: 2 } });
   expect(full.simulations[0].near.fixedRuns).toBeGreaterThan(0);
 });
 

@@ -18,7 +18,7 @@ export interface Check {
 }
 
 function expectedOf({ flaw, isStrict }: Check): number {
-  const withWarning = isStrict ? 2 : 0;
+  const withWarning = isStrict ? 2 : 3;
   return { none: 0, "throwing-witness": 0, overflow: 1, misspelt: withWarning, excused: withWarning, discarded: 3 }[
     flaw
   ];

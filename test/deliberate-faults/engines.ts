@@ -184,7 +184,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     right: "? named.message : formatWarningLabel(named)",
     wrong: "? named.message : named.name",
     test: "test/modelling/define/accepted-warnings.test.ts",
-    name: "leaves the warnings about other subjects",
+    name: "leaves that about another",
   },
   {
     what: "split inboxes: a disk or a partition prevents them",

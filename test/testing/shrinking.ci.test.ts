@@ -16,7 +16,9 @@ const holds = (run: Run<unknown>) => run.holds;
 const textOf = ({ events }: Run<unknown>) => canonicalText(events);
 
 async function shrunk<Value>(arbitrary: fc.Arbitrary<Value>, predicate: (value: Value) => boolean, more = {}) {
-  const details = await detailsOf(fc.property(arbitrary, predicate), { seed: 1, numRuns: 2000, ...more });
+  // The runs of the deliberate faults turn shrinking off for all other tests.
+  const parameters = { seed: 1, numRuns: 2000, endOnFailure: false, ...more };
+  const details = await detailsOf(fc.property(arbitrary, predicate), parameters);
   if (details.counterexample === null) throw new Error("no run fails");
   return { ...details, value: details.counterexample[0], report: () => reportOf(details) };
 }

@@ -68,6 +68,33 @@ describe.each([
     expect(namedWarnings.map(({ subject }) => subject).sort()).toEqual(left);
   });
 
+  test("accepting a warning about one handler leaves that about another", async () => {
+    const node = defineNode<{ n: number }, never>({
+      name: "node",
+      initial: () => ({ n: 0 }),
+      on: {},
+      actions: {
+        first: {
+          enabled: ({ n }) => n === 0,
+          run(self) {
+            self.n = Math.min(1, Date.now());
+          },
+        },
+        second: {
+          enabled: ({ n }) => n === 1,
+          run(self) {
+            self.n = Math.min(2, Date.now());
+          },
+        },
+      },
+    });
+    const model = modelOf(actorSystem({ nodes: { node: [node] }, network: fifo() }), fine);
+    const { namedWarnings: [one, ...others] = [] } = await examine(model);
+    const acceptWarnings = { [`${one?.name}: ${one?.subject}`]: "it is only logged" };
+    expect(others).toHaveLength(1);
+    expect((await examine({ ...model, acceptWarnings })).namedWarnings).toEqual(others);
+  });
+
   test.each([
     ["violated", always("broken", () => violation("broken"))],
     ["inconclusive", sometimes("unreachable", () => false)],

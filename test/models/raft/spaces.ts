@@ -12,7 +12,7 @@ export const spaces: Readonly<Record<string, readonly [distinct: number, steps: 
   "command-after-removal": [1584, 4191, 24],
   "several-commands": [6625, 15_789, 18],
   "three-commands": [539, 1002, 16],
-  "figure-8": [582_608, 1_842_263, 35],
+  "figure-8": [582_608, 1_841_994, 35],
   heartbeat: [340_331, 952_356, 24],
   "members-change": [354_784, 1_012_383, 24],
   "five-guarantees": [148_109, 415_680, 22],

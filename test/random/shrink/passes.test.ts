@@ -73,11 +73,12 @@ test("random variations replace two events with another one", async () => {
   expect(wordOf(await shrinkRun(model, failureOf("safe", "abc"), effort))).toBe("ax");
 });
 
+// The letters also occur in the shortest run, so that removing all events of a kind does not help.
 test.each([
-  ["a single event", "abcxdefg"],
-  ["two events that are far apart", "axbcdefxg"],
+  ["a single event", "abcadefg"],
+  ["two events that are far apart", "aebcdefbg"],
 ])("delta debugging removes %s", async (_, long) => {
-  const model = spelling("abcdefgx", anyWord, avoiding("safe", long, "abcdefg"));
+  const model = spelling("abcdefg", anyWord, avoiding("safe", long, "abcdefg"));
   expect(wordOf(await shrinkRun(model, failureOf("safe", long), { isQuick: true, maxStates: 1 }))).toBe("abcdefg");
 });
 

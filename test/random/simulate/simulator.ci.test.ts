@@ -458,13 +458,22 @@ test.each([1, 2, 3, 4])("a constant that a handler stores causes no violation (s
 });
 
 test("an observer of messages is updated throughout a run", async () => {
-  const node = defineNode<{ steps: number }, never, number>({
+  type Count = { readonly type: "count"; readonly steps: number };
+  const node = defineNode<object, Count>({
     name: "counter",
-    initial: () => ({ steps: 0 }),
-    on: {},
-    actions: { go: { enabled: ({ steps }) => steps < 1500, run: (self, { record }) => record(++self.steps) } },
+    initial: () => ({}),
+    start: (_, { send }) => send("counter 0", { type: "count", steps: 0 }),
+    on: {
+      count(_, { steps }, { send }) {
+        if (steps < 1500) send("counter 0", { type: "count", steps: steps + 1 });
+      },
+    },
   });
-  const last = { initial: 0, observe: (_: number, steps: number) => steps, observeMessage: (seen: number) => seen };
+  const last = {
+    initial: 0,
+    observe: (seen: number) => seen,
+    observeMessage: (_: number, { message }: { message: object }) => (message as Count).steps,
+  };
   const system = actorSystem({ nodes: { counter: [node] }, network: bag({ noop: "consume" }), observers: { last } });
   // Even a sampled observer can see the first 1,000 steps.
   const isLow = always<{ observed: { last: number } }>("low", ({ observed }) =>
@@ -491,7 +500,8 @@ test("a run with many unsynced writes does not overwhelm the walk", async () => 
   });
   const system = actorSystem({ nodes: { cache: [node] }, network: bag({ noop: "consume" }), faults: { restart: 99 } });
   const runs = new IndependentRuns({ system, properties: [] }, { strategy: "in-place", audit: "none" });
-  for (const seed of [1, 2, 3]) expect(() => runs.play(seed)).not.toThrow();
+  const findError = (seed: number) => Promise.try(() => runs.play(seed)).then(() => "", String);
+  for (const seed of [1, 2, 3]) expect(await findError(seed)).toBe("");
   // Looking for the end of a run tries every step.
   const ending = new RandomRunner(
     { system, properties: [endsOnlyWhen("ends", () => true)], runs: 2 },
