@@ -19,6 +19,7 @@ import {
   describeSharedChange,
   type FailureFollowUp,
   getShownFailure,
+  OTHER_TRACE_HINT,
   renderException,
   renderFailure,
 } from "./parts/failure.ts";
@@ -71,6 +72,8 @@ export function renderMainFailure(
       others.map(({ explanation }) => explanation),
     ),
   );
+  if (others.some(({ counterexample }) => counterexample.property !== main.counterexample.property))
+    notes.push(OTHER_TRACE_HINT);
   const reminder = next.replay ? `the trace of ${toPrintable(main.outcome.name)} is above; replay: ${next.replay}` : "";
   if (isPrinted) return wrapUnindented([...notes, reminder], layout.width).join("\n");
   return renderFailure(main.outcome, main.failure, layout, { ...next, notes });

@@ -229,7 +229,8 @@ test("names the bound if only that bound makes a goal unreachable", async () => 
     },
   };
   expect(await messageFor({ timers: { hangUp, wait } }, [goesOn], { timeout: 1 })).toBe(
-    "no step is enabled, and the goal is not reached (further steps are cut off by the bound timeout budget)",
+    "no step is enabled, and the goal is not reached (further steps are cut off by the bound timeout budget)" +
+      "; if retries would reach the goal, use `recovers` instead",
   );
 });
 

@@ -71,7 +71,7 @@ export function formatMoment(when: ExecutionMoment): string {
   return {
     setup: "the model's setup",
     next: "that step",
-    afterwards: "the run without faults",
+    afterwards: "the steps after the trace",
     property: "the property",
   }[when];
 }

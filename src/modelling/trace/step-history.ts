@@ -153,7 +153,7 @@ export class HistoryDescriber<State> {
       // The key of an observer's update is the node, followed by its events. All observers get the same array.
       if (!this.observers.includes(component) || !Array.isArray(key) || !Array.isArray(key[1])) continue;
       if (this.system.components[component]?.isHidden === "entirely") continue;
-      const [node, events] = key;
+      const [node, events] = key as [Address, readonly Value[]];
       batches.getOrInsert(events, { node, observers: [] }).observers.push(component);
     }
     return [...batches].flatMap(([events, batch]) => events.map((each) => ({ ...batch, event: each })));

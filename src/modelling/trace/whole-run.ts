@@ -78,9 +78,10 @@ export function createDeadEndEvidence<State>(
     ...goalDetails,
   };
   const cutOffBy = bounds.length === 0 ? "" : `cut off by the bound ${bounds.join(" and ")}`;
+  const hint = bounds.includes("timeout budget") ? "; if retries would reach the goal, use `recovers` instead" : "";
   if (reachableCount === 0) {
     const problem = appendReason(`${repeating}, and the goal is not reached`, missing);
-    return { message: `${problem}${cutOffBy && ` (further steps are ${cutOffBy})`}`, details };
+    return { message: `${problem}${cutOffBy && ` (further steps are ${cutOffBy})`}${hint}`, details };
   }
   const beyond = [
     `${isCounted ? "" : "more than "}${pluralise(reachableCount, "more state")} reachable`,
@@ -88,7 +89,7 @@ export function createDeadEndEvidence<State>(
     ...(last === "" || last === missing ? [] : [`in ${reachableCount === 1 ? "it" : "the last of them"} ${last}`]),
   ];
   const problem = appendReason("the goal is unreachable from this state", missing);
-  return { message: `${problem} (${beyond.join("; ")})`, details };
+  return { message: `${problem} (${beyond.join("; ")})${hint}`, details };
 }
 
 /** Returns evidence if a state is a deadlock rather than a valid terminal state. */

@@ -79,7 +79,7 @@ function buildNotes(run: SynchronousRun, localSteps: readonly EnabledMove[]): Ev
     ["lost", runner.losesMessages ? ["all earlier messages, as `inFlight` or a set network allows"] : []],
     ["always reset in time", postponed.sort()],
     ["in flight, but ignored", run.isQuiescent ? listInFlightTypes(run) : []],
-    ["enabled, but not fair", unfair],
+    ["enabled, but without `fair: true`", unfair],
   ] as const;
   return notes.flatMap(([note, all]) => (all.length === 0 ? [] : [{ title: `${note}: ${all.join(", ")}`, lines: [] }]));
 }

@@ -24,7 +24,7 @@ export function removeDetours({ walk, initial }: CandidateRunner, steps: readonl
 
 /**
  * Searches breadth-first for a shortest run to the last state of the given steps, and returns it if it is shorter.
- * * Gives up after `maxSteps` steps.
+ * Gives up after `maxSteps` steps.
  */
 export function searchShortcut(
   runs: CandidateRunner,

@@ -198,7 +198,7 @@ function queryServer<T>(endpoint: string, path: ExploredPath, parameters: Record
 }
 
 async function fetchJson<T>(endpoint: string, init: RequestInit = {}): Promise<T> {
-  const body = await fetch(endpoint, init)
+  const body: T & { problem?: string } = await fetch(endpoint, init)
     .then((response) => response.json())
     .catch(() => ({ problem: "synod explore has stopped; restart it and reload this page" }));
   // Only the response to a failed request has this field.

@@ -25,7 +25,7 @@ export function ObserverTable({ tables, at }: SelectedStepProps & { readonly tab
       {/* The page may open at the cause, before any cell is wrong, so these lines do not depend on the step. */}
       {violations.map(({ step, property, row, column }) => (
         <p key={property} class="fault">
-          ✗ <BoldText text={row} limit={60} />, <ShortText text={column} limit={60} />: <ShortText text={property} /> is
+          ✗ <BoldText text={row} limit={60} />, <BoldText text={column} limit={60} />: <ShortText text={property} /> is
           violated in <StepLink step={step} />
         </p>
       ))}

@@ -122,7 +122,11 @@ function findProducingStep(words: string, sources: readonly EvidenceSource[], { 
 
 /** Counts the occurrences of a phrase in a text. `epoch 1` does not occur in `epoch 10`, nor in `epoch 1.5`. */
 function countMentions(text: string, phrase: string): number {
-  // A lookahead consumes nothing, so overlapping occurrences count too.
-  const mention = new RegExp(`(?<![\\p{L}\\d])(?=${RegExp.escape(phrase)}(?![\\p{L}\\d]|[.#]\\d))`, "gu");
-  return text.match(mention)?.length ?? 0;
+  let mentions = 0;
+  for (let at = text.indexOf(phrase); at >= 0 && phrase !== ""; at = text.indexOf(phrase, at + 1)) {
+    const end = at + phrase.length;
+    const isPart = /[\p{L}\d]/u.test(text[at - 1] ?? "") || /^(?:[\p{L}\d]|[.#]\d)/u.test(text.slice(end, end + 2));
+    if (!isPart) mentions++;
+  }
+  return mentions;
 }

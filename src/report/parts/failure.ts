@@ -156,10 +156,10 @@ function describeShrinkResult({
   return stoppedBy === undefined ? "a shorter trace may exist" : `shrinking ${reasons[stoppedBy]}`;
 }
 
+export const OTHER_TRACE_HINT = "for the trace of another property, add --property NAME";
+
 export const formatShrinkingError = (error: string | undefined): string =>
   error === undefined ? "" : `error while shrinking: ${error}`;
-
-/** Returns remarks on how a failure was found, with what effort, and whether a shorter trace may exist. */
 
 function describeDiscoveryBySimulation(
   result: SimulationResult,

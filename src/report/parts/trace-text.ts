@@ -219,8 +219,10 @@ const MAX_PARAMETERS_LENGTH = 160;
  * Formats parameters in the syntax of `--set`. If there are many, only those that differ from their defaults are
  * listed.
  */
-export function formatBriefParameters({ parameters: given = {}, ...choices }: Partial<ParameterChoices>): string {
-  const { parameters, changed } = selectEffectiveParameters({ ...choices, parameters: given });
+export function formatBriefParameters(result: Partial<ParameterChoices>): string {
+  const { parameters: given = {}, needs, draws } = result;
+  const choices = { parameters: given, changed: result.changed, needs, draws };
+  const { parameters, changed } = selectEffectiveParameters(choices);
   const all = formatParameters(parameters);
   if (all === "") return "";
   // The omitted parameters count too, so that omitting one never makes the list longer.

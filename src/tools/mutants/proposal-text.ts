@@ -37,7 +37,7 @@ export function renderProposal(subject: FactSubject, claim: InvariantClaim): Inv
     .toLowerCase()
     .split(/[^a-z0-9]+/);
   const name = exclude(words, ["", "the", "of", "is"]).join("-");
-  const variable = name.replaceAll(/-(.)/g, (_, letter) => letter.toUpperCase());
+  const variable = name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
   const define = claim.kind === "grows" ? "stepEach" : "alwaysEach";
   const key = JSON.stringify(subject.name);
   const [state, members] =

@@ -33,7 +33,9 @@ describe("once the faults are over", () => {
   test.each(["on an unfair timer", "in an unfair action"] as const)("a resend %s is no rescue", async (resends) => {
     const result = await resultOf(service({ resends, attempts: 2 }), isDone);
     expect(result).toMatchObject(STUCK);
-    expect(JSON.stringify(result?.counterexample?.evidence)).toContain("enabled, but not fair: client 0 resend");
+    expect(JSON.stringify(result?.counterexample?.evidence)).toContain(
+      "enabled, but without `fair: true`: client 0 resend",
+    );
   });
 
   test("a fair action runs", async () => {

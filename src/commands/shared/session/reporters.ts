@@ -203,7 +203,7 @@ export async function runWithReports(
     replaceReports(invocation, name, failure);
     // If JSON is the only reporter, main.ts prints the error in that form. The first error is the one to report.
     if (options.reporters.join() !== "json")
-      for (const report of renderFailure(name, options, failure, { folder, env }))
+      for (const report of tryOrUndefined(() => renderFailure(name, options, failure, { folder, env })) ?? [])
         tryOrUndefined(() => writeReport(report, invocation));
     throw failure;
   }

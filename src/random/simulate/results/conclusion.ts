@@ -376,7 +376,7 @@ function toRoundTotals({ shard, runs, rounds }: SimulationResult): RoundTotals[]
 
 /**
  * Reconstructs a shard's findings from its result. A property is vacuous only if it is so in every shard, so a shard
- * * without runs leaves the decision to the others.
+ * without runs leaves the decision to the others.
  */
 function toFindings({ runs, properties: all, witnesses, rounds, furthest = {} }: SimulationResult): RunFindings {
   const properties = all.filter(({ saysNothing }) => saysNothing !== NEVER_DRAWN);
