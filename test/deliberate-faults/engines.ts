@@ -93,9 +93,9 @@ export const engineFaults: readonly CaughtByTest[] = [
   },
   {
     what: "--strict failed on a warning only with the text reporter",
-    file: "src/commands/shared/session/session.ts",
-    right: "isWhole: false, strict: options.strict",
-    wrong: "isWhole: false, strict: options.strict && options.isText",
+    file: "src/commands/shared/cli/options.ts",
+    right: 'isText: options.reporters.includes("text")',
+    wrong: 'isText: options.reporters.includes("text"), strict: options.strict && options.reporters.includes("text")',
     test: "test/commands/same-exit-code.full.test.ts",
     name: "a small check with the flaw",
   },

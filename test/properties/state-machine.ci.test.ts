@@ -477,7 +477,17 @@ describe("the guarantees hold with", () => {
     ],
     [
       "duplicates that are executed by a program that would throw if a request were skipped",
-      [[0, submitted("a"), submitted("b"), decided(0, ["a", "b", "b"]), executed(0, "abb")]],
+      [
+        [
+          0,
+          submitted("a"),
+          submitted("b"),
+          decided(0, ["a", "b", "b"]),
+          executed(0, "abb"),
+          decided(1, null),
+          executed(1, "abb"),
+        ],
+      ],
       {
         without: ["exactly-once", "gc-safety"],
         program: {

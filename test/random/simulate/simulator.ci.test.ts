@@ -479,7 +479,9 @@ test("an observer of messages is updated throughout a run", async () => {
   const isLow = always<{ observed: { last: number } }>("low", ({ observed }) =>
     observed.last > 1400 ? violation("too high") : undefined,
   );
-  const { verdict, inPlace } = await simulate(modelOf(system, isLow), { seed: 1, runs: 1, strategy: "in-place" });
+  // Any other property would make the runs careful, just by reading the observer.
+  const lemma = { ...isLow, role: "auxiliary" } as const;
+  const { verdict, inPlace } = await simulate(modelOf(system, lemma), { seed: 1, runs: 1, strategy: "in-place" });
   // A run that is repeated with every check would show the violation too, but few are.
   expect([verdict, inPlace?.repeated ?? 0]).toEqual(["violated", 0]);
 });
@@ -507,5 +509,5 @@ test("a run with many unsynced writes does not overwhelm the walk", async () => 
     { system, properties: [endsOnlyWhen("ends", () => true)], runs: 2 },
     { audit: "none" },
   );
-  expect(ending.play(0)).toBe("cut");
+  expect(await Promise.try(() => ending.play(0)).catch(String)).toBe("cut");
 });
