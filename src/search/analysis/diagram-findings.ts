@@ -9,23 +9,17 @@ import type { PropertyResult } from "../../verdict/result.ts";
 import type { DiagramSearch } from "../engine/diagrams/search.ts";
 import type { SearchStatistics } from "../engine/limits.ts";
 import { findEventsAlong, reproduceViolation } from "./counterexample.ts";
-import { withdrawFalsePasses } from "./false-passes.ts";
 import {
   buildPropertyResult,
   buildWitnessResult,
-  collectSpaceFindings,
-  collectWarnings,
+  collectCommonFindings,
   formatNoTraceWarning,
-  isUnrefuted,
   type PropertyStatusFields,
   reproduceOrBlameImpurity,
   type SearchFindings,
-  warnAboutUnknownBounds,
 } from "./findings.ts";
-import { diagnoseGrowth } from "./growth.ts";
 import { diagnoseSlowness } from "./slowness.ts";
 import { getSample } from "./tentative-warnings.ts";
-import { examineSearch } from "./unexercised.ts";
 
 /**
  * Returns the statistics of a search that has stored this many states. In a system with time, states that differ only
@@ -53,38 +47,30 @@ export function collectDiagramFindings<State>(
   isPart: boolean,
   definedAt?: LazyCallStack,
 ): SearchFindings {
-  const { space, sets, evaluator, decided } = search;
-  const { system } = space;
+  const { space, sets, evaluator, decided, progress } = search;
   // Diagrams store an inbox in pieces. This adds their messages to the seen values, where the warnings look for them.
   sets.levels.recordMessages();
   const results = all
     .filter(({ kind }) => kind !== "sometimes")
     .map((property) => collectPropertyResult(search, property));
-  const properties = withdrawFalsePasses(results, all, system, evaluator);
-  const isCompletePass = search.isComplete && !isPart && properties.every(isUnrefuted);
   // The properties whose reads are inspected for mistakes. `decided` holds the violated ones, and the reached
   // witnesses.
   const sampled = all
     .filter((property) => !decided.has(property) || property.kind === "sometimes")
     .map((property) => ({ property, sample: getSample(space, findTracked(search, property)) }));
-  const bounded = [...search.progress.liveness, ...all.filter(isEnding)];
-  const violatedWithoutTrace = [...decided].filter(([{ kind }, { run }]) => kind !== "sometimes" && run === undefined);
+  const bounded = isPart ? [] : [...progress.liveness, ...all.filter(isEnding)];
+  const warnings = [...decided].flatMap(([{ name, kind }, { run }]) =>
+    kind !== "sometimes" && run === undefined ? formatNoTraceWarning(name) : [],
+  );
   return {
+    ...collectCommonFindings(search, { results, sampled, bounded, isPart, definedAt }, warnings),
     coverage: computeDiagramCoverage(search, search.checked),
     stoppedBy: search.stoppedBy,
-    growth: search.stoppedBy && diagnoseGrowth(space),
     reduction: undefined,
-    properties,
     witnesses: all
       .filter(isWitness)
       .map((each) => buildWitnessResult(each, decided.has(each), decided.get(each)?.depth)),
-    ...collectSpaceFindings(space, search.isComplete),
-    vacuous: search.progress.vacuous,
-    ...examineSearch({ space, evaluator, sampled, hasSeenAll: isCompletePass, definedAt }, [
-      ...violatedWithoutTrace.map(([{ name }]) => formatNoTraceWarning(name)),
-      ...collectWarnings(space, evaluator, isCompletePass),
-      ...(search.isComplete && !isPart ? warnAboutUnknownBounds(space, bounded, properties) : []),
-    ]),
+    vacuous: progress.vacuous,
     engine: {
       built: 0,
       ...sets.expansionStatistics,

@@ -16,7 +16,7 @@ import { isErrorOfKind } from "../../errors.ts";
 import { listLabelledWarnings, type NamedWarnings } from "../../modelling/define/accepted-warnings.ts";
 import type { PropertyMetadata } from "../../modelling/define/evidence.ts";
 import { NEVER_WAITED } from "../../modelling/define/fault-free-tally.ts";
-import type { Ending } from "../../modelling/define/liveness.ts";
+import type { Ending, Eventual } from "../../modelling/define/liveness.ts";
 import { getRecoveryFields, isEnding, isRecovery, type Property } from "../../modelling/define/property.ts";
 import { isRefinement } from "../../modelling/define/property-list.ts";
 import type { StoppedTimer } from "../../modelling/define/system.ts";
@@ -27,6 +27,7 @@ import {
   type SeenFacts,
 } from "../../modelling/define/tentative-warnings.ts";
 import type { PropertyResult, WitnessResult } from "../../verdict/result.ts";
+import type { DiagramSearch } from "../engine/diagrams/search.ts";
 import type { PropertyEvaluator } from "../engine/evaluation/evaluator.ts";
 import type { SearchStatistics } from "../engine/limits.ts";
 import type { ReductionResult } from "../engine/reduce/reduction.ts";
@@ -76,34 +77,20 @@ export function collectExplicitFindings<State>(
 ): SearchFindings {
   // A pass relies on cached results, so first check that the functions of the model are pure.
   if (!search.isViolated) search.audit();
-  const { coverage, space, stoppedBy, evaluator } = search;
+  const { coverage, space, stoppedBy, evaluator, isPart } = search;
   const results = reproduceOrBlameImpurity(space, () => buildPropertyResults(search, progress));
-  const properties = withdrawFalsePasses(
-    results,
-    [...search.liveness, ...search.terminalProperties],
-    space.system,
-    evaluator,
-  );
-  const isCompletePass = search.isComplete && !search.isPart && properties.every(isUnrefuted);
   const sampled = sampleUnviolatedProperties(search, progress, results);
+  const bounded = [...search.liveness, ...search.terminalProperties];
   return {
+    ...collectCommonFindings(search, { results, sampled, bounded, isPart, definedAt }),
     coverage,
     stoppedBy: stoppedBy ?? progress.stoppedBy,
-    growth: stoppedBy && diagnoseGrowth(space),
     reduction: search.reduction?.summarise(search),
-    properties,
     witnesses: buildWitnessResults(search),
-    ...collectSpaceFindings(space, search.isComplete),
     vacuous: progress.vacuous,
     waited: evaluator.properties.flatMap(({ property, continuations }) =>
       continuations.hasWaited ? property.name : [],
     ),
-    ...examineSearch({ space, evaluator, sampled, hasSeenAll: isCompletePass, definedAt }, [
-      ...collectWarnings(space, evaluator, isCompletePass),
-      ...(search.isComplete
-        ? warnAboutUnknownBounds(space, [...search.liveness, ...search.terminalProperties], properties)
-        : []),
-    ]),
     engine: {
       built: search.builtSuccessors,
       ...space.expansionStatistics,
@@ -115,17 +102,41 @@ export function collectExplicitFindings<State>(
   };
 }
 
-/** Returns the findings that both engines read off their state space. */
-export function collectSpaceFindings<State>(space: StateSpace<State>, isComplete: boolean) {
+/** What an engine has decided about the properties. */
+interface PropertyOutcomes<State> {
+  readonly results: readonly PropertyResult[];
+  readonly sampled: readonly SampledProperty<State>[];
+  /** The properties that may accept some bounds in `upTo`. */
+  readonly bounded: readonly (Eventual<State> | Ending<State>)[];
+  /** Whether the search covers only a part of the model's runs. */
+  readonly isPart: boolean;
+  readonly definedAt: LazyCallStack | undefined;
+}
+
+/** Returns the findings that do not depend on the engine. Its own warnings come first. */
+export function collectCommonFindings<State>(
+  { space, evaluator, isComplete, stoppedBy }: ExplicitSearch<State> | DiagramSearch<State>,
+  { results, sampled, bounded, isPart, definedAt }: PropertyOutcomes<State>,
+  engineWarnings: readonly string[] = [],
+) {
   const { system, listSeenValues, stepCoverage } = space;
+  const properties = withdrawFalsePasses(results, bounded, system, evaluator);
+  const hasSeenAll = isComplete && !isPart && properties.every(isUnrefuted);
   // Finding the timers runs handlers, so it is done lazily, and on a copy of the system that no result depends on.
   const stoppedTimers = () => system.fresh().stoppedTimers?.(listSeenValues) ?? [];
   return {
+    properties,
+    growth: stoppedBy && diagnoseGrowth(space),
     stages: [],
     bounds: listBoundResults(system, listSeenValues),
     exercised: stepCoverage.actions,
     covered: stepCoverage.steps,
     ...(isComplete && { stoppedTimers }),
+    ...examineSearch({ space, evaluator, sampled, hasSeenAll, definedAt }, [
+      ...engineWarnings,
+      ...collectWarnings(space, evaluator, hasSeenAll),
+      ...(isComplete ? warnAboutUnknownBounds(space, bounded, properties) : []),
+    ]),
   };
 }
 
@@ -159,7 +170,7 @@ function sampleUnviolatedProperties<State>(
  * Returns whether a property has held, or is a `recovers` property whose goal was never false. The latter is undecided,
  * but need not fail the job.
  */
-export const isUnrefuted = ({ status, saysNothing }: PropertyResult): boolean =>
+const isUnrefuted = ({ status, saysNothing }: PropertyResult): boolean =>
   status === "held" || saysNothing === NEVER_WAITED;
 
 export function listViolated({ properties }: SearchFindings): string[] {
@@ -362,7 +373,7 @@ export function collectWarnings<State>(
 /**
  * Warns about each `upTo` bound of an undecided property that cuts off no run, since another bound was probably meant.
  */
-export function warnAboutUnknownBounds<State>(
+function warnAboutUnknownBounds<State>(
   space: StateSpace<State>,
   properties: readonly Pick<Ending<State>, "name" | "upTo">[],
   results: readonly PropertyResult[],
