@@ -5,7 +5,6 @@
 
 import type { LazyCallStack } from "../../base/site.ts";
 import { isEnding, isEvaluable, isWitness, type Property } from "../../modelling/define/property.ts";
-import type { PropertyResult } from "../../verdict/result.ts";
 import type { DiagramSearch } from "../engine/diagrams/search.ts";
 import type { SearchStatistics } from "../engine/limits.ts";
 import { findEventsAlong, reproduceViolation } from "./counterexample.ts";
@@ -52,7 +51,7 @@ export function collectDiagramFindings<State>(
   sets.levels.recordMessages();
   const results = all
     .filter(({ kind }) => kind !== "sometimes")
-    .map((property) => collectPropertyResult(search, property));
+    .map((property) => buildPropertyResult(property, findTracked(search, property), computeOutcome(search, property)));
   // The properties whose reads are inspected for mistakes. `decided` holds the violated ones, and the reached
   // witnesses.
   const sampled = all
@@ -81,13 +80,6 @@ export function collectDiagramFindings<State>(
     },
     delays: { relayouts: 0, ...diagnoseSlowness(space, evaluator, search.seconds) },
   };
-}
-
-function collectPropertyResult<State>(search: DiagramSearch<State>, property: Property<State>): PropertyResult {
-  const tracked = findTracked(search, property);
-  const outcome = computeOutcome(search, property);
-  const isEmpty = outcome.status === "held" && tracked?.isEmpty;
-  return buildPropertyResult(property, tracked?.evaluations, { ...outcome, ...(isEmpty && { isEmpty }) });
 }
 
 /** Returns the evaluator's record of a property, or of its goal if it is a progress property. */

@@ -34,6 +34,7 @@ import type { ReductionResult } from "../engine/reduce/reduction.ts";
 import type { ExplicitSearch } from "../engine/search.ts";
 import type { StateSpace } from "../engine/state-space.ts";
 import type { CoveredStep } from "../engine/step-coverage.ts";
+import type { TerminalStateCheck } from "../engine/terminal-states.ts";
 import { buildCounterexample, buildLassoCounterexample, countStepsTo, type FoundViolation } from "./counterexample.ts";
 import { warnAboutWithheldViolations } from "./discarded-violations.ts";
 import { listBoundResults, withdrawFalsePasses } from "./false-passes.ts";
@@ -231,7 +232,7 @@ export const hasFailure = (findings: SearchFindings) =>
 
 export type PropertyStatusFields = Pick<
   PropertyResult,
-  "status" | "counterexample" | "isShortest" | "restsOn" | "cutOff" | "saysNothing" | "isEmpty" | "hasNoEnds"
+  "status" | "counterexample" | "isShortest" | "restsOn" | "cutOff" | "saysNothing" | "hasNoEnds"
 >;
 
 /**
@@ -243,41 +244,49 @@ function buildPropertyResults<State>(
 ): PropertyResult[] {
   const { evaluator, goals, liveness, terminalProperties } = search;
   return [
-    ...evaluator.properties.flatMap((tracked) => {
-      const { property, evaluations, isEmpty } = tracked;
-      if (property.kind === "sometimes") return [];
-      const outcome = computeOutcome(search, tracked, search.isComplete);
-      return buildPropertyResult(property, evaluations, {
-        ...outcome,
-        ...(outcome.status === "held" && isEmpty && { isEmpty }),
-      });
-    }),
+    ...evaluator.properties
+      .filter(({ property }) => property.kind !== "sometimes")
+      .map((tracked) =>
+        buildPropertyResult(tracked.property, tracked, computeOutcome(search, tracked, search.isComplete)),
+      ),
     ...[...goals, ...liveness].map((property) => {
       const open = progress.findOpenStates(property);
       const outcome = open?.outcome ?? { status: "unknown" as const };
-      const evaluations = open?.evaluator.evaluations;
-      if ("status" in outcome) return buildPropertyResult(property, evaluations, outcome);
+      if ("status" in outcome) return buildPropertyResult(property, open?.evaluator, outcome);
       const counterexample =
         "lasso" in outcome
           ? buildLassoCounterexample(search, property, outcome.lasso)
           : buildCounterexample(search, { property, decidedAt: outcome.lostIn });
-      return buildPropertyResult(property, evaluations, { status: "violated", counterexample });
+      return buildPropertyResult(property, open?.evaluator, { status: "violated", counterexample });
     }),
-    ...terminalProperties.map((property) => buildPropertyResult(property, ...computeTerminalOutcome(search, property))),
+    ...terminalProperties.map((property) => {
+      const tracked = search.terminalChecks.find((each) => each.property === property);
+      return buildPropertyResult(property, tracked?.evaluator, computeTerminalOutcome(search, tracked));
+    }),
   ];
 }
 
-/** Combines the definition of a property with its outcome. */
+/** Combines the definition of a property with the tally of its evaluations, if it has one, and its outcome. */
 export function buildPropertyResult<State>(
   property: Property<State>,
-  evaluations: number | undefined,
+  tally: { readonly evaluations: number; readonly isEmpty?: boolean } | undefined,
   outcome: PropertyStatusFields,
 ): PropertyResult {
   const { name, about, source, role, isOutOfReach, emptyReason, definedAt } = property;
   const kind = property.kind as PropertyResult["kind"];
+  const isEmpty = outcome.status === "held" && tally?.isEmpty;
   const traits = { ...omitUndefined({ role, isOutOfReach, emptyReason }), ...getKindFields(property) };
   return attachDefinedAt(
-    { name, kind, about, source, evaluations: evaluations ?? 0, ...outcome, ...traits },
+    {
+      name,
+      kind,
+      about,
+      source,
+      evaluations: tally?.evaluations ?? 0,
+      ...outcome,
+      ...(isEmpty && { isEmpty }),
+      ...traits,
+    },
     definedAt,
   );
 }
@@ -308,19 +317,17 @@ export function reproduceOrBlameImpurity<State, Result>(space: StateSpace<State>
 /** Returns the outcome of a terminal-state property, which is always unknown in a staged search. */
 function computeTerminalOutcome<State>(
   search: ExplicitSearch<State>,
-  property: Ending<State>,
-): [evaluations: number, PropertyStatusFields] {
-  const tracked = search.terminalChecks.find((each) => each.property === property);
-  if (tracked === undefined) return [0, { status: "unknown" }];
-  const { evaluations } = tracked.evaluator;
+  tracked: TerminalStateCheck<State> | undefined,
+): PropertyStatusFields {
+  if (tracked === undefined) return { status: "unknown" };
   // The first state in which a run ends without its goal only because a bound cuts it off. It leaves the property
   // undecided.
   const open = search.isComplete ? tracked.firstOpen : undefined;
   const outcome = computeOutcome(search, tracked, search.isComplete && open === undefined);
-  if (outcome.status === "held" && !tracked.hasTerminalStates) return [evaluations, { ...outcome, hasNoEnds: true }];
-  if (open === undefined || outcome.status !== "unknown") return [evaluations, outcome];
+  if (outcome.status === "held" && !tracked.hasTerminalStates) return { ...outcome, hasNoEnds: true };
+  if (open === undefined || outcome.status !== "unknown") return outcome;
   const cutOff = { bounds: open.bounds, steps: countStepsTo(search, open.state), ends: tracked.openEnds };
-  return [evaluations, { ...outcome, cutOff }];
+  return { ...outcome, cutOff };
 }
 
 function computeOutcome<State>(
