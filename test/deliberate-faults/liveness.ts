@@ -39,7 +39,7 @@ export const livenessFaults: readonly CaughtByTest[] = [
   {
     what: "a bound left a persistent goal undecided in an exempt state",
     file: "src/search/analysis/liveness/liveness.ts",
-    right: '!open.isOpen(state) && open.is("exempt", state)',
+    right: "!open.isOpen(state) && open.is(EXEMPT, state)",
     wrong: "false",
     test,
     name: "upTo and unless exempt a run",

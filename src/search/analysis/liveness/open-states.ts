@@ -12,7 +12,6 @@ import { sometimes } from "../../../modelling/define/property.ts";
 import type { PropertyResult } from "../../../verdict/result.ts";
 import { PropertyEvaluator } from "../../engine/evaluation/evaluator.ts";
 import { type EventWithFairness, getFairnessAssumption } from "../../engine/event-attributes.ts";
-import type { StateSpace } from "../../engine/state-space.ts";
 import { NO_PARENT } from "../../engine/visited.ts";
 import { findPathTo, type StateGraph, type StatePredicate } from "../state-graph.ts";
 
@@ -27,24 +26,6 @@ export function createGoalWitnesses<State>({ name, goal, unless, from = () => fa
 export const GOAL = 0;
 export const EXEMPT = 1;
 export const TRIGGERED = 2;
-
-/** Evaluates a property's goal, exemption and trigger. */
-export class GoalEvaluator<State> extends PropertyEvaluator<State> {
-  constructor(space: StateSpace<State>, property: ProgressGoal<State>) {
-    super(space, createGoalWitnesses(property));
-  }
-
-  is(which: "goal" | "exempt" | "triggered", rows: Int32Array, base: number): boolean {
-    // The evaluator says that a witness "fails" where its condition is true.
-    return this.fails(this.properties[{ goal: GOAL, exempt: EXEMPT, triggered: TRIGGERED }[which]]!, rows, base);
-  }
-
-  /** Classifies the state whose packed row begins at the offset `base` of `rows`. */
-  readonly classify = (rows: Int32Array, base: number): "goal" | "exempt" | "open" => {
-    if (this.is("goal", rows, base)) return "goal";
-    return this.is("exempt", rows, base) ? "exempt" : "open";
-  };
-}
 
 /** The bits of a state's mark. An open state neither satisfies the goal nor is exempt. */
 const OPEN = 1;
@@ -71,7 +52,8 @@ export type LivenessFinding =
 
 export class OpenStates<State> {
   readonly property: Possible<State> | Eventual<State>;
-  readonly evaluator: GoalEvaluator<State>;
+  /** Evaluates the goal, the exemption and the trigger. */
+  readonly evaluator: PropertyEvaluator<State>;
   /** Whether the goal must stay true. A violating loop then needs only one open state, and may pass through others. */
   readonly isPersistent: boolean;
   /** Undefined until the property is decided. */
@@ -93,7 +75,7 @@ export class OpenStates<State> {
     this.graph = graph;
     this.property = property;
     this.isPersistent = (property as ProgressGoal<State>).isPersistent === true;
-    this.evaluator = new GoalEvaluator(graph.search.space, property);
+    this.evaluator = new PropertyEvaluator(graph.search.space, createGoalWitnesses(property));
     this.marks = new Uint8Array(graph.search.visited.size);
   }
 
@@ -106,15 +88,27 @@ export class OpenStates<State> {
    */
   readonly isLive = (state: number): boolean => (this.marks[state]! & LIVE) !== 0;
 
-  is(which: "goal" | "exempt" | "triggered", state: number): boolean {
+  /** Returns whether a state satisfies a condition: `GOAL`, `EXEMPT` or `TRIGGERED`. */
+  is(condition: number, state: number): boolean {
     const { visited, space } = this.graph.search;
-    return this.evaluator.is(which, visited.rows, state * space.layout.words);
+    return this.isRow(condition, visited.rows, state * space.layout.words);
   }
+
+  /** Like `is`, for the state whose packed row begins at the offset `base` of `rows`. */
+  private isRow(condition: number, rows: Int32Array, base: number): boolean {
+    // The evaluator says that a witness "fails" where its condition is true.
+    return this.evaluator.fails(this.evaluator.properties[condition]!, rows, base);
+  }
+
+  private readonly classifyRow = (rows: Int32Array, base: number) => {
+    if (this.isRow(GOAL, rows, base)) return "goal";
+    return this.isRow(EXEMPT, rows, base) ? "exempt" : "open";
+  };
 
   /** Returns whether a state triggers the property, so that the goal must eventually follow. */
   triggers(state: number): boolean {
     const isOnce = (this.property as ProgressGoal<State>).from === undefined;
-    return isOnce ? this.graph.search.visited.parents[state] === NO_PARENT : this.is("triggered", state);
+    return isOnce ? this.graph.search.visited.parents[state] === NO_PARENT : this.is(TRIGGERED, state);
   }
 
   /** Classifies a state. Must be called on every state, in order, before any other method is used. */
@@ -122,8 +116,8 @@ export class OpenStates<State> {
     const { visited, space, reduction } = this.graph.search;
     const { rows, parents } = visited;
     const base = state * space.layout.words;
-    const kind = this.evaluator.classify(rows, base);
-    reduction?.symmetry?.checkGoalIsSymmetric(this.property.name, rows, base, this.evaluator.classify);
+    const kind = this.classifyRow(rows, base);
+    reduction?.symmetry?.checkGoalIsSymmetric(this.property.name, rows, base, this.classifyRow);
     if (kind === "goal") this.isReached = true;
     if (kind === "exempt") this.isExempt = true;
     if (kind === "open" && this.triggers(state)) this.isTriggered = true;
