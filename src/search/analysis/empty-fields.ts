@@ -35,7 +35,7 @@ export interface CheckedStates<State> {
 }
 
 /** One property, or one of its conditions, and what is known about its fields. */
-export interface PropertyInspection {
+interface PropertyInspection {
   readonly reads: RecordedReads;
   readonly source: ModelSource;
   /** Collects the facts that the inspection finds: that a field exists, has members, or is forbidden to change. */
@@ -132,8 +132,39 @@ export function findMisreadFields<State>(
   return [...tentativeWarnings, ...misread];
 }
 
+/**
+ * Warns about mistakes in the view passed to `over`: it returns undefined, or provides a field that the property reads
+ * under a similar name. Unless all states were checked, a field may be yet to appear, so only evident mistakes count.
+ */
+export function findViewMistakes<State>(
+  name: string,
+  viewed: ViewedProperty,
+  checked: CheckedStates<State>,
+  { reads: { views, misspelt, missing }, source }: PropertyInspection,
+): LikelyMistake[] {
+  const hasSeenAll = checked.listSeenValues !== undefined;
+  const seemsUndefined = views.length > 0 && views.every((view) => view === undefined);
+  // Without the seen values, `isAlwaysUndefined` is true only of a view that does not look at the state. Such a view
+  // has probably forgotten to return. The empty path stands for the view itself.
+  const isUnlikely = seemsUndefined && isAlwaysUndefined({ ...checked, listSeenValues: undefined }, viewed, []);
+  if (isUnlikely || (seemsUndefined && hasSeenAll)) {
+    const text = createWarning("undefined-view", [name], `the view of property ${name} returns undefined`);
+    return [{ of: "property", name, warning: text, lacks: [{ facts: [FACTS.exists("")] }] }];
+  }
+  return misspelt.flatMap(([field, meant]): LikelyMistake[] => {
+    const isMisspelt = source.hasInstead(field, meant);
+    if (!hasSeenAll && !isMisspelt) return [];
+    const sentence = `property ${name} reads ${field}, but its view has ${meant} instead`;
+    const paths = [...missing].flatMap(([text, { path }]) => (path.at(-1) === field ? text : []));
+    const lack = { facts: [...paths.map(FACTS.exists), FACTS.forbidden(field)], ...(isMisspelt && { isMisspelt }) };
+    return [
+      { of: "property", name, warning: createWarning("undefined-field", [name, field], sentence), lacks: [lack] },
+    ];
+  });
+}
+
 /** Returns whether a field is undefined in every checked state, or undefined if that is not known. */
-export function isAlwaysUndefined<State>(
+function isAlwaysUndefined<State>(
   checked: CheckedStates<State>,
   viewed: ViewedProperty,
   path: FieldPath,

@@ -7,7 +7,11 @@
  * values in the field. Some are proxies that have every field, and record which ones are read. The change is forbidden
  * if some trial violates the property and none satisfies it. If that is unclear, it is not forbidden.
  */
+
+import { mentions } from "../../base/rewrite/source-files.ts";
+import { roleOf } from "../../modelling/define/event.ts";
 import type { ViewedProperty } from "../../modelling/define/property.ts";
+import type { System } from "../../modelling/define/system.ts";
 import { runWithShiftedClocks } from "../../modelling/values/purity/ambient.ts";
 import { callUserCode } from "../../modelling/values/purity/call.ts";
 import { EACH, type FieldPath } from "./field-paths.ts";
@@ -27,6 +31,37 @@ interface FieldEdit {
   readonly path: FieldPath;
   readonly element: number;
   readonly change: TrialChange;
+}
+
+/**
+ * Returns whether some handler may write the very field at a path, which begins at `view`, and not just another with
+ * the same name. A field that none can write is misread, and not meant to stay unchanged. Within a node, only top-level
+ * fields count, since a name in the source says nothing about depth.
+ */
+export function mayBeWritten(path: FieldPath, view: unknown, system: System<unknown>, source: ModelSource): boolean {
+  const field = path.at(-1) ?? "";
+  const [root, role, element] = path;
+  const listRolesThatMention = (name: string) =>
+    system.components
+      .filter(({ definition }) => definition !== undefined && mentions(printHandlers(definition), name))
+      .map((component) => roleOf(component.name));
+  if (root === "observed" && path.length === 2 && listRolesThatMention("record").length > 0) return true;
+  if (!source.changes(field)) return false;
+  if (!("nodes" in Object(view)) || root === "observed") return true;
+  // The path must have the form `nodes.<role>[].<field>`.
+  if (root !== "nodes" || element !== EACH || path.length !== 4) return false;
+  const writers = listRolesThatMention(field);
+  // If no handler names the field, a function that they call does, and that may serve any role.
+  return writers.length === 0 || writers.includes(role ?? "");
+}
+
+/** Returns the source of the functions in a node's definition, apart from the one that creates its first state. */
+function printHandlers(definition: unknown, depth = 0): string {
+  if (typeof definition === "function") return String(definition);
+  // The deepest function is the `run` of an action or a timer.
+  if (typeof definition !== "object" || definition === null || depth > 2) return "";
+  const parts = Object.entries(definition).filter(([key]) => depth > 0 || key !== "initial");
+  return parts.map(([, part]) => printHandlers(part, depth + 1)).join("\n");
 }
 
 /** Evaluates a property with other values in a field, and returns whether it forbids the field to change. */

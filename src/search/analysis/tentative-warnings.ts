@@ -1,7 +1,7 @@
 /**
  * Warns about properties that may hold only by accident, for example because they read a misspelt field. It repeats a
  * sample of each property's evaluations, records what they read (recorded-reads.ts), and passes that to the individual
- * checks (empty-fields.ts, view-fields.ts). Searches and random runs both use it.
+ * checks (empty-fields.ts, forbidden-changes.ts). Searches and random runs both use it.
  *
  * Most of these warnings are tentative (modelling/define/tentative-warnings.ts).
  */
@@ -27,13 +27,11 @@ import type { Value } from "../../modelling/values/value.ts";
 import type { TrackedProperty } from "../engine/evaluation/evaluator.ts";
 import type { StateSpace } from "../engine/state-space.ts";
 import { warnAboutIneffectiveGoal } from "./discarded-violations.ts";
-import { type CheckedStates, findEmptyFields, findMisreadFields } from "./empty-fields.ts";
+import { type CheckedStates, findEmptyFields, findMisreadFields, findViewMistakes } from "./empty-fields.ts";
 import { type FieldPath, formatFieldPath } from "./field-paths.ts";
-import { mayBeWritten } from "./field-writers.ts";
-import { forbidsChange } from "./forbidden-changes.ts";
+import { forbidsChange, mayBeWritten } from "./forbidden-changes.ts";
 import { ModelSource } from "./misspelt-fields.ts";
 import { RecordedReads, type RepeatedEvaluation } from "./recorded-reads.ts";
-import { findViewMistakes } from "./view-fields.ts";
 
 /** An evaluation, with the values of its state or of both ends of its step. */
 interface SampledEvaluation {
