@@ -11,6 +11,7 @@
  */
 
 import { isLoadedFromProject, type LazyCallStack } from "../../base/site.ts";
+import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import { createWarning } from "../../base/warning.ts";
 import type { Property, ViewedProperty } from "../../modelling/define/property.ts";
 import type { ReadComponent, SeenValuesLookup, System } from "../../modelling/define/system.ts";
@@ -53,7 +54,6 @@ export function findEmptyFields<State>(
   checked: CheckedStates<State>,
   inspection: PropertyInspection,
 ): LikelyMistake[] {
-  const { name } = property;
   const { facts, recordIfForbidden } = inspection;
   const fields = listAlwaysEmptyFields(property, viewed, checked, inspection);
   /** Returns whether a field is undefined in every state, and records the facts that this test finds. */
@@ -63,11 +63,7 @@ export function findEmptyFields<State>(
     if (isAlwaysAbsent && !inspection.source.isUnlikely(missing)) recordIfForbidden(missing.path);
     return isAlwaysAbsent === true;
   };
-  const createMissingFact = (field: string) => ({ facts: [FACTS.filled(field), FACTS.forbidden(field)] });
-  return [
-    ...createJointWarning(name, fields, (some) => formatFieldWarning(name, some, "empty"), createMissingFact),
-    ...findMisreadFields(property, inspection, isAbsent),
-  ];
+  return [...warnAboutFields(property.name, fields, "empty"), ...findMisreadFields(property, inspection, isAbsent)];
 }
 
 /** Returns the collections that a property uses although they are always empty, and records the facts that it finds. */
@@ -107,21 +103,15 @@ export function findMisreadFields<State>(
   if (missing.size === 0 && readAsObjects.length === 0) return [];
   // The properties of a library read optional fields on purpose.
   if (!isAdded && !isLoadedFromProject(definedAt)) return [];
-  const absent = [...missing].flatMap(([field, each]) => {
-    if (mayBeEmpty.includes(field)) return [];
+  const absent: string[] = [];
+  const misspelt: string[] = [];
+  for (const [field, each] of missing) {
+    if (mayBeEmpty.includes(field)) continue;
     const isUnseen = isAbsent(each);
     const isMisspelt = neverFound.includes(each) && source.isImpossible(each, isUnseen);
-    if (!isUnseen && !isMisspelt) return [];
-    const facts = [FACTS.exists(field), FACTS.forbidden(field)];
-    return [{ field, lack: { facts, ...(isMisspelt && { isMisspelt }) } }];
-  });
-  const warn = (some: Readonly<typeof absent>) =>
-    formatFieldWarning(
-      name,
-      some.map(({ field }) => field),
-      "undefined",
-    );
-  const tentativeWarnings = createJointWarning(name, absent, warn, ({ lack }) => lack);
+    if (isMisspelt) misspelt.push(field);
+    if (isUnseen || isMisspelt) absent.push(field);
+  }
   const misread = readAsObjects
     .filter(([field]) => !mayBeEmpty.includes(field))
     .map(([field, kind]) => {
@@ -129,7 +119,7 @@ export function findMisreadFields<State>(
       const advice = kind === "Map" ? "use get, has or [...map]" : "use has or [...set]";
       return createWarning("undefined-field", [name, field], `${problem}; ${advice}`);
     });
-  return [...tentativeWarnings, ...misread];
+  return [...warnAboutFields(name, absent, "undefined", misspelt), ...misread];
 }
 
 /**
@@ -178,11 +168,23 @@ function isEmpty(field: unknown): boolean | undefined {
   return size === undefined ? undefined : size === 0;
 }
 
-function formatFieldWarning(property: string, fields: readonly string[], what: "empty" | "undefined"): string {
-  const names = fields.join(" and ");
-  const start = `property ${property} ${what === "empty" ? "iterates over" : "reads"}`;
-  const sentence = `${start} ${names}, which ${fields.length > 1 ? "are" : "is"} ${what} in every state`;
-  return createWarning(`${what}-field`, [property, names], sentence);
+/** Returns one warning for all the fields, if there are any. No other configuration can provide the `misspelt` ones. */
+function warnAboutFields(
+  property: string,
+  fields: readonly string[],
+  what: "empty" | "undefined",
+  misspelt: readonly string[] = [],
+) {
+  const [use, toFact] = what === "empty" ? ["iterates over", FACTS.filled] : ["reads", FACTS.exists];
+  const warn = (some: readonly string[]) => {
+    const names = some.join(" and ");
+    const sentence = `property ${property} ${use} ${names}, which ${some.length > 1 ? "are" : "is"} ${what} in every state`;
+    return createWarning(`${what}-field`, [property, names], sentence);
+  };
+  return createJointWarning(property, fields, warn, (field) => ({
+    facts: [toFact(field), FACTS.forbidden(field)],
+    ...(misspelt.includes(field) && { isMisspelt: true }),
+  }));
 }
 
 /**
@@ -195,28 +197,18 @@ function testFieldInAllStates<State>(
   { view }: ViewedProperty,
   path: FieldPath,
 ): boolean | undefined {
-  const choices = new ChoiceEnumerator();
-  const readAll = () => {
-    for (let reads = 0; reads < MAX_READS; reads++) {
-      const state = checked.system.state(createSingleComponentReader(checked, choices));
-      const answer = predicate(callUserCode("a view", () => readPath(view(state), path, choices)));
-      // Stop at the first value that fails or is unclear, or once all choices have been tried.
-      if (!answer || !choices.advance()) return answer;
-    }
-    return undefined;
+  const testField = (choose: Choose) => {
+    const state = checked.system.state(createSingleComponentReader(checked, choose));
+    return predicate(callUserCode("a view", () => readPath(view(state), path, choose)));
   };
-  try {
-    return runWithShiftedClocks(readAll);
-  } catch {
-    // The field depends on values that are not known.
-    return undefined;
-  }
+  // It throws if the field depends on values that are not known.
+  return tryOrUndefined(() => runWithShiftedClocks(() => testAllChoices(testField)));
 }
 
 /** Returns a reader that chooses a value for the first component that is read, and throws for any other. */
 function createSingleComponentReader<State>(
   { system, listSeenValues }: CheckedStates<State>,
-  choices: ChoiceEnumerator,
+  choose: Choose,
 ): ReadComponent {
   let chosen: { readonly component: number; readonly value: Value } | undefined;
   return (component, projection) => {
@@ -224,41 +216,42 @@ function createSingleComponentReader<State>(
     const isInbox = system.components[component]?.inboxOf !== undefined;
     const isSecondComponent = chosen !== undefined && chosen.component !== component;
     if (listSeenValues === undefined || isInbox || isSecondComponent) throw new Error("the value is not known");
-    chosen ??= { component, value: choices.choose(listSeenValues(component)) };
+    chosen ??= { component, value: choose(listSeenValues(component)) };
     return projection === undefined ? chosen.value : projection.of(chosen.value);
   };
 }
 
-/** Follows a path through a view. `choices` picks the element of each array on the way. */
-function readPath(view: unknown, path: FieldPath, choices: ChoiceEnumerator): unknown {
+/** Follows a path through a view. `choose` picks the element of each array on the way. */
+function readPath(view: unknown, path: FieldPath, choose: Choose): unknown {
   let value = view;
   for (const key of path) {
     if (value === undefined || value === null) return undefined;
-    value = key === EACH ? choices.choose(value as readonly unknown[]) : Reflect.get(value, key);
+    value = key === EACH ? choose(value as readonly unknown[]) : Reflect.get(value, key);
   }
   return value;
 }
 
-/** Enumerates the sequences of choices of a deterministic function, like an odometer. */
-class ChoiceEnumerator {
-  /** The indices chosen so far. They count down, because a component's latest values are least often empty. */
-  private readonly indices: number[] = [];
-  /** The indices with which the current sequence begins. */
-  private prefix: readonly number[] = [];
+/** Picks one of the options, or returns undefined if there are none. */
+type Choose = (options: readonly unknown[]) => unknown;
 
-  /** Returns undefined if there are no options. */
-  choose<Option>(options: readonly Option[]): Option | undefined {
-    const index = this.prefix[this.indices.length] ?? options.length - 1;
-    this.indices.push(index);
-    return options[index];
-  }
-
-  /** Moves on to the next sequence, and returns whether there is one. */
-  advance(): boolean {
-    const indices = this.indices.splice(0);
+/**
+ * Runs a deterministic test with each sequence of its choices, and returns whether it always passes. Returns undefined
+ * if the test does, or if there are too many sequences.
+ */
+function testAllChoices(test: (choose: Choose) => boolean | undefined): boolean | undefined {
+  // The indices count down like an odometer, because a component's latest values are least often empty.
+  const indices: number[] = [];
+  for (let reads = 0; reads < MAX_READS; reads++) {
+    let next = 0;
+    const answer = test((options) => {
+      indices[next] ??= options.length - 1;
+      return options[indices[next++]!];
+    });
     // Decrease the last choice that has options left. The choices after it start afresh.
     const open = indices.findLastIndex((index) => index > 0);
-    this.prefix = indices.slice(0, open + 1).map((index, at) => (at === open ? index - 1 : index));
-    return open >= 0;
+    if (!answer || open < 0) return answer;
+    indices.length = open + 1;
+    indices[open]!--;
   }
+  return undefined;
 }
