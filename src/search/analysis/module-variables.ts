@@ -3,19 +3,11 @@ import { basename } from "node:path";
 import { type AssignedVariable, findAssignedVariables } from "../../base/rewrite/module-variables.ts";
 import { formatSite, type LazyCallStack } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
-
-interface HasDefinition {
-  readonly definedAt?: LazyCallStack | undefined;
-}
-
-interface DefinedModel extends HasDefinition {
-  readonly system: HasDefinition;
-  readonly properties: readonly HasDefinition[];
-}
+import type { Checkable } from "../../modelling/define/model.ts";
 
 const warningsByDefinition = new WeakMap<LazyCallStack, readonly string[]>();
 
-export function warnAboutModuleVariables({ definedAt, system, properties }: DefinedModel): string[] {
+export function warnAboutModuleVariables({ definedAt, system, properties }: Checkable): string[] {
   // The call of `defineModel` leads to all of these parts, but a bare system has no such call.
   const definitions = definedAt ? [definedAt] : [system, ...properties].flatMap((part) => part.definedAt ?? []);
   return definitions.flatMap((each) =>

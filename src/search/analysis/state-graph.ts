@@ -120,9 +120,7 @@ export function createStateGraph<State>(search: ExplicitSearch<State>) {
     /** Returns the bounds that cut off an event in a state. */
     boundsAt(state: number): readonly string[] {
       const ids = unpackState(search, state);
-      const bounds: string[] = [];
-      for (const group of groups) for (const { bound } of steps.listCutOffs(group, ids)) bounds.push(bound);
-      return bounds;
+      return groups.flatMap((group) => steps.listCutOffs(group, ids)).map(({ bound }) => bound);
     },
   };
 }
