@@ -11,12 +11,12 @@ export const EACH = "[]";
 /** Any value of a Map, or member of a Set. */
 export const MEMBER = "values()[]";
 
-/** The markers for the arrays of messages that `network.all()` and `network.ofType(type)` return. */
-export const ALL_MESSAGES = "all()";
-export const formatOfTypeKey = (type: string): string => `ofType("${type}")`;
+/** Returns the marker for the array of messages that `network.all()` or `network.ofType(type)` returns. */
+export const formatMessagesKey = (type?: string): string => (type === undefined ? "all()" : `ofType("${type}")`);
 
 const parseOfTypeKey = (key = ""): string | undefined => /^ofType\("(.*)"\)$/.exec(key)?.[1];
-const isMessagesKey = (key: string | undefined): boolean => key === ALL_MESSAGES || parseOfTypeKey(key) !== undefined;
+const isMessagesKey = (key: string | undefined): boolean =>
+  key === formatMessagesKey() || parseOfTypeKey(key) !== undefined;
 
 export const formatFieldPath = (path: FieldPath): string =>
   path

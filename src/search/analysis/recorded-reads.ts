@@ -14,11 +14,10 @@ import type { ViewedProperty } from "../../modelling/define/property.ts";
 import { runWithShiftedClocks } from "../../modelling/values/purity/ambient.ts";
 import { callUserCode } from "../../modelling/values/purity/call.ts";
 import {
-  ALL_MESSAGES,
   EACH,
   type FieldPath,
   formatFieldPath,
-  formatOfTypeKey,
+  formatMessagesKey,
   isBeyondFields,
   isEnvelope,
   MEMBER,
@@ -181,15 +180,16 @@ export class RecordedReads {
 
   /** Returns a recording copy of a collection or plain object. Other values are returned unchanged. */
   private wrap(value: unknown, path: FieldPath): unknown {
-    if (value !== undefined) this.defined.add(formatFieldPath(path));
+    const field = formatFieldPath(path);
+    if (value !== undefined) this.defined.add(field);
     if (typeof value !== "object" || value === null) return value;
     const copies = this.copies.getOrInsertComputed(value, () => new Map());
-    return copies.getOrInsertComputed(formatFieldPath(path), () => {
+    return copies.getOrInsertComputed(field, () => {
       if (value instanceof Map || value instanceof Set) return this.wrapMapOrSet(value, path);
-      this.keyed.add(formatFieldPath(path));
+      this.keyed.add(field);
       if (Array.isArray(value)) return this.wrapArray(value, path);
       const network = wrapNetworkView(value, (messages, type) =>
-        this.wrapArray(messages, [...path, type === undefined ? ALL_MESSAGES : formatOfTypeKey(type)]),
+        this.wrapArray(messages, [...path, formatMessagesKey(type)]),
       );
       if (network !== undefined) return network;
       // A state has a prototype of its own.
@@ -202,11 +202,12 @@ export class RecordedReads {
     const get = (_: object, field: string | symbol) => {
       this.justMissed = undefined;
       if (typeof field === "symbol") return Reflect.get(object, field);
+      const inner = [...path, field];
       if (field in object) {
         this.present.add(field);
-        this.found.set(formatFieldPath([...path, field]), [...path, field]);
-      } else this.recordMissing(object, [...path, field], get);
-      return this.wrap(Reflect.get(object, field), [...path, field]);
+        this.found.set(formatFieldPath(inner), inner);
+      } else this.recordMissing(object, inner, get);
+      return this.wrap(Reflect.get(object, field), inner);
     };
     const ownKeys = (target: object) => {
       this.enumerated.push(path);
@@ -237,10 +238,7 @@ export class RecordedReads {
 
   private wrapArray<Member>(array: readonly Member[], path: FieldPath): readonly Member[] {
     const copy = array.map((each) => this.wrap(each, [...path, EACH]) as Member);
-    const get = (_: object, key: PropertyKey) => {
-      const found = this.readField(copy, key, path, get);
-      return typeof found === "function" && key !== "constructor" ? found.bind(copy) : found;
-    };
+    const get = (_: object, key: PropertyKey): unknown => this.readField(copy, key, path, get);
     return new Proxy<readonly Member[]>(copy, { get });
   }
 
@@ -266,10 +264,8 @@ export class RecordedReads {
       lastKey = key;
       // An index, as in `set[0]`.
       if (typeof key === "string" && !Number.isNaN(Number(key))) recordMisread(get);
-      const found = this.readField(collection, key, path, get);
-      if (key === "has") return (wanted: unknown) => collection.has(wanted) || copy.has(wanted);
-      // The methods of a Map or Set do not accept a proxy.
-      return typeof found === "function" && key !== "constructor" ? found.bind(copy) : found;
+      const found = this.readField(collection, key, path, get, copy);
+      return key === "has" ? (wanted: unknown) => collection.has(wanted) || copy.has(wanted) : found;
     };
     const has = (_: object, key: PropertyKey) => {
       if (typeof key === "string" && !(key in collection) && !OTHER_SIZE.has(key)) recordMisread(has);
@@ -295,15 +291,23 @@ export class RecordedReads {
     this.justMissed = found === undefined ? formatFieldPath([...path, key]) : undefined;
   }
 
-  /** Reads a field or method of an array, Map or Set. */
-  private readField(collection: object, key: PropertyKey, path: FieldPath, trap: StackBoundary): unknown {
+  /** Reads a field of an array, Map or Set. A method is bound to its `copy`, since it may not accept a proxy. */
+  private readField(
+    collection: object,
+    key: PropertyKey,
+    path: FieldPath,
+    trap: StackBoundary,
+    copy = collection,
+  ): unknown {
     const found = Reflect.get(collection, key);
     // A missing index is normal, even `undefined`. A missing name is suspect, as in `array.size`, or `nodes.log` for
     // `nodes[0].log`.
-    const isName = typeof key === "string" && Number.isNaN(Number(key)) && key !== "undefined";
-    if (isName && found === undefined) this.recordMissing(collection, [...path, key], trap);
-    else if (isName) this.found.set(formatFieldPath([...path, key]), [...path, key]);
-    if (isName) this.forgiveFallback(path, key, found);
+    if (typeof key === "string" && Number.isNaN(Number(key)) && key !== "undefined") {
+      const inner = [...path, key];
+      if (found === undefined) this.recordMissing(collection, inner, trap);
+      else this.found.set(formatFieldPath(inner), inner);
+      this.forgiveFallback(path, key, found);
+    }
     const isMethod = typeof found === "function";
     const usesWholeCollection = isMethod ? !LOOKUPS.includes(key) : key === "length" || key === "size";
     if (usesWholeCollection) {
@@ -314,6 +318,6 @@ export class RecordedReads {
       use.isIterated ||= isMethod && !isCalledByAssertion(trap);
       use.hasMembers ||= sizeOf(collection) !== 0;
     }
-    return found;
+    return isMethod && key !== "constructor" ? found.bind(copy) : found;
   }
 }
