@@ -9,6 +9,7 @@
  */
 
 import { mentions } from "../../base/rewrite/source-files.ts";
+import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import { roleOf } from "../../modelling/define/event.ts";
 import type { ViewedProperty } from "../../modelling/define/property.ts";
 import type { System } from "../../modelling/define/system.ts";
@@ -25,13 +26,6 @@ const SIZE_KEYS = ["length", "size"];
 
 /** Returns what a field becomes, given its real value. */
 type TrialChange = (real: unknown) => unknown;
-
-/** A change in one element of each array on the path. A change in all nodes at once could violate much more. */
-interface FieldEdit {
-  readonly path: FieldPath;
-  readonly element: number;
-  readonly change: TrialChange;
-}
 
 /**
  * Returns whether some handler may write the very field at a path, which begins at `view`, and not just another with
@@ -80,9 +74,8 @@ export function forbidsChange(
   // neighbours.
   const first = evaluateWith(Number.POSITIVE_INFINITY, (value) => {
     real = value;
-    return value === undefined || value === null
-      ? createStandIn(1, accessedKeys)
-      : changeValue(value, createStandIn(1, accessedKeys));
+    const standIn = createStandIn(1, accessedKeys);
+    return value === undefined || value === null ? standIn : changeValue(value, standIn);
   });
   // The property allows some change. It may still forbid one particular string.
   if (first === "held") return typeof real === "string" && forbidsSomeString();
@@ -140,7 +133,7 @@ export function forbidsChange(
     let states = 0;
     for (const evaluation of sample()) {
       const results = Array.from({ length: path.includes(EACH) ? LIMITS.elements : 1 }, (_, element) =>
-        evaluateOnce(evaluation, { path, element, change }),
+        evaluateOnce(evaluation, element, change),
       );
       if (results.includes("held")) return "held";
       if (results.includes("violated")) result = "violated";
@@ -151,33 +144,49 @@ export function forbidsChange(
     return result;
   }
 
-  function evaluateOnce(evaluation: RepeatedEvaluation, edit: FieldEdit): "violated" | "held" | "unread" | "thrown" {
+  /**
+   * Evaluates the property with the change in one element of each array on the path. A change in all nodes at once
+   * could violate much more. For a step, only the state after it is changed.
+   */
+  function evaluateOnce(
+    { span, before, after }: RepeatedEvaluation,
+    element: number,
+    change: TrialChange,
+  ): "violated" | "held" | "unread" | "thrown" {
     let isRead = false;
-    const change: TrialChange = (real) => {
-      isRead = true;
-      return edit.change(real);
+    /** Returns a lazy copy of a value, in which the field at a path is changed. */
+    const applyChange = (value: unknown, [key, ...rest]: FieldPath): unknown => {
+      if (key === undefined) {
+        isRead = true;
+        return change(value);
+      }
+      if (typeof value !== "object" || value === null) return value;
+      if (key === EACH)
+        return Array.isArray(value)
+          ? value.map((each, at) => (at === element ? applyChange(each, rest) : each))
+          : value;
+      const get = (_: object, field: PropertyKey) => {
+        const inner: unknown = Reflect.get(value, field);
+        if (field === key) return applyChange(inner, rest);
+        if (neighbours.size < LIMITS.values) neighbours.add(inner);
+        return inner;
+      };
+      return new Proxy({}, { get, has: (_, field) => field === key || field in value });
     };
-    try {
-      const hasFailed = runWithShiftedClocks(() =>
-        callUserCode("a property", () => fails(evaluation, { ...edit, change })),
-      );
-      if (!isRead) return "unread";
-      return hasFailed ? "violated" : "held";
-    } catch {
-      // The value does not have the type that the property expects.
-      return isRead ? "thrown" : "unread";
-    }
-  }
-
-  /** Returns whether the property fails with the edit. For a step, only the state after it is edited. */
-  function fails({ span, before, after }: RepeatedEvaluation, edit: FieldEdit): boolean {
-    const last = applyEdit(view(after), edit, neighbours);
-    const first = isOfSteps ? view(before) : last;
-    if (property.each === undefined) return property.check(first, last) !== undefined;
-    const end = Math.min(span.to, property.each.count(first));
-    for (let member = span.from; member < end; member++)
-      if (property.each.check(member, first, last) !== undefined) return true;
-    return false;
+    const fails = () => {
+      const last = applyChange(view(after), path);
+      const first = isOfSteps ? view(before) : last;
+      if (property.each === undefined) return property.check(first, last) !== undefined;
+      const end = Math.min(span.to, property.each.count(first));
+      for (let member = span.from; member < end; member++)
+        if (property.each.check(member, first, last) !== undefined) return true;
+      return false;
+    };
+    // It throws if the value does not have the type that the property expects.
+    const hasFailed = tryOrUndefined(() => runWithShiftedClocks(() => callUserCode("a property", fails)));
+    if (!isRead) return "unread";
+    if (hasFailed === undefined) return "thrown";
+    return hasFailed ? "violated" : "held";
   }
 }
 
@@ -215,20 +224,3 @@ function createStandIn(value: unknown, accessedKeys?: Set<PropertyKey>): object 
 /** Returns an object in which every field has the same value. */
 const createUniformObject = (value: unknown): object =>
   new Proxy({}, { get: (_, key) => (typeof key === "symbol" ? undefined : value) });
-
-/** Returns a lazy copy of a view in which one field is changed. `others` receives what else is read. */
-function applyEdit(value: unknown, edit: FieldEdit, others: Set<unknown>): unknown {
-  const [key, ...path] = edit.path;
-  if (key === undefined) return edit.change(value);
-  if (typeof value !== "object" || value === null) return value;
-  const applyToChild = (inner: unknown) => applyEdit(inner, { ...edit, path }, others);
-  if (key === EACH)
-    return Array.isArray(value) ? value.map((each, at) => (at === edit.element ? applyToChild(each) : each)) : value;
-  const get = (_: object, field: PropertyKey) => {
-    const inner: unknown = Reflect.get(value, field);
-    if (field === key) return applyToChild(inner);
-    if (others.size < LIMITS.values) others.add(inner);
-    return inner;
-  };
-  return new Proxy({}, { get, has: (_, field) => field === key || field in value });
-}
