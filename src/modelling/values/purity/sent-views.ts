@@ -11,7 +11,7 @@ import { UNCHANGED } from "./orders.ts";
 import { PlainCopy } from "./plain-copy.ts";
 import { markAsRestored } from "./private-bytes.ts";
 import type { MessageTransfer, SentForm, SentForms } from "./sent-forms.ts";
-import { formatStatePath, type StatePath, type Trait, TraitRecorder } from "./traits.ts";
+import { findTraits, formatStatePath, type StatePath, type Trait } from "./traits.ts";
 
 /** Returns a private copy of a message that the node has received, with the views that its sender has written. */
 export type SentViewRestorer = <M extends MessageTransfer["message"]>(from: string, message: M) => M;
@@ -32,71 +32,48 @@ interface SentView {
   readonly trait: Trait;
 }
 
-export class SentViewAudit {
-  private readonly forms: SentForms;
-  private readonly warn: (warning: string) => void;
-  private readonly roots = new WeakMap<SentForm, StatePath>();
-
-  constructor(forms: SentForms, warn: (warning: string) => void) {
-    this.forms = forms;
-    this.warn = warn;
-  }
-
-  /** Repeats a step for each form of its message that has views, or for the earlier messages that its node keeps. */
-  audit(step: RepeatableStep): void {
-    const forms = step.received === undefined ? [] : this.listFormsWithViews(step.received);
-    for (const form of forms) this.compare(step, form);
-    if (forms.length === 0 && step.keepsMessages && this.forms.hasViewsFor(step.address)) this.compare(step, undefined);
-  }
-
-  private listFormsWithViews(transfer: MessageTransfer): SentForm[] {
-    return this.forms.listForms(transfer).filter(({ hasViews }) => hasViews);
-  }
-
-  /**
-   * Repeats a step with views restored. If that changes the result, finds the trait responsible and warns. The message
-   * of `current` is restored in that form, and any other message in its latest form.
-   */
-  private compare(step: RepeatableStep, current: SentForm | undefined): void {
-    // Every restorer appends the traits that it restores. Those of the first run are the suspects.
-    const restored: SentView[] = [];
-    const createRestorer =
-      (isWanted: (trait: Trait) => boolean): SentViewRestorer =>
-      (from, message) => {
-        const forms = this.listFormsWithViews({ from, to: step.address, message });
-        const form = forms.find((each) => each === current) ?? forms.at(-1);
-        if (form === undefined) return message;
-        const copy = new PlainCopy(
-          message,
-          UNCHANGED,
-          this.getTraitRoot(form),
-          (trait) => isMemoryTrait(trait) && isWanted(trait),
-        );
-        for (const trait of copy.restored) restored.push({ form, trait });
-        return markAsRestored(copy.state as typeof message);
-      };
-    const restoreAll = createRestorer(() => true);
-    if (!step.differsWith(restoreAll)) return;
-    const suspects = restored.toReversed().slice(0, MAX_SUSPECTS);
-    const restoreNone = createRestorer(() => false);
-    // If even a copy without views makes a difference, the cause is another one, which the other audits report.
-    if (step.differsWith(restoreNone)) return;
-    // Restoring an overlap also gives one of the views an offset, so offsets are tried first.
-    suspects.sort((a, b) => Number(b.trait.kind === "offset") - Number(a.trait.kind === "offset"));
-    const culprit =
-      suspects.find(({ trait }) => step.differsWith(createRestorer((each) => each === trait))) ?? suspects[0];
-    if (culprit !== undefined) this.warn(createViewWarning(step.what, culprit));
-  }
-
-  /** Returns the tree of the traits in a form. */
-  private getTraitRoot(form: SentForm): StatePath {
-    return this.roots.getOrInsertComputed(form, () => {
-      const traits = new TraitRecorder(() => undefined);
-      traits.record(form.by, form.written, undefined, undefined);
-      return traits.root;
-    });
-  }
+/**
+ * Repeats a step for each form of its message that has views, or for the earlier messages that its node keeps. Yields
+ * the warnings.
+ */
+export function* auditSentViews(forms: SentForms, step: RepeatableStep): Generator<string> {
+  const current = step.received === undefined ? [] : listFormsWithViews(forms, step.received);
+  for (const form of current) yield* compare(forms, step, form);
+  if (current.length === 0 && step.keepsMessages && forms.hasViewsFor(step.address)) yield* compare(forms, step);
 }
+
+const listFormsWithViews = (forms: SentForms, transfer: MessageTransfer) =>
+  forms.listForms(transfer).filter(({ hasViews }) => hasViews);
+
+/**
+ * Repeats a step with views restored. If that changes the result, returns a warning about the trait responsible. The
+ * message of `current` is restored in that form, and any other message in its latest form.
+ */
+function compare(all: SentForms, step: RepeatableStep, current?: SentForm): string[] {
+  // Every run appends the traits that it restores. Those of the first run are the suspects.
+  const restored: SentView[] = [];
+  const differsWith = (isWanted: (trait: Trait) => boolean) =>
+    step.differsWith((from, message) => {
+      const forms = listFormsWithViews(all, { from, to: step.address, message });
+      const form = forms.find((each) => each === current) ?? forms.at(-1);
+      if (form === undefined) return message;
+      const root = roots.getOrInsertComputed(form, () => findTraits(form.by, form.written).root);
+      const copy = new PlainCopy(message, UNCHANGED, root, (trait) => isMemoryTrait(trait) && isWanted(trait));
+      for (const trait of copy.restored) restored.push({ form, trait });
+      return markAsRestored(copy.state as typeof message);
+    });
+  if (!differsWith(() => true)) return [];
+  const suspects = restored.toReversed().slice(0, MAX_SUSPECTS);
+  // If even a copy without views makes a difference, the cause is another one, which the other audits report.
+  if (differsWith(() => false)) return [];
+  // Restoring an overlap also gives one of the views an offset, so offsets are tried first.
+  suspects.sort((a, b) => Number(b.trait.kind === "offset") - Number(a.trait.kind === "offset"));
+  const culprit = suspects.find(({ trait }) => differsWith((each) => each === trait)) ?? suspects[0];
+  return culprit === undefined ? [] : [createViewWarning(step.what, culprit)];
+}
+
+/** Caches the tree of the traits in each form. */
+const roots = new WeakMap<SentForm, StatePath>();
 
 /** Each suspect costs another run of the step. */
 const MAX_SUSPECTS = 16;

@@ -62,14 +62,14 @@ export class TraitRecorder {
   private readonly constants = new WeakSet<object>();
   /** Maps each constant that a step has stored in the state to the function that stored it. */
   readonly assigned = new WeakMap<object, string>();
-  private readonly onUnstored: (by: string, property: string) => void;
+  private readonly onUnstored: ((by: string, property: string) => void) | undefined;
   private readonly onReused: ((by: string, place: StatePath, view: Uint8Array) => void) | undefined;
 
   /**
    * `onUnstored` is called for named properties on Maps, Sets and arrays, which a draft drops immediately, and
    * `onReused` for views of memory that outlives the step.
    */
-  constructor(onUnstored: (by: string, property: string) => void, onReused?: TraitRecorder["onReused"]) {
+  constructor(onUnstored?: TraitRecorder["onUnstored"], onReused?: TraitRecorder["onReused"]) {
     this.onUnstored = onUnstored;
     this.onReused = onReused;
   }
@@ -78,7 +78,7 @@ export class TraitRecorder {
    * Records the traits of a plain state and returns the new ones. `rerun` is the result of another run of the same
    * function, so any object that appears in both must be a constant. `before` is the input state of that other run.
    */
-  record(by: string, state: Value, rerun: Value, before: Value): Trait[] {
+  record(by: string, state: Value, rerun?: Value, before?: Value): Trait[] {
     const found: Trait[] = [];
     // The first location of each object in this state. Meeting an object again reveals that it is shared.
     const seen = new Map<object, TraitRoute>();
@@ -116,7 +116,7 @@ export class TraitRecorder {
       }
       const property = findNamedProperty(value);
       const named = property === undefined ? undefined : this.getOrCreatePath({ parent: route, key: property });
-      if (named !== undefined) this.onUnstored(by, formatStatePath(named));
+      if (named !== undefined) this.onUnstored?.(by, formatStatePath(named));
       // Constants are never reordered, so track only those that contain no collection to reorder. Nor may they
       // contain bytes, which the audit would let a handler change permanently.
       if (route !== this.root && this.constants.has(value) && measureLargestCollection(value) < 2 && !holdsBytes(value))
@@ -281,12 +281,17 @@ export function formatStatePath({ parent, key }: StatePath): string {
   return above === "" ? key : `${above}.${key}`;
 }
 
-/** Returns the undefined fields of a message or an event, and the root of their locations. */
-export function findUndefinedFields(by: string, value: Value): { readonly root: StatePath; readonly fields: Trait[] } {
-  const traits = new TraitRecorder(() => undefined);
+/** Returns the traits of a message or an event, and the root of their locations. */
+export function findTraits(by: string, value: Value) {
+  const recorder = new TraitRecorder();
+  return { root: recorder.root, traits: recorder.record(by, value) };
+}
+
+/** Like `findTraits`, but returns only the undefined fields. */
+export function findUndefinedFields(by: string, value: Value) {
   // `record` visits an object only once, however many locations have it.
-  const found = traits.record(by, deepCopy(value), undefined, undefined);
-  return { root: traits.root, fields: found.filter(({ kind }) => kind === "undefined field") };
+  const { root, traits } = findTraits(by, deepCopy(value));
+  return { root, fields: traits.filter(({ kind }) => kind === "undefined field") };
 }
 
 /** Formats undefined fields for use in a message, as in `the undefined field changes.title`. */
