@@ -1,8 +1,8 @@
 /**
- * Describes and rebuilds the memory layout of bytes (a Uint8Array or a Buffer). Bytes may be a *buffer view*: a window
- * onto a larger buffer, which other views may share. A state stores only their content, which would hide bugs such as
- * ignoring `byteOffset`. So the audit that reruns handlers on plain data lays the bytes out again as they were
- * (plain-copy.ts).
+ * Describes the memory layout of bytes (a Uint8Array or a Buffer). Bytes may be a *buffer view*: a window onto a larger
+ * buffer, which other views may share. A state stores only their content, which would hide bugs such as ignoring
+ * `byteOffset`. So the audit that reruns handlers on plain data lays the bytes out again as they were
+ * (restored-views.ts).
  */
 import { type BytesExtent, getBytesExtent } from "../bytes.ts";
 
@@ -54,39 +54,6 @@ export function findOverlaps<Item extends { readonly bytes: Uint8Array }>(items:
     if (furthest?.memory !== view.memory || view.end > furthest.end) furthest = view;
   }
   return overlaps;
-}
-
-/** Bytes that are to become a view. `start` is relative to the other views of the same buffer. */
-export interface PlannedView {
-  readonly bytes: Uint8Array;
-  readonly start: number;
-}
-
-export const getViewEnd = ({ bytes, start }: PlannedView): number => start + bytes.length;
-
-/** Returns whether two views have the same content where they overlap. */
-export function haveSameOverlap(a: PlannedView, b: PlannedView): boolean {
-  for (let at = Math.max(a.start, b.start); at < Math.min(getViewEnd(a), getViewEnd(b)); at++)
-    if (a.bytes[at - a.start] !== b.bytes[at - b.start]) return false;
-  return true;
-}
-
-/** Copies the planned views into one new buffer, and returns them. The first view must have the lowest `start`. */
-export function layOutViews(
-  views: readonly [PlannedView, ...PlannedView[]],
-  { before, after }: BufferMargins,
-): Uint8Array[] {
-  const [first] = views;
-  const memory = new Uint8Array(before + Math.max(...views.map(getViewEnd)) - first.start + after);
-  // Fill the buffer with other bytes, so that code that ignores the offset cannot read the right ones by chance.
-  for (let at = 0; at < memory.length; at++) memory[at] = ~(first.bytes[at % first.bytes.length] ?? 0);
-  return views.map(({ bytes, start }) => {
-    const offset = before + start - first.start;
-    memory.set(bytes, offset);
-    return Buffer.isBuffer(bytes)
-      ? Buffer.from(memory.buffer, offset, bytes.length)
-      : memory.subarray(offset, offset + bytes.length);
-  });
 }
 
 /**

@@ -6,51 +6,49 @@
  */
 import { isBytes } from "../bytes.ts";
 import type { Value } from "../value.ts";
-import { type BufferMargins, getViewEnd, haveSameOverlap, layOutViews, type PlannedView } from "./memory.ts";
+import type { BufferMargins } from "./memory.ts";
 import { findPartnerPath, getValueAtPath, isKnownToBeWhole, type StatePath, type Trait } from "./traits.ts";
 
-interface ViewGroupMember extends PlannedView {
+/** Bytes that are to become a view. `start` is relative to the other views of the same buffer. */
+interface PlannedView {
   readonly place: StatePath;
+  readonly bytes: Uint8Array;
+  readonly start: number;
 }
 
-export class RestoredViews {
-  private readonly state: Value;
-  private readonly isWanted: (trait: Trait) => boolean;
-  private readonly restored: Trait[];
-  private readonly views = new Map<StatePath, Uint8Array>();
+/**
+ * Returns a function that copies the bytes at a location of a state. Those that share their memory are copied along
+ * with them. It adds the traits that it restores to `restored`.
+ */
+export function createViewRestorer(state: Value, isWanted: (trait: Trait) => boolean, restored: Trait[]) {
+  const views = new Map<StatePath, Uint8Array>();
 
-  /** Adds the traits that it restores to `restored`. */
-  constructor(state: Value, isWanted: (trait: Trait) => boolean, restored: Trait[]) {
-    this.state = state;
-    this.isWanted = isWanted;
-    this.restored = restored;
-  }
-
-  /** Returns a copy of the bytes at a location. Those that share its memory are copied along with it. */
-  copy(bytes: Uint8Array, place: StatePath): Uint8Array {
-    if (!this.views.has(place)) {
-      const members = this.collectGroup({ bytes, place, start: 0 }).sort((a, b) => a.start - b.start);
-      const [first] = members as [ViewGroupMember];
-      const last = members.reduce((a, b) => (getViewEnd(b) > getViewEnd(a) ? b : a));
-      const margins = { before: this.restoreMargin(first, "before"), after: this.restoreMargin(last, "after") };
-      const views = layOutViews(members as [ViewGroupMember], margins);
-      for (const [at, member] of members.entries()) this.views.set(member.place, views[at] as Uint8Array);
+  /** Copies a group of views into one new buffer. */
+  function layOut(group: PlannedView[]): void {
+    group.sort((a, b) => a.start - b.start);
+    const first = group[0] as PlannedView;
+    const last = group.reduce((a, b) => (getEnd(b) > getEnd(a) ? b : a));
+    const shift = restoreMargin(first, "before") - first.start;
+    const memory = new Uint8Array(shift + getEnd(last) + restoreMargin(last, "after"));
+    // Fill the buffer with other bytes, so that code that ignores the offset cannot read the right ones by chance.
+    for (let at = 0; at < memory.length; at++) memory[at] = ~(first.bytes[at % first.bytes.length] ?? 0);
+    for (const { place, bytes, start } of group) {
+      const view = new Uint8Array(memory.buffer, shift + start, bytes.length);
+      view.set(bytes);
+      views.set(place, Buffer.isBuffer(bytes) ? Buffer.from(memory.buffer, view.byteOffset, view.length) : view);
     }
-    return this.views.get(place) as Uint8Array;
   }
 
-  /**
-   * Returns the views that overlap `origin`, directly or through others, and whose contents agree where they overlap.
-   */
-  private collectGroup(origin: ViewGroupMember): ViewGroupMember[] {
+  /** Returns the views that overlap `origin`, directly or through others, and whose contents agree where they do. */
+  function collectGroup(origin: PlannedView): PlannedView[] {
     const members = [origin];
-    const isPlaced = (place: StatePath) => this.views.has(place) || members.some((each) => each.place === place);
-    const canJoin = (partner: ViewGroupMember) =>
-      !isPlaced(partner.place) && members.every((each) => haveSameOverlap(each, partner));
+    const canJoin = (partner: PlannedView) =>
+      !views.has(partner.place) &&
+      members.every((each) => each.place !== partner.place && haveSameOverlap(each, partner));
     // This is a worklist: the loop appends to the array as it iterates.
     for (const member of members) {
       const candidates = member.place.traits
-        .flatMap((trait) => this.findOverlapPartner(trait, member) ?? [])
+        .flatMap((trait) => findOverlapPartner(trait, member) ?? [])
         .filter(canJoin);
       for (const partner of candidates) {
         // If the content fits at several positions, a guess could connect bytes that never were connected.
@@ -58,36 +56,47 @@ export class RestoredViews {
         // Earlier candidates may have joined the group since the filter above, so its test is repeated.
         if (isAmbiguous || !canJoin(partner)) continue;
         members.push(partner);
-        this.restored.push(partner.trait);
+        restored.push(partner.trait);
       }
     }
     return members;
   }
 
   /** Returns the view at the other location of an `overlap` trait, if it overlaps `member` in this state. */
-  private findOverlapPartner(
-    trait: Trait,
-    member: ViewGroupMember,
-  ): (ViewGroupMember & { readonly trait: Trait }) | undefined {
-    if (trait.kind !== "overlap" || !this.isWanted(trait)) return undefined;
+  function findOverlapPartner(trait: Trait, member: PlannedView) {
+    if (trait.kind !== "overlap" || !isWanted(trait)) return undefined;
     const place = findPartnerPath(trait, member.place) as StatePath;
-    const bytes = getValueAtPath(place, this.state);
+    const bytes = getValueAtPath(place, state);
     if (!isBytes(bytes)) return undefined;
     // `trait.shift` says how far the bytes at `trait.place` start after those at the trait's other location.
     const shift = place === trait.place ? trait.shift : -trait.shift;
     const partner = { trait, place, bytes, start: member.start + shift };
-    const overlaps = Math.max(member.start, partner.start) < Math.min(getViewEnd(member), getViewEnd(partner));
+    const overlaps = Math.max(member.start, partner.start) < Math.min(getEnd(member), getEnd(partner));
     return overlaps ? partner : undefined;
   }
 
   /** Returns the widest margin that a location has had on one side. */
-  private restoreMargin({ place, bytes }: ViewGroupMember, side: keyof BufferMargins): number {
+  function restoreMargin({ place, bytes }: PlannedView, side: keyof BufferMargins): number {
     // Steps have stored this very content only as a whole buffer, so it gets no margin.
     if (isKnownToBeWhole(place, bytes)) return 0;
     const getWidth = (trait: Trait | undefined) => (trait?.kind === "offset" ? trait.margins[side] : 0);
     let widest: Trait | undefined;
-    for (const trait of place.traits) if (getWidth(trait) > getWidth(widest) && this.isWanted(trait)) widest = trait;
-    if (widest !== undefined && !this.restored.includes(widest)) this.restored.push(widest);
+    for (const trait of place.traits) if (getWidth(trait) > getWidth(widest) && isWanted(trait)) widest = trait;
+    if (widest !== undefined && !restored.includes(widest)) restored.push(widest);
     return getWidth(widest);
   }
+
+  return (bytes: Uint8Array, place: StatePath): Uint8Array => {
+    if (!views.has(place)) layOut(collectGroup({ place, bytes, start: 0 }));
+    return views.get(place) as Uint8Array;
+  };
+}
+
+const getEnd = ({ bytes, start }: PlannedView): number => start + bytes.length;
+
+/** Returns whether two views have the same content where they overlap. */
+function haveSameOverlap(a: PlannedView, b: PlannedView): boolean {
+  for (let at = Math.max(a.start, b.start); at < Math.min(getEnd(a), getEnd(b)); at++)
+    if (a.bytes[at - a.start] !== b.bytes[at - b.start]) return false;
+  return true;
 }
