@@ -2,8 +2,8 @@
  * Finds object properties that a state cannot store, such as getters. Most are harmless, so they only cause warnings.
  * This runs on the result of every call, and avoids `Reflect.ownKeys`, which takes longer than a small action.
  */
-import { isBytes } from "../bytes.ts";
-import type { Value, ValueRecord } from "../value.ts";
+import { forEachNewPart, isComposite } from "../parts.ts";
+import type { Value } from "../value.ts";
 
 /**
  * Frozen values that are known to be fully storable. States share most of their parts, though not always in the same
@@ -17,41 +17,25 @@ const storable = new WeakSet<object>();
  */
 export function findUnstored(value: Value, before: Value, path = "", seen = new Set<object>()): string | undefined {
   // A value may refer to the same object millions of times.
-  if (!needsInspection(value, before) || value instanceof Set || isBytes(value) || seen.has(value)) return undefined;
+  if (!isComposite(value) || value === before || value instanceof Set || storable.has(value) || seen.has(value))
+    return undefined;
   seen.add(value);
-  const found =
-    value instanceof Map
-      ? findUnstoredInMap(value, before, path, seen)
-      : findUnstoredInObject(value, before, path, seen);
+  const isMap = value instanceof Map;
+  let found = isMap ? undefined : describeOwnProperty(value, path);
+  if (found !== undefined) return found;
+  forEachNewPart(value, before, (part, old, key) => {
+    // The keys of a Map are not inspected.
+    if (key !== undefined) found ??= findUnstored(part, old, `${path}${isMap ? "(item)" : key}.`, seen);
+  });
   if (found === undefined && Object.isFrozen(value)) storable.add(value);
   return found;
 }
 
-function needsInspection(value: Value, before: Value): value is object {
-  return typeof value === "object" && value !== null && value !== before && !storable.has(value);
-}
-
-function findUnstoredInMap(map: ReadonlyMap<Value, Value>, before: Value, path: string, seen: Set<object>) {
-  for (const [key, item] of map) {
-    const found = findUnstored(item, before instanceof Map ? before.get(key) : undefined, `${path}(item).`, seen);
-    if (found !== undefined) return found;
-  }
-  return undefined;
-}
-
-function findUnstoredInObject(object: object, before: Value, path: string, seen: Set<object>) {
-  const ownProblem = Array.isArray(object) ? describeNamedProperty(object, path) : describeHiddenProperty(object, path);
-  if (ownProblem !== undefined) return ownProblem;
+/** Describes the first property of an array or an object itself that a state cannot store. */
+function describeOwnProperty(object: object, path: string): string | undefined {
+  const named = Array.isArray(object) ? describeNamedProperty(object, path) : describeHiddenProperty(object, path);
   const [symbol] = Object.getOwnPropertySymbols(object);
-  if (symbol !== undefined) return describeUnstoredProperty(`${path}${String(symbol)}`);
-  for (const key of Array.isArray(object) ? object.keys() : Object.keys(object)) {
-    const part = (object as ValueRecord)[key];
-    if (typeof part !== "object") continue;
-    const old = (before as ValueRecord | undefined)?.[key];
-    const found = needsInspection(part, old) ? findUnstored(part, old, `${path}${key}.`, seen) : undefined;
-    if (found !== undefined) return found;
-  }
-  return undefined;
+  return named ?? (symbol && describeUnstoredProperty(`${path}${String(symbol)}`));
 }
 
 /** Describes a property of an array that is not an index. Such keys come last. */
