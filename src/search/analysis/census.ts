@@ -10,8 +10,7 @@
 
 import { listNames } from "../../base/lists.ts";
 import { isLoadedFromProject } from "../../base/site.ts";
-import { tryOrUndefined } from "../../base/try-or-undefined.ts";
-import { hasNoMembers } from "../../modelling/define/evaluate.ts";
+import { hasNoMembers, type PropertyTally } from "../../modelling/define/evaluate.ts";
 import { roleOf } from "../../modelling/define/event.ts";
 import type { Inbox } from "../../modelling/define/network.ts";
 import {
@@ -23,10 +22,8 @@ import {
 } from "../../modelling/define/property.ts";
 import type { ReadComponent, SeenValuesLookup, System } from "../../modelling/define/system.ts";
 import { FACTS, type SeenFacts } from "../../modelling/define/tentative-warnings.ts";
-import { runWithShiftedClocks } from "../../modelling/values/purity/ambient.ts";
-import { callUserCode } from "../../modelling/values/purity/call.ts";
+import { tryUserCode } from "../../modelling/values/purity/call.ts";
 import { sameValue, type Value } from "../../modelling/values/value.ts";
-import type { TrackedProperty } from "../engine/evaluation/evaluator.ts";
 import { EACH, type FieldPath, formatFieldPath } from "./field-paths.ts";
 
 /** The limits on the keys of an object, on the length of a path, on all paths, and on the parts of one value. */
@@ -131,8 +128,6 @@ interface ComponentTally {
   readonly fields: Map<string, boolean>;
 }
 
-type CensusProperty<State> = Pick<TrackedProperty<State>, "property" | "isEmpty" | "unchanged" | "continuations">;
-
 const identityView = (state: unknown) => state;
 
 function listViews<State>(property: Property<State>): ViewedProperty["view"][] {
@@ -201,7 +196,7 @@ export class Census<State> {
     const state = this.system.state(read, "snapshot");
     this.recordViews(state, (view) => isNew || this.userViews.has(view));
     for (const property of this.emptyProperties)
-      tryView(() => {
+      tryUserCode("a view", () => {
         if (hasNoMembers(property, { before: state, after: state })) return;
         this.emptyProperties.delete(property);
         this.otherFacts.add(FACTS.members(property.name));
@@ -235,7 +230,7 @@ export class Census<State> {
   }
 
   /** Records what the evaluations of a property have shown. */
-  recordEvaluations({ property, isEmpty, unchanged, continuations }: CensusProperty<State>): void {
+  recordEvaluations({ property, isEmpty, unchanged, continuations }: PropertyTally<State>): void {
     const { name } = property;
     // A refinement is a step property that maps the state to the variables of a specification.
     const variables = property.kind === "step" ? (property.variables ?? []) : [];
@@ -275,8 +270,9 @@ export class Census<State> {
     return tally.tree.add(value);
   }
 
+  /** An exception only means that this state shows nothing, since the checks report the real ones. */
   private recordViews(state: State, isWanted: (view: ViewedProperty["view"]) => boolean): void {
-    for (const [view, { tree }] of this.views) if (isWanted(view)) tryView(() => tree.add(view(state)));
+    for (const [view, { tree }] of this.views) if (isWanted(view)) tryUserCode("a view", () => tree.add(view(state)));
   }
 }
 
@@ -286,11 +282,6 @@ function listComponentFacts({ name, hasChanged, fields }: ComponentTally): strin
     ...(isChanged ? [FACTS.changed(name, field)] : []),
   ]);
   return [...(hasChanged ? [FACTS.changed(name)] : []), ...fieldFacts];
-}
-
-/** Runs a view. An exception only means that this state shows nothing, since the checks report the real ones. */
-function tryView(run: () => unknown): void {
-  tryOrUndefined(() => runWithShiftedClocks(() => callUserCode("a view", run)));
 }
 
 const UNKNOWN = new Error("the value is not known");

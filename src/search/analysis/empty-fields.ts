@@ -11,13 +11,11 @@
  */
 
 import { isLoadedFromProject, type LazyCallStack } from "../../base/site.ts";
-import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import { createWarning } from "../../base/warning.ts";
 import type { Property, ViewedProperty } from "../../modelling/define/property.ts";
 import type { ReadComponent, SeenValuesLookup, System } from "../../modelling/define/system.ts";
 import { createJointWarning, FACTS, type LikelyMistake } from "../../modelling/define/tentative-warnings.ts";
-import { runWithShiftedClocks } from "../../modelling/values/purity/ambient.ts";
-import { callUserCode } from "../../modelling/values/purity/call.ts";
+import { callUserCode, tryUserCode } from "../../modelling/values/purity/call.ts";
 import type { Value } from "../../modelling/values/value.ts";
 import { EACH, type FieldPath, formatFieldPath, isBeyondFields } from "./field-paths.ts";
 import type { ModelSource } from "./misspelt-fields.ts";
@@ -202,7 +200,7 @@ function testFieldInAllStates<State>(
     return predicate(callUserCode("a view", () => readPath(view(state), path, choose)));
   };
   // It throws if the field depends on values that are not known.
-  return tryOrUndefined(() => runWithShiftedClocks(() => testAllChoices(testField)));
+  return tryUserCode("a view", () => testAllChoices(testField));
 }
 
 /** Returns a reader that chooses a value for the first component that is read, and throws for any other. */

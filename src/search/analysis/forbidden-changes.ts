@@ -9,12 +9,10 @@
  */
 
 import { mentions } from "../../base/rewrite/source-files.ts";
-import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import { roleOf } from "../../modelling/define/event.ts";
 import type { ViewedProperty } from "../../modelling/define/property.ts";
 import type { System } from "../../modelling/define/system.ts";
-import { runWithShiftedClocks } from "../../modelling/values/purity/ambient.ts";
-import { callUserCode } from "../../modelling/values/purity/call.ts";
+import { tryUserCode } from "../../modelling/values/purity/call.ts";
 import { EACH, type FieldPath } from "./field-paths.ts";
 import type { ModelSource } from "./misspelt-fields.ts";
 import type { RepeatedEvaluation } from "./recorded-reads.ts";
@@ -183,7 +181,7 @@ export function forbidsChange(
       return false;
     };
     // It throws if the value does not have the type that the property expects.
-    const hasFailed = tryOrUndefined(() => runWithShiftedClocks(() => callUserCode("a property", fails)));
+    const hasFailed = tryUserCode("a property", fails);
     if (!isRead) return "unread";
     if (hasFailed === undefined) return "thrown";
     return hasFailed ? "violated" : "held";

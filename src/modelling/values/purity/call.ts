@@ -3,10 +3,12 @@
 import { types } from "node:util";
 import { LoopAbandoned } from "../../../base/long-work.ts";
 import { runTracked } from "../../../base/thread-status.ts";
+import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
 import { SynodError, summariseError } from "../../../errors.ts";
 import { restoreSnapshot, watchedBytes } from "../bytes.ts";
 import type { DeferredWork } from "../deferred/deferred-work.ts";
 import { findFreezingHint } from "../frozen-drafts.ts";
+import { runWithShiftedClocks } from "./ambient.ts";
 import { rewordAssertion } from "./node-assert.ts";
 import { runWithPlainClones } from "./structured-clone.ts";
 
@@ -64,6 +66,10 @@ export function callUserCode<T>(
     throw new SynodError(kind, `${what} threw: ${reason}`, { ...findFreezingHint(thrown), cause: thrown });
   }
 }
+
+/** Calls user code only to learn something for a warning, so it logs nothing. Returns undefined if it throws. */
+export const tryUserCode = <T>(what: string, run: () => T): T | undefined =>
+  tryOrUndefined(() => runWithShiftedClocks(() => callUserCode(what, run)));
 
 const COPY_BYTES_HINT = "Only a handler may change bytes in place. Change a copy, such as Uint8Array.from(bytes).";
 
