@@ -2,7 +2,7 @@
  * Computes the shortest distance, in steps, from every state of an explicit search to every *aim*: the violation of a
  * property, a witness, or the goal of a `possible` property. Each distance takes one byte.
  */
-import { type EvaluableProperty, isEvaluable, type Property, sometimes } from "../../modelling/define/property.ts";
+import { isEvaluable, type Property, sometimes } from "../../modelling/define/property.ts";
 import type { Value } from "../../modelling/values/value.ts";
 import { PropertyEvaluator } from "../engine/evaluation/evaluator.ts";
 import { growArray } from "../engine/memory.ts";
@@ -13,6 +13,8 @@ export interface DistanceTarget {
   readonly name: string;
   readonly kind: "violation" | "witness" | "goal";
 }
+
+const AIM_KINDS = { always: "violation", step: "violation", sometimes: "witness", possible: "goal" } as const;
 
 /** Marks an aim to which the search found no path. */
 export const NEVER = 255;
@@ -40,32 +42,22 @@ export class DistanceMap<State> {
   private readonly measured: readonly TargetDistances<State>[];
 
   constructor(search: ExplicitSearch<State>, properties: readonly Property<State>[]) {
-    const { space, visited } = search;
-    const createDistances = (
-      aim: DistanceTarget,
-      conditions: readonly EvaluableProperty<State>[],
-      isOfSteps = false,
-    ): TargetDistances<State> => {
-      const distances = new Uint8Array(visited.size).fill(NEVER);
-      return { aim, evaluator: new PropertyEvaluator(space, conditions), isOfSteps, distances };
-    };
     this.search = search;
     this.isComplete = search.isComplete;
     this.states = search.coverage.distinct;
     this.measured = properties.flatMap((property) => {
       const { name, kind } = property;
-      if (isEvaluable(property))
-        return createDistances(
-          { name, kind: kind === "sometimes" ? "witness" : "violation" },
-          [property],
-          kind === "step",
-        );
       // Liveness and terminal-state properties concern whole runs, so they have no distance.
-      if (property.kind !== "possible") return [];
-      return createDistances({ name, kind: "goal" }, [
-        sometimes(name, property.goal),
-        sometimes(name, property.unless),
-      ]);
+      if (!isEvaluable(property) && property.kind !== "possible") return [];
+      const conditions = isEvaluable(property)
+        ? [property]
+        : [sometimes(name, property.goal), sometimes(name, property.unless)];
+      return {
+        aim: { name, kind: AIM_KINDS[property.kind] },
+        evaluator: new PropertyEvaluator(search.space, conditions),
+        isOfSteps: kind === "step",
+        distances: new Uint8Array(search.visited.size).fill(NEVER),
+      };
     });
     this.aims = this.measured.map(({ aim }) => aim);
   }
