@@ -34,23 +34,17 @@ export function discardsViolations({ withheld }: UnviolatedProperty): boolean {
 export function warnAboutWithheldViolations(unviolated: readonly UnviolatedProperty[]): string[] {
   return unviolated
     .filter((each) => !discardsViolations(each))
-    .flatMap(({ property, withheld }) =>
-      formatWarnings(property, [
-        ...(withheld.size > 0 ? (["withheld violation"] as const) : []),
-        ...listIneffectiveChecks(property),
-      ]),
-    );
+    .flatMap(({ property, withheld }) => warnAboutIneffectiveChecks(property, withheld));
 }
 
-/** Warns about the ineffective checks in a progress property. Its goal creates no violations, so it withholds none. */
-export const warnAboutIneffectiveGoal = (property: PropertyMetadata): string[] =>
-  formatWarnings(property, listIneffectiveChecks(property));
-
-function formatWarnings({ name }: PropertyMetadata, mistakes: readonly (keyof typeof WARNINGS)[]): string[] {
+/** Warns about one property. The goal of a progress property creates no violations, so it has no `withheld` ones. */
+export function warnAboutIneffectiveChecks(property: PropertyMetadata, withheld?: EvidenceOrigins): string[] {
+  const mistakes: (keyof typeof WARNINGS)[] = withheld?.size ? ["withheld violation"] : [];
+  mistakes.push(...listIneffectiveChecks(property));
   // Mistakes of one kind share their label, so only the first is reported.
   return dedupeBy(mistakes, (each) => WARNINGS[each][0]).map((mistake) => {
     const [kind, problem] = WARNINGS[mistake];
-    return createWarning(kind, [name], `property ${name} ${problem}`);
+    return createWarning(kind, [property.name], `property ${property.name} ${problem}`);
   });
 }
 

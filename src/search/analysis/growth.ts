@@ -60,7 +60,7 @@ export function diagnoseGrowth<State>(space: StateSpace<State>): Growth | undefi
   const findLargest = (listCandidates: (component: Component, domain: InternedDomain) => readonly GrowthCandidate[]) =>
     components
       .flatMap((component, at) => listCandidates(component, space.domains[at] as InternedDomain))
-      .reduce((top: GrowthCandidate | undefined, each) => (each.count > (top?.count ?? 0) ? each : top), undefined);
+      .sort((a, b) => b.count - a.count)[0];
   // The user can neither see nor change what a hidden observer stores, so it is the last resort, and has no fields.
   const found =
     findLargest((each, domain) => (each.isHidden ? [] : measureFields(each, domain))) ??

@@ -52,15 +52,16 @@ export class ModelSource {
     const type = findMessageType(path.slice(0, -1));
     const isCreatedIn = (code: FieldUsage, name: string) =>
       type === undefined ? code.creates(name) : code.createsInMessage(name, type);
+    const userCode = this.getUserCode();
     // The user's code creates the field, or never names it, so that it is a computed key or is read by a library.
-    if (isCreatedIn(this.getUserCode(), field) || !this.getUserCode().reads(field)) return false;
+    if (isCreatedIn(userCode, field) || !userCode.reads(field)) return false;
     const others = [...siblings];
     // The user's code creates all fields of this object, and the missing one is not among them.
-    if (others.every((name) => this.getUserCode().creates(name))) return true;
+    if (others.every((name) => userCode.creates(name))) return true;
     const isSimilar = findNearestName(field, others) !== undefined || others.some((name) => name.startsWith(field));
     // The object comes from other code, some of which may not have been found. So demand more evidence: a complete
     // search that never saw the field, or a sibling with a similar name.
-    return (isAbsent || isSimilar) && !this.getUserCode().isIncomplete && !isCreatedIn(this.getAllCode(), field);
+    return (isAbsent || isSimilar) && !userCode.isIncomplete && !isCreatedIn(this.getAllCode(), field);
   }
 
   /** Returns whether no code creates a field or a message type with this name. */

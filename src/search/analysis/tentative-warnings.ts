@@ -26,7 +26,7 @@ import { createStateView, type StateVector } from "../../modelling/trace/interpr
 import type { Value } from "../../modelling/values/value.ts";
 import type { TrackedProperty } from "../engine/evaluation/evaluator.ts";
 import type { StateSpace } from "../engine/state-space.ts";
-import { warnAboutIneffectiveGoal } from "./discarded-violations.ts";
+import { warnAboutIneffectiveChecks } from "./discarded-violations.ts";
 import { type CheckedStates, findEmptyFields, findMisreadFields, findViewMistakes } from "./empty-fields.ts";
 import { type FieldPath, formatFieldPath } from "./field-paths.ts";
 import { forbidsChange, mayBeWritten } from "./forbidden-changes.ts";
@@ -75,7 +75,7 @@ export function inspectProperties<State>(sampled: readonly SampledProperty<State
   const suspects: LikelyMistake[] = [
     ...dedupeWarnings(readWarnings),
     ...new Set(properties.flatMap(({ noticed = [] }) => [...noticed])),
-    ...properties.filter((property) => "goal" in property).flatMap(warnAboutIneffectiveGoal),
+    ...properties.flatMap((property) => ("goal" in property ? warnAboutIneffectiveChecks(property) : [])),
   ];
   return { suspects, seen };
 }
