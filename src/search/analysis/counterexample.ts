@@ -8,7 +8,7 @@
 
 import { IMPURITY_HINT, isErrorOfKind, SynodError, summariseError } from "../../errors.ts";
 import { isReached } from "../../modelling/define/evaluate.ts";
-import { createFilterForEvent, type Event } from "../../modelling/define/event.ts";
+import { createFilterForEvent } from "../../modelling/define/event.ts";
 import type { Evidence } from "../../modelling/define/evidence.ts";
 import {
   type Always,
@@ -181,11 +181,8 @@ export function findEventsAlong<State>(
   path: readonly Int32Array[],
   loop?: readonly LoopStep[],
 ): EventSequence {
-  const initial = findInitialIndex(space, path[0]!);
-  if (loop === undefined) return { initial, steps: findStepsAlong(space, path) };
-  const start = path.length - 1;
-  const steps = findStepsAlong(space, [...path, ...loop.map(({ to }) => to)], (at) => loop[at - start]?.event);
-  return { initial, steps, loop: start };
+  const steps = findStepsAlong(space, path, loop);
+  return { initial: findInitialIndex(space, path[0]!), steps, ...(loop && { loop: path.length - 1 }) };
 }
 
 /** Returns the index of the initial state whose representative has the given ids. */
@@ -208,15 +205,13 @@ function listStepsFrom<State>(space: StateSpace<State>, ids: Int32Array) {
   return enabled.map(({ event, after }) => ({ event, ids: space.toIds(after) }));
 }
 
-/** Returns the steps that connect the states of a path. If several fit, picks the first with the wanted event. */
-function findStepsAlong<State>(
-  space: StateSpace<State>,
-  path: readonly Int32Array[],
-  wantedAt?: (at: number) => Event | undefined,
-) {
-  return path.slice(1).map((after, at) => {
-    const steps = listStepsFrom(space, path[at]!);
-    const wanted = wantedAt?.(at);
+/** Returns the steps that connect the states of a path and of a loop after it. If several fit, picks the first. */
+function findStepsAlong<State>(space: StateSpace<State>, path: readonly Int32Array[], loop: readonly LoopStep[] = []) {
+  const states = [...path, ...loop.map(({ to }) => to)];
+  return states.slice(1).map((after, at) => {
+    const steps = listStepsFrom(space, states[at]!);
+    // Fairness requires the very events of the loop.
+    const wanted = loop[at + 1 - path.length]?.event;
     const found = steps.findIndex(
       ({ event, ids }) => areIdsEqual(ids, after) && (!wanted || createFilterForEvent(event)(wanted)),
     );

@@ -17,7 +17,7 @@ import { listLabelledWarnings, type NamedWarnings } from "../../modelling/define
 import type { PropertyMetadata } from "../../modelling/define/evidence.ts";
 import { NEVER_WAITED } from "../../modelling/define/fault-free-tally.ts";
 import type { Ending, Eventual } from "../../modelling/define/liveness.ts";
-import { getRecoveryFields, isEnding, isRecovery, type Property } from "../../modelling/define/property.ts";
+import { getRecoveryFields, isEnding, isRecovery, isWitness, type Property } from "../../modelling/define/property.ts";
 import { isRefinement } from "../../modelling/define/property-list.ts";
 import type { StoppedTimer } from "../../modelling/define/system.ts";
 import {
@@ -143,26 +143,21 @@ export function collectCommonFindings<State>(
 
 /** Returns the witnesses and the unviolated properties, each with a sample of its evaluations, for the warnings. */
 function sampleUnviolatedProperties<State>(
-  search: ExplicitSearch<State>,
+  { space, evaluator, goals, liveness, terminalProperties, terminalChecks }: ExplicitSearch<State>,
   progress: ExplicitProgressCheck<State>,
   results: readonly PropertyResult[],
 ): SampledProperty<State>[] {
-  const { space, evaluator } = search;
-  const isUnviolated = ({ name }: Property<State>) =>
-    results.some((each) => each.name === name && !each.counterexample);
-  const unviolatedProgress = [...search.goals, ...search.liveness, ...search.terminalProperties].filter(isUnviolated);
-  const examined = evaluator.properties.filter(
-    ({ property, decidedAt }) => decidedAt < 0 || property.kind === "sometimes",
+  const unviolatedProgress = [...goals, ...liveness, ...terminalProperties].filter(
+    ({ name }) => findByName(results, name)?.status !== "violated",
   );
+  const examined = evaluator.properties.filter(({ property, decidedAt }) => decidedAt < 0 || isWitness(property));
   // A progress or terminal-state property has an evaluator of its own, whose first entry is the goal.
-  const goalTrackers = [...progress.all, ...search.terminalChecks];
-  const findGoalEvaluator = (property: Property<State>) =>
-    goalTrackers.find((each) => each.property === property)?.evaluator;
+  const goalTrackers = [...progress.all, ...terminalChecks];
   return [
     ...examined.map((tracked) => ({ property: tracked.property, sample: getSample(space, tracked) })),
     ...unviolatedProgress.map((property) => ({
       property,
-      sample: getSample(space, findGoalEvaluator(property)?.properties[0]),
+      sample: getSample(space, goalTrackers.find((each) => each.property === property)?.evaluator.properties[0]),
     })),
   ];
 }
