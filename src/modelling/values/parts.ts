@@ -41,9 +41,10 @@ export function locateDifference(
   const texts = [toShortText(one), toShortText(other)] as const;
   const isReadable = path !== "" && texts.every(({ length }) => length <= MAX_READABLE_LENGTH);
   if (isReadable || !isComposite(one) || !isComposite(other)) return { path, texts };
-  const [firstParts, secondParts] = [one, other].map(
-    (value) => new Map(listChildren({ path, value }).map((child) => [child.path, child.value])),
-  ) as [Map<string, Value>, Map<string, Value>];
+  const indexChildren = (value: Value) =>
+    new Map(listChildren({ path, value }).map((child) => [child.path, child.value]));
+  const firstParts = indexChildren(one);
+  const secondParts = indexChildren(other);
   const place = [...firstParts.keys(), ...secondParts.keys()].find(
     (each) => !sameValue(firstParts.get(each), secondParts.get(each)),
   );

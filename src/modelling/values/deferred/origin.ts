@@ -20,7 +20,7 @@ import {
   type StackBoundary,
   toFilePath,
 } from "../../../base/site.ts";
-import { runningFunction } from "../../../base/thread-status.ts";
+import { runTracked } from "../../../base/thread-status.ts";
 import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
 
 export interface DeferredWorkOrigin {
@@ -71,21 +71,11 @@ export function findOrigin(innermost: StackBoundary): DeferredWorkOrigin | undef
   if (key === undefined) return UNKNOWN;
   if (key === "") return undefined;
   if (origins.size >= MAX_STACKS) origins.clear();
-  return origins.getOrInsertComputed(key, () => describeCallers(boundary));
-}
-
-/**
- * Unlike the key of a stack, its description needs the application's own format, in which a test runner applies its
- * source maps. If that code reads a clock, the model is not to blame.
- */
-function describeCallers(boundary: StackBoundary): DeferredWorkOrigin {
-  const { what } = runningFunction;
-  runningFunction.what = "";
-  try {
-    return describeOrigin(captureSites(boundary, MAX_FRAMES));
-  } finally {
-    runningFunction.what = what;
-  }
+  // Unlike the key of a stack, its description needs the application's own format, in which a test runner applies its
+  // source maps. If that code reads a clock, the model is not to blame.
+  return origins.getOrInsertComputed(key, () =>
+    runTracked("", () => describeOrigin(captureSites(boundary, MAX_FRAMES))),
+  );
 }
 
 /** Enough frames to see past those of Node's hooks. */

@@ -45,15 +45,13 @@ export class MessageAudit {
   recordDelivery(transfer: MessageTransfer, audit: () => void): void {
     if (this.deliveryCount >= DELIVERY_LIMITS.most) return;
     const key = toTransferKey(transfer);
-    const known = this.delivered.get(key);
-    if (known !== undefined && this.deliveryCount >= DELIVERY_LIMITS.all) return;
+    if (this.delivered.has(key) && this.deliveryCount >= DELIVERY_LIMITS.all) return;
     this.deliveryCount++;
-    if (known !== undefined) {
-      known.audits.push(audit);
-      return;
-    }
-    const locations = new Set(this.forms.listForms(transfer).map((form) => form.locations));
-    this.delivered.set(key, { audits: [audit], locations });
+    const { audits } = this.delivered.getOrInsertComputed(key, () => ({
+      audits: [],
+      locations: new Set(this.forms.listForms(transfer).map((form) => form.locations)),
+    }));
+    audits.push(audit);
   }
 
   /** Runs the audits that have become due. Auditing a node that forwards a message can make further audits due. */

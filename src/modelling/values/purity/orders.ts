@@ -52,10 +52,9 @@ export function measureLargestCollection(value: Value): number {
 
 /** Computes `measureLargestCollection` for one object, without its cache. */
 function measure(value: object): number {
-  const isCollection = value instanceof Map || value instanceof Set;
-  const parts: Iterable<Value> = isCollection || Array.isArray(value) ? value.values() : Object.values(value);
-  let size = isCollection ? value.size : 0;
-  if (!isCollection && !Array.isArray(value) && isDictionary(value)) size = Object.keys(value).length;
+  const isCollection = value instanceof Map || value instanceof Set || (!Array.isArray(value) && isDictionary(value));
+  const parts = listMembers(value);
+  let size = isCollection ? parts.length : 0;
   for (const part of parts) size = Math.max(size, measureLargestCollection(part));
   return size;
 }

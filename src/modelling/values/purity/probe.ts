@@ -3,7 +3,8 @@
  * a correct one may print errors or loop forever. Its console is silenced, and a timeout stops it.
  */
 
-import { type Context, createContext, Script } from "node:vm";
+import { createContext, Script } from "node:vm";
+import { computeOnce } from "../../../base/memo.ts";
 import { runTracked } from "../../../base/thread-status.ts";
 import { watchSilently } from "../deferred/watch.ts";
 import { silentConsole } from "./ambient.ts";
@@ -14,15 +15,14 @@ const TIMEOUT_MS = 1000;
 
 let isActive = false;
 /** The probes run inside a `vm` script, because only a script can be stopped without ending its thread. */
-let runner: { readonly script: Script; readonly context: Context } | undefined;
+const getRunner = computeOnce(() => ({ script: new Script("makeProbes()"), context: createContext() }));
 
 export const isProbing = (): boolean => isActive;
 
 /** Runs a batch of probes under one timeout. The timeout starts a thread, which takes longer than several probes. */
 export function runProbes(makeProbes: () => void): "finished" | "timed out" {
   const outer = { isActive, console: globalThis.console };
-  runner ??= { script: new Script("makeProbes()"), context: createContext() };
-  const { script, context } = runner;
+  const { script, context } = getRunner();
   globalThis.console = silentConsole;
   isActive = true;
   context.makeProbes = makeProbes;

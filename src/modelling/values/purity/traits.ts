@@ -97,7 +97,7 @@ export class TraitRecorder {
       const margins = computeMargins(bytes);
       if (margins !== undefined) {
         add(route, { kind: "offset", margins });
-        found.push(...recordView(this.getOrCreatePath(route), bytes));
+        found.push(...recordContent(this.getOrCreatePath(route), bytes, "view"));
       }
       // Bytes that the step has not changed are a copy of the audit's, which says nothing about the original.
       else if (!sameValue(bytes, getValueAtPath(route, before)))
@@ -162,23 +162,18 @@ function createStatePath(parent: StatePath | undefined, key: Value): StatePath {
 }
 
 /**
- * Records that a content was stored as a view. If it was known as a whole buffer until now, returns the location's
+ * Records how a content was stored. If it was known as a whole buffer and is now a view, returns the location's
  * `offset` traits, which have not been restored for it so far.
  */
-function recordView(place: StatePath | undefined, bytes: Uint8Array): Trait[] {
-  const withheld = place && isKnownToBeWhole(place, bytes) ? place.traits.filter(({ kind }) => kind === "offset") : [];
-  recordContent(place, bytes, "view");
-  return withheld;
-}
-
-function recordContent(place: StatePath | undefined, bytes: Uint8Array, kind: "view" | "whole"): void {
-  if (place === undefined) return;
+function recordContent(place: StatePath | undefined, bytes: Uint8Array, kind: "view" | "whole"): Trait[] {
+  if (place === undefined) return [];
   place.contents ??= new Map();
   const key = hashContent(bytes);
   const known = place.contents.get(key);
   // A new content needs room. A known one may change from "whole" to "view", but never back.
-  const shouldRecord = known === undefined ? place.contents.size < MAX_CONTENTS : kind === "view";
-  if (shouldRecord) place.contents.set(key, kind);
+  const becomesView = known === "whole" && kind === "view";
+  if (becomesView || (known === undefined && place.contents.size < MAX_CONTENTS)) place.contents.set(key, kind);
+  return becomesView ? place.traits.filter((trait) => trait.kind === "offset") : [];
 }
 
 /** Returns whether steps have stored this content at a location, but never as a view. */
