@@ -52,12 +52,15 @@ export function measureLargestCollection(value: Value): number {
 
 /** Computes `measureLargestCollection` for one object, without its cache. */
 function measure(value: object): number {
-  const isCollection = value instanceof Map || value instanceof Set || (!Array.isArray(value) && isDictionary(value));
   const parts = listMembers(value);
-  let size = isCollection ? parts.length : 0;
+  let size = isUnorderedCollection(value) ? parts.length : 0;
   for (const part of parts) size = Math.max(size, measureLargestCollection(part));
   return size;
 }
+
+/** Returns whether a value is a Map, a Set or a dictionary. */
+export const isUnorderedCollection = (value: object): boolean =>
+  value instanceof Map || value instanceof Set || (!Array.isArray(value) && isDictionary(value));
 
 /**
  * Returns whether an object looks like a dictionary built key by key: it has at least three values, all of the same
