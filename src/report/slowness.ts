@@ -3,8 +3,8 @@
 import { findByName } from "../base/lists.ts";
 import { formatCount, formatSeconds, pluralise } from "../base/numbers.ts";
 import { toPrintable } from "../base/printable.ts";
+import { SLOW_SEARCH_SECONDS } from "../search/analysis/growth.ts";
 import type { CheckResult } from "../search/analysis/result.ts";
-import { SLOW_SEARCH_SECONDS } from "../search/analysis/slowness.ts";
 import { describeGrowth } from "./result-summary.ts";
 
 export function describeSlowness(result: CheckResult): string[] {

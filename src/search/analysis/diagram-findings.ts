@@ -17,7 +17,7 @@ import {
   reproduceOrBlameImpurity,
   type SearchFindings,
 } from "./findings.ts";
-import { diagnoseSlowness } from "./slowness.ts";
+import { diagnoseSlowness } from "./growth.ts";
 import { getSample } from "./tentative-warnings.ts";
 
 /**

@@ -38,11 +38,10 @@ import type { TerminalStateCheck } from "../engine/terminal-states.ts";
 import { buildCounterexample, buildLassoCounterexample, countStepsTo, type FoundViolation } from "./counterexample.ts";
 import { warnAboutWithheldViolations } from "./discarded-violations.ts";
 import { listBoundResults, withdrawFalsePasses } from "./false-passes.ts";
-import { diagnoseGrowth } from "./growth.ts";
+import { diagnoseGrowth, diagnoseSlowness } from "./growth.ts";
 import type { ExplicitProgressCheck } from "./liveness/liveness.ts";
 import { warnAboutObjectIdentity } from "./object-identity.ts";
 import type { CheckResult, Growth } from "./result.ts";
-import { diagnoseSlowness } from "./slowness.ts";
 import { getSample, type SampledProperty } from "./tentative-warnings.ts";
 import { examineSearch, findAbsentFields, findIneffectiveProperties } from "./unexercised.ts";
 

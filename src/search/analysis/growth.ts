@@ -1,7 +1,7 @@
 /**
  * Diagnoses state explosion in a search that did not finish. It finds the part of the state that took the most values
  * and suggests ways to shrink the state space. A growing field or array takes priority over a node that merely has many
- * states.
+ * states. For a search that was slow, it also finds the property that took the longest.
  */
 
 import { countOccurrences } from "../../base/counts.ts";
@@ -18,11 +18,12 @@ import {
 } from "../../modelling/define/system.ts";
 import { isRecord } from "../../modelling/define/views.ts";
 import { canonicalText, type Value } from "../../modelling/values/value.ts";
+import type { PropertyEvaluator } from "../engine/evaluation/evaluator.ts";
 import { InboxDomain } from "../engine/inboxes.ts";
 import type { InternedDomain } from "../engine/interner.ts";
 import type { ExpansionStatistics, StateSpace } from "../engine/state-space.ts";
 import { sizeOf } from "./recorded-reads.ts";
-import type { Growth } from "./result.ts";
+import type { Growth, SearchTimings, SlowProperty } from "./result.ts";
 
 /** The minimum number of distinct values worth reporting: for a field, and for a whole node, inbox or variable. */
 const NOTABLE_VALUES = 32;
@@ -213,4 +214,36 @@ function suggestFewerReads(
   const reads = findByName(groups, group)?.reads ?? [];
   if (reads.length < 2 || blocks < NOTABLE_BLOCKS) return undefined;
   return `split the actions that read ${group.replaceAll(" × ", " and ")}: they ran for ${formatCount(blocks)} combinations of values`;
+}
+
+/** The shortest evaluation time of a property that is worth reporting. */
+const NOTICEABLE_SECONDS = 0.1;
+/** The duration from which a search counts as slow. */
+export const SLOW_SEARCH_SECONDS = 30;
+
+/** Returns the slowest property and, if the search took `seconds` and was slow, the largest part of the state. */
+export function diagnoseSlowness<State>(
+  space: StateSpace<State>,
+  evaluator: PropertyEvaluator<State>,
+  seconds: number,
+): Pick<SearchTimings, "slowest" | "properties" | "largest"> {
+  const slowest = findSlowestProperty(space, evaluator);
+  const properties = evaluator.properties.reduce((sum, { elapsed }) => sum + elapsed / 1000, 0);
+  const largest = seconds < SLOW_SEARCH_SECONDS ? undefined : diagnoseGrowth(space);
+  return { ...(slowest && { slowest, properties }), ...(largest && { largest }) };
+}
+
+function findSlowestProperty<State>(
+  { projections }: StateSpace<State>,
+  { properties }: PropertyEvaluator<State>,
+): SlowProperty | undefined {
+  const [slowest] = properties.toSorted((a, b) => b.elapsed - a.elapsed);
+  if (slowest === undefined || slowest.elapsed / 1000 < NOTICEABLE_SECONDS) return undefined;
+  const domains = [...slowest.reads].map((place) => projections.places[place]!.domain);
+  const [largest] = domains.sort((a, b) => b.size - a.size);
+  return {
+    property: slowest.property.name,
+    seconds: slowest.elapsed / 1000,
+    ...(largest && { reads: { name: largest.name, values: largest.size } }),
+  };
 }
