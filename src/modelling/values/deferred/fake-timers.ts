@@ -7,7 +7,7 @@ import type { DeferredWorkKind } from "./resources.ts";
 
 type FakeClockMethod = (...args: unknown[]) => unknown;
 
-export interface FakeClock {
+interface FakeClock {
   readonly timers?: Map<number, unknown> | Readonly<Record<number, unknown>>;
   readonly jobs?: readonly unknown[];
 }
@@ -17,10 +17,14 @@ type FakeWorkReporter = (kind: DeferredWorkKind, fakeFunction: FakeClockMethod, 
 
 const TIMERS = ["setTimeout", "setInterval", "setImmediate", "requestAnimationFrame", "requestIdleCallback"];
 
-export const findFakeClock = (): FakeClock | undefined => (globalThis.setTimeout as { clock?: FakeClock })?.clock;
+/** Whether an enclosing call has already wrapped the clock. */
+let isWatched = false;
 
-/** Makes the clock report each timer and callback that is created. Returns the function that restores the clock. */
-export function watchFakeClock(clock: FakeClock, report: FakeWorkReporter): () => void {
+/** Makes a fake clock, if there is one, report each new timer and callback. Returns the function that restores it. */
+export function watchFakeClock(report: FakeWorkReporter): (() => void) | undefined {
+  const clock = isWatched ? undefined : (globalThis.setTimeout as { clock?: FakeClock })?.clock;
+  if (!clock) return undefined;
+  isWatched = true;
   const methods = clock as Record<string, FakeClockMethod | undefined>;
   const originals = [...TIMERS, "nextTick", "queueMicrotask"].flatMap((name) => {
     const original = methods[name];
@@ -36,6 +40,7 @@ export function watchFakeClock(clock: FakeClock, report: FakeWorkReporter): () =
     return [[name, original] as const];
   });
   return () => {
+    isWatched = false;
     for (const [name, original] of originals) methods[name] = original;
   };
 }
