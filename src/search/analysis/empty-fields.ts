@@ -34,7 +34,10 @@ export interface CheckedStates<State> {
 }
 
 /** One property, or one of its conditions, and what is known about its fields. */
-interface PropertyInspection {
+interface PropertyInspection<State> {
+  readonly property: Property<State>;
+  readonly viewed: ViewedProperty;
+  readonly checked: CheckedStates<State>;
   readonly reads: RecordedReads;
   readonly source: ModelSource;
   /** Collects the facts that the inspection finds: that a field exists, has members, or is forbidden to change. */
@@ -46,31 +49,28 @@ interface PropertyInspection {
 }
 
 /** Returns the warnings about the fields of a property that are always empty, or that never exist. */
-export function findEmptyFields<State>(
-  property: Property<State>,
-  viewed: ViewedProperty,
-  checked: CheckedStates<State>,
-  inspection: PropertyInspection,
-): LikelyMistake[] {
-  const { facts, recordIfForbidden } = inspection;
-  const fields = listAlwaysEmptyFields(property, viewed, checked, inspection);
+export function findEmptyFields<State>(inspection: PropertyInspection<State>): LikelyMistake[] {
+  const { property, viewed, checked, source, facts, recordIfForbidden } = inspection;
+  const fields = listAlwaysEmptyFields(inspection);
   /** Returns whether a field is undefined in every state, and records the facts that this test finds. */
   const isAbsent = (missing: MissingField) => {
     const isAlwaysAbsent = isAlwaysUndefined(checked, viewed, missing.path);
     if (isAlwaysAbsent === false) facts.add(FACTS.exists(formatFieldPath(missing.path)));
-    if (isAlwaysAbsent && !inspection.source.isUnlikely(missing)) recordIfForbidden(missing.path);
+    if (isAlwaysAbsent && !source.isUnlikely(missing)) recordIfForbidden(missing.path);
     return isAlwaysAbsent === true;
   };
   return [...warnAboutFields(property.name, fields, "empty"), ...findMisreadFields(property, inspection, isAbsent)];
 }
 
 /** Returns the collections that a property uses although they are always empty, and records the facts that it finds. */
-function listAlwaysEmptyFields<State>(
-  property: Property<State>,
-  viewed: ViewedProperty,
-  checked: CheckedStates<State>,
-  { reads, facts, recordIfForbidden }: PropertyInspection,
-): string[] {
+function listAlwaysEmptyFields<State>({
+  property,
+  viewed,
+  checked,
+  reads,
+  facts,
+  recordIfForbidden,
+}: PropertyInspection<State>): string[] {
   const { name, mayBeEmpty = [] } = property;
   const isPerMember = viewed.property.each !== undefined;
   const fields: string[] = [];
@@ -95,7 +95,7 @@ function listAlwaysEmptyFields<State>(
  */
 export function findMisreadFields<State>(
   { name, mayBeEmpty = [], isAdded, definedAt }: Property<State>,
-  { reads: { missing, neverFound, readAsObjects }, source }: Pick<PropertyInspection, "reads" | "source">,
+  { reads: { missing, neverFound, readAsObjects }, source }: Pick<PropertyInspection<State>, "reads" | "source">,
   isAbsent: (missing: MissingField) => boolean = () => false,
 ): LikelyMistake[] {
   if (missing.size === 0 && readAsObjects.length === 0) return [];
@@ -124,12 +124,13 @@ export function findMisreadFields<State>(
  * Warns about mistakes in the view passed to `over`: it returns undefined, or provides a field that the property reads
  * under a similar name. Unless all states were checked, a field may be yet to appear, so only evident mistakes count.
  */
-export function findViewMistakes<State>(
-  name: string,
-  viewed: ViewedProperty,
-  checked: CheckedStates<State>,
-  { reads: { views, misspelt, missing }, source }: PropertyInspection,
-): LikelyMistake[] {
+export function findViewMistakes<State>({
+  property: { name },
+  viewed,
+  checked,
+  reads: { views, misspelt, missing },
+  source,
+}: PropertyInspection<State>): LikelyMistake[] {
   const hasSeenAll = checked.listSeenValues !== undefined;
   const seemsUndefined = views.length > 0 && views.every((view) => view === undefined);
   // Without the seen values, `isAlwaysUndefined` is true only of a view that does not look at the state. Such a view

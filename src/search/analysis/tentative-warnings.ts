@@ -153,10 +153,10 @@ function inspectReads<State>(
     if (observer !== undefined && checked.listSeenValues?.(at).length === 1) isMeantToStay(name);
   // census.ts cannot follow a view that needs several parts of the state at once, so record its fields here.
   if (declaredView !== undefined) for (const field of reads.defined) facts.add(FACTS.exists(field));
-  const inspection = { reads, source, facts, recordIfForbidden };
+  const inspection = { property, viewed, checked, reads, source, facts, recordIfForbidden };
   return [
-    ...(declaredView === undefined ? [] : findViewMistakes(property.name, viewed, checked, inspection)),
-    ...findEmptyFields(property, viewed, checked, inspection),
+    ...(declaredView === undefined ? [] : findViewMistakes(inspection)),
+    ...findEmptyFields(inspection),
     ...conditions.flatMap(inspectCondition),
   ];
 }
