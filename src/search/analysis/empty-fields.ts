@@ -95,7 +95,7 @@ function listAlwaysEmptyFields<State>({
  */
 export function findMisreadFields<State>(
   { name, mayBeEmpty = [], isAdded, definedAt }: Property<State>,
-  { reads: { missing, neverFound, readAsObjects }, source }: Pick<PropertyInspection<State>, "reads" | "source">,
+  { reads: { missing, found, readAsObjects }, source }: Pick<PropertyInspection<State>, "reads" | "source">,
   isAbsent: (missing: MissingField) => boolean = () => false,
 ): LikelyMistake[] {
   if (missing.size === 0 && readAsObjects.length === 0) return [];
@@ -106,7 +106,7 @@ export function findMisreadFields<State>(
   for (const [field, each] of missing) {
     if (mayBeEmpty.includes(field)) continue;
     const isUnseen = isAbsent(each);
-    const isMisspelt = neverFound.includes(each) && source.isImpossible(each, isUnseen);
+    const isMisspelt = !found.has(field) && source.isImpossible(each, isUnseen);
     if (isMisspelt) misspelt.push(field);
     if (isUnseen || isMisspelt) absent.push(field);
   }

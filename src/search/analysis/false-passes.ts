@@ -3,7 +3,7 @@
  * seems to have. One cause is a bound that *stops time*: it cuts off a timer or a message with a deadline, so that no
  * run gets past that deadline. This file also lists the bounds for the result.
  */
-import { exclude, findByName } from "../../base/lists.ts";
+import { exclude, findByName, includesName } from "../../base/lists.ts";
 import { NEVER_WAITED } from "../../modelling/define/fault-free-tally.ts";
 import type { Property } from "../../modelling/define/property.ts";
 import type { SeenValuesLookup, System } from "../../modelling/define/system.ts";
@@ -24,7 +24,7 @@ export function listBoundResults(system: System<unknown>, listSeenValues: SeenVa
     reached: reached(listSeenValues),
     ...(roles && { roles }),
   }));
-  const others = [...(system.reported?.() ?? [])].filter((name) => declared.every((bound) => bound.name !== name));
+  const others = [...(system.reported?.() ?? [])].filter((name) => !includesName(declared, name));
   const all = [...declared, ...others.sort().map((name) => ({ name, limit: UNDECLARED, reached: true }))];
   return all.map((bound) => (system.stoppingTime?.().has(bound.name) ? { ...bound, stopsTime: true } : bound));
 }

@@ -128,11 +128,6 @@ export class RecordedReads {
     );
   }
 
-  /** The missing fields that were found in no evaluation. */
-  get neverFound(): MissingField[] {
-    return [...this.missing].flatMap(([field, missing]) => (this.found.has(field) ? [] : missing));
-  }
-
   /** The Maps and Sets that were read as objects, unless the same field has been an object too. */
   get readAsObjects(): (readonly [field: string, kind: "Map" | "Set"])[] {
     return [...this.misread].filter(([field]) => !this.keyed.has(field));

@@ -130,28 +130,18 @@ export function findAbsentFields<State>(
   return projections.places.flatMap(({ component, projection }): TentativeWarning[] => {
     const field = projection?.field;
     const role = roles[component]!;
+    const name = `${role}.${field}`;
     // All nodes of a role have the same answer.
-    if (field === undefined || seen.has(`${role}.${field}`)) return [];
-    seen.add(`${role}.${field}`);
+    if (field === undefined || seen.has(name)) return [];
+    seen.add(name);
     const states = domains.flatMap((domain, at) => (roles[at] === role ? domain.examples : [])).map(Object);
     if (states.some((state) => Object.hasOwn(state, field))) return [];
     const meant = findNearestName(field, collectFieldNames(states));
     if (meant === undefined) return [];
     const sentence = `a property reads ${field}, which no ${role} ${hasSeenAll ? "ever" : "seen so far"} has (did you mean ${meant}?)`;
-    const lacks = [
-      {
-        facts: [FACTS.field(role, field), FACTS.forbidden(formatFieldPath(["nodes", role, EACH, field]))],
-        missing: field,
-      },
-    ];
-    return [
-      {
-        of: "field",
-        name: `${role}.${field}`,
-        warning: createWarning("undefined-field", [role, field], sentence),
-        lacks,
-      },
-    ];
+    const warning = createWarning("undefined-field", [role, field], sentence);
+    const facts = [FACTS.field(role, field), FACTS.forbidden(formatFieldPath(["nodes", role, EACH, field]))];
+    return [{ of: "field", name, warning, lacks: [{ facts, missing: field }] }];
   });
 }
 
