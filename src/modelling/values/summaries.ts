@@ -87,8 +87,10 @@ export class DerivedSummaries {
     if (!isComposite(value)) classifyValue(value, createRootPath("result"));
     if (!isComposite(value) || contains(source, value)) return ["value", value];
     const { constants } = this;
-    if (!constants.includes(value) && constants.length < MAX_CONSTANTS) constants.push(value);
-    if (!constants.includes(value)) throw new Error("there are too many constants");
+    if (!constants.includes(value)) {
+      if (constants.length >= MAX_CONSTANTS) throw new Error("there are too many constants");
+      constants.push(value);
+    }
     return ["constant", constants.indexOf(value)];
   }
 

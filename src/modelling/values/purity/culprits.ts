@@ -32,7 +32,9 @@ export interface CulpritTests<Result> {
  * list at its first warning. The next trait is found only if the caller asks for it.
  */
 export function* listSuspects<Result>(
-  { state, root, traits }: { readonly state: object; readonly root: StatePath; readonly traits: readonly Trait[] },
+  state: object,
+  root: StatePath,
+  traits: readonly Trait[],
   tests: CulpritTests<Result>,
 ): Generator<Iterable<Trait>> {
   if (traits.length <= MAX_TRIED_ALONE) return yield* traits.map((trait) => [trait]);
