@@ -15,8 +15,7 @@ import { createWarning } from "../../base/warning.ts";
 import type { Property, ViewedProperty } from "../../modelling/define/property.ts";
 import type { ReadComponent, SeenValuesLookup, System } from "../../modelling/define/system.ts";
 import { createJointWarning, FACTS, type LikelyMistake } from "../../modelling/define/tentative-warnings.ts";
-import { runWithShiftedClocks } from "../../modelling/values/purity/ambient.ts";
-import { callUserCode } from "../../modelling/values/purity/call.ts";
+import { callUserCode, tryUserCode } from "../../modelling/values/purity/call.ts";
 import type { Value } from "../../modelling/values/value.ts";
 import { EACH, type FieldPath, formatFieldPath, isBeyondFields } from "./field-paths.ts";
 import type { ModelSource } from "./misspelt-fields.ts";
@@ -35,7 +34,10 @@ export interface CheckedStates<State> {
 }
 
 /** One property, or one of its conditions, and what is known about its fields. */
-export interface PropertyInspection {
+interface PropertyInspection<State> {
+  readonly property: Property<State>;
+  readonly viewed: ViewedProperty;
+  readonly checked: CheckedStates<State>;
   readonly reads: RecordedReads;
   readonly source: ModelSource;
   /** Collects the facts that the inspection finds: that a field exists, has members, or is forbidden to change. */
@@ -47,36 +49,28 @@ export interface PropertyInspection {
 }
 
 /** Returns the warnings about the fields of a property that are always empty, or that never exist. */
-export function findEmptyFields<State>(
-  property: Property<State>,
-  viewed: ViewedProperty,
-  checked: CheckedStates<State>,
-  inspection: PropertyInspection,
-): LikelyMistake[] {
-  const { name } = property;
-  const { facts, recordIfForbidden } = inspection;
-  const fields = listAlwaysEmptyFields(property, viewed, checked, inspection);
+export function findEmptyFields<State>(inspection: PropertyInspection<State>): LikelyMistake[] {
+  const { property, viewed, checked, source, facts, recordIfForbidden } = inspection;
+  const fields = listAlwaysEmptyFields(inspection);
   /** Returns whether a field is undefined in every state, and records the facts that this test finds. */
   const isAbsent = (missing: MissingField) => {
     const isAlwaysAbsent = isAlwaysUndefined(checked, viewed, missing.path);
     if (isAlwaysAbsent === false) facts.add(FACTS.exists(formatFieldPath(missing.path)));
-    if (isAlwaysAbsent && !inspection.source.isUnlikely(missing)) recordIfForbidden(missing.path);
+    if (isAlwaysAbsent && !source.isUnlikely(missing)) recordIfForbidden(missing.path);
     return isAlwaysAbsent === true;
   };
-  const createMissingFact = (field: string) => ({ facts: [FACTS.filled(field), FACTS.forbidden(field)] });
-  return [
-    ...createJointWarning(name, fields, (some) => formatFieldWarning(name, some, "empty"), createMissingFact),
-    ...findMisreadFields(property, inspection, isAbsent),
-  ];
+  return [...warnAboutFields(property.name, fields, "empty"), ...findMisreadFields(property, inspection, isAbsent)];
 }
 
 /** Returns the collections that a property uses although they are always empty, and records the facts that it finds. */
-function listAlwaysEmptyFields<State>(
-  property: Property<State>,
-  viewed: ViewedProperty,
-  checked: CheckedStates<State>,
-  { reads, facts, recordIfForbidden }: PropertyInspection,
-): string[] {
+function listAlwaysEmptyFields<State>({
+  property,
+  viewed,
+  checked,
+  reads,
+  facts,
+  recordIfForbidden,
+}: PropertyInspection<State>): string[] {
   const { name, mayBeEmpty = [] } = property;
   const isPerMember = viewed.property.each !== undefined;
   const fields: string[] = [];
@@ -101,27 +95,21 @@ function listAlwaysEmptyFields<State>(
  */
 export function findMisreadFields<State>(
   { name, mayBeEmpty = [], isAdded, definedAt }: Property<State>,
-  { reads: { missing, neverFound, readAsObjects }, source }: Pick<PropertyInspection, "reads" | "source">,
+  { reads: { missing, found, readAsObjects }, source }: Pick<PropertyInspection<State>, "reads" | "source">,
   isAbsent: (missing: MissingField) => boolean = () => false,
 ): LikelyMistake[] {
   if (missing.size === 0 && readAsObjects.length === 0) return [];
   // The properties of a library read optional fields on purpose.
   if (!isAdded && !isLoadedFromProject(definedAt)) return [];
-  const absent = [...missing].flatMap(([field, each]) => {
-    if (mayBeEmpty.includes(field)) return [];
+  const absent: string[] = [];
+  const misspelt: string[] = [];
+  for (const [field, each] of missing) {
+    if (mayBeEmpty.includes(field)) continue;
     const isUnseen = isAbsent(each);
-    const isMisspelt = neverFound.includes(each) && source.isImpossible(each, isUnseen);
-    if (!isUnseen && !isMisspelt) return [];
-    const facts = [FACTS.exists(field), FACTS.forbidden(field)];
-    return [{ field, lack: { facts, ...(isMisspelt && { isMisspelt }) } }];
-  });
-  const warn = (some: Readonly<typeof absent>) =>
-    formatFieldWarning(
-      name,
-      some.map(({ field }) => field),
-      "undefined",
-    );
-  const tentativeWarnings = createJointWarning(name, absent, warn, ({ lack }) => lack);
+    const isMisspelt = !found.has(field) && source.isImpossible(each, isUnseen);
+    if (isMisspelt) misspelt.push(field);
+    if (isUnseen || isMisspelt) absent.push(field);
+  }
   const misread = readAsObjects
     .filter(([field]) => !mayBeEmpty.includes(field))
     .map(([field, kind]) => {
@@ -129,11 +117,43 @@ export function findMisreadFields<State>(
       const advice = kind === "Map" ? "use get, has or [...map]" : "use has or [...set]";
       return createWarning("undefined-field", [name, field], `${problem}; ${advice}`);
     });
-  return [...tentativeWarnings, ...misread];
+  return [...warnAboutFields(name, absent, "undefined", misspelt), ...misread];
+}
+
+/**
+ * Warns about mistakes in the view passed to `over`: it returns undefined, or provides a field that the property reads
+ * under a similar name. Unless all states were checked, a field may be yet to appear, so only evident mistakes count.
+ */
+export function findViewMistakes<State>({
+  property: { name },
+  viewed,
+  checked,
+  reads: { views, misspelt, missing },
+  source,
+}: PropertyInspection<State>): LikelyMistake[] {
+  const hasSeenAll = checked.listSeenValues !== undefined;
+  const seemsUndefined = views.length > 0 && views.every((view) => view === undefined);
+  // Without the seen values, `isAlwaysUndefined` is true only of a view that does not look at the state. Such a view
+  // has probably forgotten to return. The empty path stands for the view itself.
+  const isUnlikely = seemsUndefined && isAlwaysUndefined({ ...checked, listSeenValues: undefined }, viewed, []);
+  if (isUnlikely || (seemsUndefined && hasSeenAll)) {
+    const text = createWarning("undefined-view", [name], `the view of property ${name} returns undefined`);
+    return [{ of: "property", name, warning: text, lacks: [{ facts: [FACTS.exists("")] }] }];
+  }
+  return misspelt.flatMap(([field, meant]): LikelyMistake[] => {
+    const isMisspelt = source.hasInstead(field, meant);
+    if (!hasSeenAll && !isMisspelt) return [];
+    const sentence = `property ${name} reads ${field}, but its view has ${meant} instead`;
+    const paths = [...missing].flatMap(([text, { path }]) => (path.at(-1) === field ? text : []));
+    const lack = { facts: [...paths.map(FACTS.exists), FACTS.forbidden(field)], ...(isMisspelt && { isMisspelt }) };
+    return [
+      { of: "property", name, warning: createWarning("undefined-field", [name, field], sentence), lacks: [lack] },
+    ];
+  });
 }
 
 /** Returns whether a field is undefined in every checked state, or undefined if that is not known. */
-export function isAlwaysUndefined<State>(
+function isAlwaysUndefined<State>(
   checked: CheckedStates<State>,
   viewed: ViewedProperty,
   path: FieldPath,
@@ -147,11 +167,23 @@ function isEmpty(field: unknown): boolean | undefined {
   return size === undefined ? undefined : size === 0;
 }
 
-function formatFieldWarning(property: string, fields: readonly string[], what: "empty" | "undefined"): string {
-  const names = fields.join(" and ");
-  const start = `property ${property} ${what === "empty" ? "iterates over" : "reads"}`;
-  const sentence = `${start} ${names}, which ${fields.length > 1 ? "are" : "is"} ${what} in every state`;
-  return createWarning(`${what}-field`, [property, names], sentence);
+/** Returns one warning for all the fields, if there are any. No other configuration can provide the `misspelt` ones. */
+function warnAboutFields(
+  property: string,
+  fields: readonly string[],
+  what: "empty" | "undefined",
+  misspelt: readonly string[] = [],
+) {
+  const [use, toFact] = what === "empty" ? ["iterates over", FACTS.filled] : ["reads", FACTS.exists];
+  const warn = (some: readonly string[]) => {
+    const names = some.join(" and ");
+    const sentence = `property ${property} ${use} ${names}, which ${some.length > 1 ? "are" : "is"} ${what} in every state`;
+    return createWarning(`${what}-field`, [property, names], sentence);
+  };
+  return createJointWarning(property, fields, warn, (field) => ({
+    facts: [toFact(field), FACTS.forbidden(field)],
+    ...(misspelt.includes(field) && { isMisspelt: true }),
+  }));
 }
 
 /**
@@ -164,28 +196,18 @@ function testFieldInAllStates<State>(
   { view }: ViewedProperty,
   path: FieldPath,
 ): boolean | undefined {
-  const choices = new ChoiceEnumerator();
-  const readAll = () => {
-    for (let reads = 0; reads < MAX_READS; reads++) {
-      const state = checked.system.state(createSingleComponentReader(checked, choices));
-      const answer = predicate(callUserCode("a view", () => readPath(view(state), path, choices)));
-      // Stop at the first value that fails or is unclear, or once all choices have been tried.
-      if (!answer || !choices.advance()) return answer;
-    }
-    return undefined;
+  const testField = (choose: Choose) => {
+    const state = checked.system.state(createSingleComponentReader(checked, choose));
+    return predicate(callUserCode("a view", () => readPath(view(state), path, choose)));
   };
-  try {
-    return runWithShiftedClocks(readAll);
-  } catch {
-    // The field depends on values that are not known.
-    return undefined;
-  }
+  // It throws if the field depends on values that are not known.
+  return tryUserCode("a view", () => testAllChoices(testField));
 }
 
 /** Returns a reader that chooses a value for the first component that is read, and throws for any other. */
 function createSingleComponentReader<State>(
   { system, listSeenValues }: CheckedStates<State>,
-  choices: ChoiceEnumerator,
+  choose: Choose,
 ): ReadComponent {
   let chosen: { readonly component: number; readonly value: Value } | undefined;
   return (component, projection) => {
@@ -193,41 +215,42 @@ function createSingleComponentReader<State>(
     const isInbox = system.components[component]?.inboxOf !== undefined;
     const isSecondComponent = chosen !== undefined && chosen.component !== component;
     if (listSeenValues === undefined || isInbox || isSecondComponent) throw new Error("the value is not known");
-    chosen ??= { component, value: choices.choose(listSeenValues(component)) };
+    chosen ??= { component, value: choose(listSeenValues(component)) };
     return projection === undefined ? chosen.value : projection.of(chosen.value);
   };
 }
 
-/** Follows a path through a view. `choices` picks the element of each array on the way. */
-function readPath(view: unknown, path: FieldPath, choices: ChoiceEnumerator): unknown {
+/** Follows a path through a view. `choose` picks the element of each array on the way. */
+function readPath(view: unknown, path: FieldPath, choose: Choose): unknown {
   let value = view;
   for (const key of path) {
     if (value === undefined || value === null) return undefined;
-    value = key === EACH ? choices.choose(value as readonly unknown[]) : Reflect.get(value, key);
+    value = key === EACH ? choose(value as readonly unknown[]) : Reflect.get(value, key);
   }
   return value;
 }
 
-/** Enumerates the sequences of choices of a deterministic function, like an odometer. */
-class ChoiceEnumerator {
-  /** The indices chosen so far. They count down, because a component's latest values are least often empty. */
-  private readonly indices: number[] = [];
-  /** The indices with which the current sequence begins. */
-  private prefix: readonly number[] = [];
+/** Picks one of the options, or returns undefined if there are none. */
+type Choose = (options: readonly unknown[]) => unknown;
 
-  /** Returns undefined if there are no options. */
-  choose<Option>(options: readonly Option[]): Option | undefined {
-    const index = this.prefix[this.indices.length] ?? options.length - 1;
-    this.indices.push(index);
-    return options[index];
-  }
-
-  /** Moves on to the next sequence, and returns whether there is one. */
-  advance(): boolean {
-    const indices = this.indices.splice(0);
+/**
+ * Runs a deterministic test with each sequence of its choices, and returns whether it always passes. Returns undefined
+ * if the test does, or if there are too many sequences.
+ */
+function testAllChoices(test: (choose: Choose) => boolean | undefined): boolean | undefined {
+  // The indices count down like an odometer, because a component's latest values are least often empty.
+  const indices: number[] = [];
+  for (let reads = 0; reads < MAX_READS; reads++) {
+    let next = 0;
+    const answer = test((options) => {
+      indices[next] ??= options.length - 1;
+      return options[indices[next++]!];
+    });
     // Decrease the last choice that has options left. The choices after it start afresh.
     const open = indices.findLastIndex((index) => index > 0);
-    this.prefix = indices.slice(0, open + 1).map((index, at) => (at === open ? index - 1 : index));
-    return open >= 0;
+    if (!answer || open < 0) return answer;
+    indices.length = open + 1;
+    indices[open]!--;
   }
+  return undefined;
 }

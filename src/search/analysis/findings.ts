@@ -16,8 +16,8 @@ import { isErrorOfKind } from "../../errors.ts";
 import { listLabelledWarnings, type NamedWarnings } from "../../modelling/define/accepted-warnings.ts";
 import type { PropertyMetadata } from "../../modelling/define/evidence.ts";
 import { NEVER_WAITED } from "../../modelling/define/fault-free-tally.ts";
-import type { Ending } from "../../modelling/define/liveness.ts";
-import { getRecoveryFields, isEnding, isRecovery, type Property } from "../../modelling/define/property.ts";
+import type { Ending, Eventual } from "../../modelling/define/liveness.ts";
+import { getRecoveryFields, isEnding, isRecovery, isWitness, type Property } from "../../modelling/define/property.ts";
 import { isRefinement } from "../../modelling/define/property-list.ts";
 import type { StoppedTimer } from "../../modelling/define/system.ts";
 import {
@@ -27,20 +27,21 @@ import {
   type SeenFacts,
 } from "../../modelling/define/tentative-warnings.ts";
 import type { PropertyResult, WitnessResult } from "../../verdict/result.ts";
+import type { DiagramSearch } from "../engine/diagrams/search.ts";
 import type { PropertyEvaluator } from "../engine/evaluation/evaluator.ts";
 import type { SearchStatistics } from "../engine/limits.ts";
 import type { ReductionResult } from "../engine/reduce/reduction.ts";
 import type { ExplicitSearch } from "../engine/search.ts";
 import type { StateSpace } from "../engine/state-space.ts";
 import type { CoveredStep } from "../engine/step-coverage.ts";
+import type { TerminalStateCheck } from "../engine/terminal-states.ts";
 import { buildCounterexample, buildLassoCounterexample, countStepsTo, type FoundViolation } from "./counterexample.ts";
 import { warnAboutWithheldViolations } from "./discarded-violations.ts";
 import { listBoundResults, withdrawFalsePasses } from "./false-passes.ts";
-import { diagnoseGrowth } from "./growth.ts";
+import { diagnoseGrowth, diagnoseSlowness } from "./growth.ts";
 import type { ExplicitProgressCheck } from "./liveness/liveness.ts";
 import { warnAboutObjectIdentity } from "./object-identity.ts";
 import type { CheckResult, Growth } from "./result.ts";
-import { diagnoseSlowness } from "./slowness.ts";
 import { getSample, type SampledProperty } from "./tentative-warnings.ts";
 import { examineSearch, findAbsentFields, findIneffectiveProperties } from "./unexercised.ts";
 
@@ -76,34 +77,20 @@ export function collectExplicitFindings<State>(
 ): SearchFindings {
   // A pass relies on cached results, so first check that the functions of the model are pure.
   if (!search.isViolated) search.audit();
-  const { coverage, space, stoppedBy, evaluator } = search;
+  const { coverage, space, stoppedBy, evaluator, isPart } = search;
   const results = reproduceOrBlameImpurity(space, () => buildPropertyResults(search, progress));
-  const properties = withdrawFalsePasses(
-    results,
-    [...search.liveness, ...search.terminalProperties],
-    space.system,
-    evaluator,
-  );
-  const isCompletePass = search.isComplete && !search.isPart && properties.every(isUnrefuted);
   const sampled = sampleUnviolatedProperties(search, progress, results);
+  const bounded = [...search.liveness, ...search.terminalProperties];
   return {
+    ...collectCommonFindings(search, { results, sampled, bounded, isPart, definedAt }),
     coverage,
     stoppedBy: stoppedBy ?? progress.stoppedBy,
-    growth: stoppedBy && diagnoseGrowth(space),
     reduction: search.reduction?.summarise(search),
-    properties,
     witnesses: buildWitnessResults(search),
-    ...collectSpaceFindings(space, search.isComplete),
     vacuous: progress.vacuous,
     waited: evaluator.properties.flatMap(({ property, continuations }) =>
       continuations.hasWaited ? property.name : [],
     ),
-    ...examineSearch({ space, evaluator, sampled, hasSeenAll: isCompletePass, definedAt }, [
-      ...collectWarnings(space, evaluator, isCompletePass),
-      ...(search.isComplete
-        ? warnAboutUnknownBounds(space, [...search.liveness, ...search.terminalProperties], properties)
-        : []),
-    ]),
     engine: {
       built: search.builtSuccessors,
       ...space.expansionStatistics,
@@ -115,42 +102,61 @@ export function collectExplicitFindings<State>(
   };
 }
 
-/** Returns the findings that both engines read off their state space. */
-export function collectSpaceFindings<State>(space: StateSpace<State>, isComplete: boolean) {
+/** What an engine has decided about the properties. */
+interface PropertyOutcomes<State> {
+  readonly results: readonly PropertyResult[];
+  readonly sampled: readonly SampledProperty<State>[];
+  /** The properties that may accept some bounds in `upTo`. */
+  readonly bounded: readonly (Eventual<State> | Ending<State>)[];
+  /** Whether the search covers only a part of the model's runs. */
+  readonly isPart: boolean;
+  readonly definedAt: LazyCallStack | undefined;
+}
+
+/** Returns the findings that do not depend on the engine. Its own warnings come first. */
+export function collectCommonFindings<State>(
+  { space, evaluator, isComplete, stoppedBy }: ExplicitSearch<State> | DiagramSearch<State>,
+  { results, sampled, bounded, isPart, definedAt }: PropertyOutcomes<State>,
+  engineWarnings: readonly string[] = [],
+) {
   const { system, listSeenValues, stepCoverage } = space;
+  const properties = withdrawFalsePasses(results, bounded, system, evaluator);
+  const hasSeenAll = isComplete && !isPart && properties.every(isUnrefuted);
   // Finding the timers runs handlers, so it is done lazily, and on a copy of the system that no result depends on.
   const stoppedTimers = () => system.fresh().stoppedTimers?.(listSeenValues) ?? [];
   return {
+    properties,
+    growth: stoppedBy && diagnoseGrowth(space),
     stages: [],
     bounds: listBoundResults(system, listSeenValues),
     exercised: stepCoverage.actions,
     covered: stepCoverage.steps,
     ...(isComplete && { stoppedTimers }),
+    ...examineSearch({ space, evaluator, sampled, hasSeenAll, definedAt }, [
+      ...engineWarnings,
+      ...collectWarnings(space, evaluator, hasSeenAll),
+      ...(isComplete ? warnAboutUnknownBounds(space, bounded, properties) : []),
+    ]),
   };
 }
 
 /** Returns the witnesses and the unviolated properties, each with a sample of its evaluations, for the warnings. */
 function sampleUnviolatedProperties<State>(
-  search: ExplicitSearch<State>,
+  { space, evaluator, goals, liveness, terminalProperties, terminalChecks }: ExplicitSearch<State>,
   progress: ExplicitProgressCheck<State>,
   results: readonly PropertyResult[],
 ): SampledProperty<State>[] {
-  const { space, evaluator } = search;
-  const isUnviolated = ({ name }: Property<State>) =>
-    results.some((each) => each.name === name && !each.counterexample);
-  const unviolatedProgress = [...search.goals, ...search.liveness, ...search.terminalProperties].filter(isUnviolated);
-  const examined = evaluator.properties.filter(
-    ({ property, decidedAt }) => decidedAt < 0 || property.kind === "sometimes",
+  const unviolatedProgress = [...goals, ...liveness, ...terminalProperties].filter(
+    ({ name }) => findByName(results, name)?.status !== "violated",
   );
+  const examined = evaluator.properties.filter(({ property, decidedAt }) => decidedAt < 0 || isWitness(property));
   // A progress or terminal-state property has an evaluator of its own, whose first entry is the goal.
-  const goalTrackers = [...progress.all, ...search.terminalChecks];
-  const findGoalEvaluator = (property: Property<State>) =>
-    goalTrackers.find((each) => each.property === property)?.evaluator;
+  const goalTrackers = [...progress.all, ...terminalChecks];
   return [
     ...examined.map((tracked) => ({ property: tracked.property, sample: getSample(space, tracked) })),
     ...unviolatedProgress.map((property) => ({
       property,
-      sample: getSample(space, findGoalEvaluator(property)?.properties[0]),
+      sample: getSample(space, goalTrackers.find((each) => each.property === property)?.evaluator.properties[0]),
     })),
   ];
 }
@@ -159,7 +165,7 @@ function sampleUnviolatedProperties<State>(
  * Returns whether a property has held, or is a `recovers` property whose goal was never false. The latter is undecided,
  * but need not fail the job.
  */
-export const isUnrefuted = ({ status, saysNothing }: PropertyResult): boolean =>
+const isUnrefuted = ({ status, saysNothing }: PropertyResult): boolean =>
   status === "held" || saysNothing === NEVER_WAITED;
 
 export function listViolated({ properties }: SearchFindings): string[] {
@@ -220,7 +226,7 @@ export const hasFailure = (findings: SearchFindings) =>
 
 export type PropertyStatusFields = Pick<
   PropertyResult,
-  "status" | "counterexample" | "isShortest" | "restsOn" | "cutOff" | "saysNothing" | "isEmpty" | "hasNoEnds"
+  "status" | "counterexample" | "isShortest" | "restsOn" | "cutOff" | "saysNothing" | "hasNoEnds"
 >;
 
 /**
@@ -232,41 +238,49 @@ function buildPropertyResults<State>(
 ): PropertyResult[] {
   const { evaluator, goals, liveness, terminalProperties } = search;
   return [
-    ...evaluator.properties.flatMap((tracked) => {
-      const { property, evaluations, isEmpty } = tracked;
-      if (property.kind === "sometimes") return [];
-      const outcome = computeOutcome(search, tracked, search.isComplete);
-      return buildPropertyResult(property, evaluations, {
-        ...outcome,
-        ...(outcome.status === "held" && isEmpty && { isEmpty }),
-      });
-    }),
+    ...evaluator.properties
+      .filter(({ property }) => property.kind !== "sometimes")
+      .map((tracked) =>
+        buildPropertyResult(tracked.property, tracked, computeOutcome(search, tracked, search.isComplete)),
+      ),
     ...[...goals, ...liveness].map((property) => {
       const open = progress.findOpenStates(property);
       const outcome = open?.outcome ?? { status: "unknown" as const };
-      const evaluations = open?.evaluator.evaluations;
-      if ("status" in outcome) return buildPropertyResult(property, evaluations, outcome);
+      if ("status" in outcome) return buildPropertyResult(property, open?.evaluator, outcome);
       const counterexample =
         "lasso" in outcome
           ? buildLassoCounterexample(search, property, outcome.lasso)
           : buildCounterexample(search, { property, decidedAt: outcome.lostIn });
-      return buildPropertyResult(property, evaluations, { status: "violated", counterexample });
+      return buildPropertyResult(property, open?.evaluator, { status: "violated", counterexample });
     }),
-    ...terminalProperties.map((property) => buildPropertyResult(property, ...computeTerminalOutcome(search, property))),
+    ...terminalProperties.map((property) => {
+      const tracked = search.terminalChecks.find((each) => each.property === property);
+      return buildPropertyResult(property, tracked?.evaluator, computeTerminalOutcome(search, tracked));
+    }),
   ];
 }
 
-/** Combines the definition of a property with its outcome. */
+/** Combines the definition of a property with the tally of its evaluations, if it has one, and its outcome. */
 export function buildPropertyResult<State>(
   property: Property<State>,
-  evaluations: number | undefined,
+  tally: { readonly evaluations: number; readonly isEmpty?: boolean } | undefined,
   outcome: PropertyStatusFields,
 ): PropertyResult {
   const { name, about, source, role, isOutOfReach, emptyReason, definedAt } = property;
   const kind = property.kind as PropertyResult["kind"];
+  const isEmpty = outcome.status === "held" && tally?.isEmpty;
   const traits = { ...omitUndefined({ role, isOutOfReach, emptyReason }), ...getKindFields(property) };
   return attachDefinedAt(
-    { name, kind, about, source, evaluations: evaluations ?? 0, ...outcome, ...traits },
+    {
+      name,
+      kind,
+      about,
+      source,
+      evaluations: tally?.evaluations ?? 0,
+      ...outcome,
+      ...(isEmpty && { isEmpty }),
+      ...traits,
+    },
     definedAt,
   );
 }
@@ -297,19 +311,17 @@ export function reproduceOrBlameImpurity<State, Result>(space: StateSpace<State>
 /** Returns the outcome of a terminal-state property, which is always unknown in a staged search. */
 function computeTerminalOutcome<State>(
   search: ExplicitSearch<State>,
-  property: Ending<State>,
-): [evaluations: number, PropertyStatusFields] {
-  const tracked = search.terminalChecks.find((each) => each.property === property);
-  if (tracked === undefined) return [0, { status: "unknown" }];
-  const { evaluations } = tracked.evaluator;
+  tracked: TerminalStateCheck<State> | undefined,
+): PropertyStatusFields {
+  if (tracked === undefined) return { status: "unknown" };
   // The first state in which a run ends without its goal only because a bound cuts it off. It leaves the property
   // undecided.
   const open = search.isComplete ? tracked.firstOpen : undefined;
   const outcome = computeOutcome(search, tracked, search.isComplete && open === undefined);
-  if (outcome.status === "held" && !tracked.hasTerminalStates) return [evaluations, { ...outcome, hasNoEnds: true }];
-  if (open === undefined || outcome.status !== "unknown") return [evaluations, outcome];
+  if (outcome.status === "held" && !tracked.hasTerminalStates) return { ...outcome, hasNoEnds: true };
+  if (open === undefined || outcome.status !== "unknown") return outcome;
   const cutOff = { bounds: open.bounds, steps: countStepsTo(search, open.state), ends: tracked.openEnds };
-  return [evaluations, { ...outcome, cutOff }];
+  return { ...outcome, cutOff };
 }
 
 function computeOutcome<State>(
@@ -362,7 +374,7 @@ export function collectWarnings<State>(
 /**
  * Warns about each `upTo` bound of an undecided property that cuts off no run, since another bound was probably meant.
  */
-export function warnAboutUnknownBounds<State>(
+function warnAboutUnknownBounds<State>(
   space: StateSpace<State>,
   properties: readonly Pick<Ending<State>, "name" | "upTo">[],
   results: readonly PropertyResult[],

@@ -1,7 +1,7 @@
 /**
  * Warns about properties that may hold only by accident, for example because they read a misspelt field. It repeats a
  * sample of each property's evaluations, records what they read (recorded-reads.ts), and passes that to the individual
- * checks (empty-fields.ts, view-fields.ts). Searches and random runs both use it.
+ * checks (empty-fields.ts, forbidden-changes.ts). Searches and random runs both use it.
  *
  * Most of these warnings are tentative (modelling/define/tentative-warnings.ts).
  */
@@ -26,14 +26,12 @@ import { createStateView, type StateVector } from "../../modelling/trace/interpr
 import type { Value } from "../../modelling/values/value.ts";
 import type { TrackedProperty } from "../engine/evaluation/evaluator.ts";
 import type { StateSpace } from "../engine/state-space.ts";
-import { warnAboutIneffectiveGoal } from "./discarded-violations.ts";
-import { type CheckedStates, findEmptyFields, findMisreadFields } from "./empty-fields.ts";
+import { warnAboutIneffectiveChecks } from "./discarded-violations.ts";
+import { type CheckedStates, findEmptyFields, findMisreadFields, findViewMistakes } from "./empty-fields.ts";
 import { type FieldPath, formatFieldPath } from "./field-paths.ts";
-import { mayBeWritten } from "./field-writers.ts";
-import { forbidsChange } from "./forbidden-changes.ts";
+import { forbidsChange, mayBeWritten } from "./forbidden-changes.ts";
 import { ModelSource } from "./misspelt-fields.ts";
 import { RecordedReads, type RepeatedEvaluation } from "./recorded-reads.ts";
-import { findViewMistakes } from "./view-fields.ts";
 
 /** An evaluation, with the values of its state or of both ends of its step. */
 interface SampledEvaluation {
@@ -77,7 +75,7 @@ export function inspectProperties<State>(sampled: readonly SampledProperty<State
   const suspects: LikelyMistake[] = [
     ...dedupeWarnings(readWarnings),
     ...new Set(properties.flatMap(({ noticed = [] }) => [...noticed])),
-    ...properties.filter((property) => "goal" in property).flatMap(warnAboutIneffectiveGoal),
+    ...properties.flatMap((property) => ("goal" in property ? warnAboutIneffectiveChecks(property) : [])),
   ];
   return { suspects, seen };
 }
@@ -155,10 +153,10 @@ function inspectReads<State>(
     if (observer !== undefined && checked.listSeenValues?.(at).length === 1) isMeantToStay(name);
   // census.ts cannot follow a view that needs several parts of the state at once, so record its fields here.
   if (declaredView !== undefined) for (const field of reads.defined) facts.add(FACTS.exists(field));
-  const inspection = { reads, source, facts, recordIfForbidden };
+  const inspection = { property, viewed, checked, reads, source, facts, recordIfForbidden };
   return [
-    ...(declaredView === undefined ? [] : findViewMistakes(property.name, viewed, checked, inspection)),
-    ...findEmptyFields(property, viewed, checked, inspection),
+    ...(declaredView === undefined ? [] : findViewMistakes(inspection)),
+    ...findEmptyFields(inspection),
     ...conditions.flatMap(inspectCondition),
   ];
 }

@@ -62,14 +62,14 @@ export class TraitRecorder {
   private readonly constants = new WeakSet<object>();
   /** Maps each constant that a step has stored in the state to the function that stored it. */
   readonly assigned = new WeakMap<object, string>();
-  private readonly onUnstored: (by: string, property: string) => void;
+  private readonly onUnstored: ((by: string, property: string) => void) | undefined;
   private readonly onReused: ((by: string, place: StatePath, view: Uint8Array) => void) | undefined;
 
   /**
    * `onUnstored` is called for named properties on Maps, Sets and arrays, which a draft drops immediately, and
    * `onReused` for views of memory that outlives the step.
    */
-  constructor(onUnstored: (by: string, property: string) => void, onReused?: TraitRecorder["onReused"]) {
+  constructor(onUnstored?: TraitRecorder["onUnstored"], onReused?: TraitRecorder["onReused"]) {
     this.onUnstored = onUnstored;
     this.onReused = onReused;
   }
@@ -78,7 +78,7 @@ export class TraitRecorder {
    * Records the traits of a plain state and returns the new ones. `rerun` is the result of another run of the same
    * function, so any object that appears in both must be a constant. `before` is the input state of that other run.
    */
-  record(by: string, state: Value, rerun: Value, before: Value): Trait[] {
+  record(by: string, state: Value, rerun?: Value, before?: Value): Trait[] {
     const found: Trait[] = [];
     // The first location of each object in this state. Meeting an object again reveals that it is shared.
     const seen = new Map<object, TraitRoute>();
@@ -97,7 +97,7 @@ export class TraitRecorder {
       const margins = computeMargins(bytes);
       if (margins !== undefined) {
         add(route, { kind: "offset", margins });
-        found.push(...recordView(this.getOrCreatePath(route), bytes));
+        found.push(...recordContent(this.getOrCreatePath(route), bytes, "view"));
       }
       // Bytes that the step has not changed are a copy of the audit's, which says nothing about the original.
       else if (!sameValue(bytes, getValueAtPath(route, before)))
@@ -116,7 +116,7 @@ export class TraitRecorder {
       }
       const property = findNamedProperty(value);
       const named = property === undefined ? undefined : this.getOrCreatePath({ parent: route, key: property });
-      if (named !== undefined) this.onUnstored(by, formatStatePath(named));
+      if (named !== undefined) this.onUnstored?.(by, formatStatePath(named));
       // Constants are never reordered, so track only those that contain no collection to reorder. Nor may they
       // contain bytes, which the audit would let a handler change permanently.
       if (route !== this.root && this.constants.has(value) && measureLargestCollection(value) < 2 && !holdsBytes(value))
@@ -162,23 +162,18 @@ function createStatePath(parent: StatePath | undefined, key: Value): StatePath {
 }
 
 /**
- * Records that a content was stored as a view. If it was known as a whole buffer until now, returns the location's
+ * Records how a content was stored. If it was known as a whole buffer and is now a view, returns the location's
  * `offset` traits, which have not been restored for it so far.
  */
-function recordView(place: StatePath | undefined, bytes: Uint8Array): Trait[] {
-  const withheld = place && isKnownToBeWhole(place, bytes) ? place.traits.filter(({ kind }) => kind === "offset") : [];
-  recordContent(place, bytes, "view");
-  return withheld;
-}
-
-function recordContent(place: StatePath | undefined, bytes: Uint8Array, kind: "view" | "whole"): void {
-  if (place === undefined) return;
+function recordContent(place: StatePath | undefined, bytes: Uint8Array, kind: "view" | "whole"): Trait[] {
+  if (place === undefined) return [];
   place.contents ??= new Map();
   const key = hashContent(bytes);
   const known = place.contents.get(key);
   // A new content needs room. A known one may change from "whole" to "view", but never back.
-  const shouldRecord = known === undefined ? place.contents.size < MAX_CONTENTS : kind === "view";
-  if (shouldRecord) place.contents.set(key, kind);
+  const becomesView = known === "whole" && kind === "view";
+  if (becomesView || (known === undefined && place.contents.size < MAX_CONTENTS)) place.contents.set(key, kind);
+  return becomesView ? place.traits.filter((trait) => trait.kind === "offset") : [];
 }
 
 /** Returns whether steps have stored this content at a location, but never as a view. */
@@ -281,12 +276,17 @@ export function formatStatePath({ parent, key }: StatePath): string {
   return above === "" ? key : `${above}.${key}`;
 }
 
-/** Returns the undefined fields of a message or an event, and the root of their locations. */
-export function findUndefinedFields(by: string, value: Value): { readonly root: StatePath; readonly fields: Trait[] } {
-  const traits = new TraitRecorder(() => undefined);
+/** Returns the traits of a message or an event, and the root of their locations. */
+export function findTraits(by: string, value: Value) {
+  const recorder = new TraitRecorder();
+  return { root: recorder.root, traits: recorder.record(by, value) };
+}
+
+/** Like `findTraits`, but returns only the undefined fields. */
+export function findUndefinedFields(by: string, value: Value) {
   // `record` visits an object only once, however many locations have it.
-  const found = traits.record(by, deepCopy(value), undefined, undefined);
-  return { root: traits.root, fields: found.filter(({ kind }) => kind === "undefined field") };
+  const { root, traits } = findTraits(by, deepCopy(value));
+  return { root, fields: traits.filter(({ kind }) => kind === "undefined field") };
 }
 
 /** Formats undefined fields for use in a message, as in `the undefined field changes.title`. */
