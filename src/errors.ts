@@ -98,6 +98,14 @@ export class SynodError extends Error {
   }
 }
 
+/** Creates SYN006, for a mistake in a definition. Its stack begins at the caller, as with `new`. */
+export function createDefinitionError(problem: string, hint?: string): SynodError {
+  const error = new SynodError("badDefinition", problem, { hint });
+  // The browser code imports types that lead to this file, and lacks the typings of V8's own methods.
+  Reflect.get(Error, "captureStackTrace")(error, createDefinitionError);
+  return error;
+}
+
 /** Returns the standard fields of an error and of its causes. `outer` are the errors that it has caused. */
 function pickStandardFields(error: Error, outer: readonly Error[] = []): object {
   const { name, message, stack, cause } = error;

@@ -8,7 +8,7 @@ import { resolve } from "node:path";
 import { findByName } from "../base/lists.ts";
 import { omitUndefined } from "../base/records.ts";
 import { formatWithOptions } from "../base/shell.ts";
-import { SynodError } from "../errors.ts";
+import { createDefinitionError, SynodError } from "../errors.ts";
 import { findMissingInSystem } from "../job/saved/renamed.ts";
 import { findRemainingViolation, replayFailure } from "../job/saved/replay.ts";
 import { addToRuns } from "../job/saved/results.ts";
@@ -79,10 +79,7 @@ export function toNearSubject(model: Checkable, { parameters }: NearTrace): Near
 export function readNearTrace(near: unknown, folder: string): NearTrace {
   if (typeof near === "string") return { ...readTrace(resolve(folder, near)), path: near };
   if (isRun(near)) return { verdict: "violated", ...near };
-  throw new SynodError(
-    "badDefinition",
-    `\`near\` must be the path of a trace or a counterexample, not ${describeKind(near)}`,
-  );
+  throw createDefinitionError(`\`near\` must be the path of a trace or a counterexample, not ${describeKind(near)}`);
 }
 
 function isRun(run: unknown): run is Omit<NearTrace, "verdict"> {

@@ -7,7 +7,7 @@
  */
 
 import { findByName, listNames } from "../base/lists.ts";
-import { SynodError, summariseError } from "../errors.ts";
+import { createDefinitionError, SynodError, summariseError } from "../errors.ts";
 import { isReached } from "../modelling/define/evaluate.ts";
 import { NEVER_WAITED } from "../modelling/define/fault-free-tally.ts";
 import { takeStatesFrom } from "../modelling/define/host.ts";
@@ -64,9 +64,7 @@ function requireGoals<State>(model: string, stages: readonly BuiltStage<State>[]
     if (isLast ? reach === undefined : isWitness) continue;
     const fault = reach === undefined ? "has no `reach`" : `reaches ${reach}, which is not a witness`;
     const problem = isLast ? "the last stage has a `reach`" : `stage ${at + 1} ${fault}`;
-    throw new SynodError("badDefinition", `${model}: ${problem}`, {
-      hint: "Every stage except the last must name a witness in `reach`.",
-    });
+    throw createDefinitionError(`${model}: ${problem}`, "Every stage except the last must name a witness in `reach`.");
   }
 }
 
@@ -164,7 +162,7 @@ export async function searchInStages<State>(
     const witnesses = [...(completed?.found.witnesses ?? []), ...found.witnesses];
     completed = { ...run, found: { ...found, witnesses, stages: [...found.stages, result] } };
   }
-  throw new SynodError("badDefinition", `${name}: \`stages\` is empty`);
+  throw createDefinitionError(`${name}: \`stages\` is empty`);
 }
 
 /** Returns a stage's system, starting from the end of `run`. Properties see its states as states of the full model. */
@@ -183,8 +181,7 @@ function buildStageSystem<State>(
     const stageBudget = part.initial[0]?.[position] as number;
     // The stage has a timeout budget, but the model does not.
     if (at < 0 && isBudget) return stageBudget;
-    if (at < 0)
-      throw new SynodError("badDefinition", `${model.name}: a stage has ${name}, which the model does not have`);
+    if (at < 0) throw createDefinitionError(`${model.name}: a stage has ${name}, which the model does not have`);
     // Use the smaller of the remaining budget and the stage's own budget.
     return isBudget ? Math.min(end[at] as number, stageBudget) : end[at];
   });

@@ -3,7 +3,7 @@
  * a misspelt option would silently weaken them.
  */
 
-import { SynodError } from "../errors.ts";
+import { createDefinitionError } from "../errors.ts";
 import type { Checkable } from "../modelling/define/model.ts";
 import { suggestName } from "../modelling/define/names.ts";
 import { type DefinitionValueKind, requireKind } from "../modelling/values/value.ts";
@@ -14,9 +14,10 @@ import { type DefinitionValueKind, requireKind } from "../modelling/values/value
  */
 export function requireNamedModel<State>(caller: string, model: Checkable<State>): Checkable<State> {
   if (typeof model.name === "string") return { ...model, parameters: model.parameters ?? {} };
-  throw new SynodError("badDefinition", `${caller} cannot use this model: it has no \`name\``, {
-    hint: 'Write it as in { name: "counter", system, properties }, or use defineModel.',
-  });
+  throw createDefinitionError(
+    `${caller} cannot use this model: it has no \`name\``,
+    'Write it as in { name: "counter", system, properties }, or use defineModel.',
+  );
 }
 
 export type FieldKindTable = Readonly<Record<string, DefinitionValueKind>>;
@@ -29,8 +30,7 @@ export function requireKnownKeys(
   silent: readonly string[] = [],
 ): void {
   const wrong = Object.keys(given).find((name) => !known.includes(name) && !silent.includes(name));
-  if (wrong !== undefined)
-    throw new SynodError("badDefinition", `${problem} ${wrong}`, { hint: suggestName(wrong, known) });
+  if (wrong !== undefined) throw createDefinitionError(`${problem} ${wrong}`, suggestName(wrong, known));
 }
 
 /** Throws SYN006 for a field that is unknown or has another kind. `unknown` is what the error says of the former. */

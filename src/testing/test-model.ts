@@ -9,7 +9,7 @@ import * as vitest from "vitest";
 import { escapeWorkflowCommands, toPrintable } from "../base/printable.ts";
 import { omitUndefined } from "../base/records.ts";
 import { parseSites } from "../base/site.ts";
-import { SynodError } from "../errors.ts";
+import { createDefinitionError, SynodError } from "../errors.ts";
 import {
   listConfiguredParameters,
   type ModelJob,
@@ -97,9 +97,10 @@ export function testModel<P extends Parameters>(model: Model<P>, testOptions: Te
 
 function defineTests(model: unknown, testOptions: TestModelOptions, callSite: Error): void {
   if (!isModel(model))
-    throw new SynodError("badDefinition", "testModel takes a model that has not been called or configured", {
-      hint: "Example: testModel(paxos). For a single configuration, use expect(…).toHold().",
-    });
+    throw createDefinitionError(
+      "testModel takes a model that has not been called or configured",
+      "Example: testModel(paxos). For a single configuration, use expect(…).toHold().",
+    );
   const options = toJobOptions(testOptions);
   const { timeout = DEFAULT_TIMEOUT, strict = false } = testOptions;
   const folder = process.cwd();
@@ -147,7 +148,7 @@ function toJobOptions(testOptions: TestModelOptions): JobOptions {
   requireKind("the options argument of testModel", testOptions, "an object");
   requireFields("testModel", testOptions, OPTION_KINDS, "has no option");
   const { set = {}, full = false, seed, runs, timeout = 0 } = testOptions;
-  if (timeout < 0) throw new SynodError("badDefinition", "testModel: timeout cannot be negative");
+  if (timeout < 0) throw createDefinitionError("testModel: timeout cannot be negative");
   if (seed !== undefined) requireSeed(seed);
   requireRunsAndDepth("testModel", { runs, depth: undefined });
   const limits = omitUndefined({ seed, runs });

@@ -6,7 +6,7 @@
  */
 import { groupBy } from "../base/group-by.ts";
 import { createWarning } from "../base/warning.ts";
-import { SynodError } from "../errors.ts";
+import { createDefinitionError, SynodError } from "../errors.ts";
 import type { JobPart } from "../modelling/define/job-part.ts";
 import { describeSkipReason } from "../modelling/define/unchecked.ts";
 import { type FalsePass, isExamined, type Ledger, type LedgerEntry, type SkipEntry, UNEXERCISED } from "./ledger.ts";
@@ -162,7 +162,7 @@ function createFalsePass({ ledger, record }: Omission, isCertain: boolean): Fals
   const hint = `It is skipped (${why}). ${suggestRemedy(record)}`;
   return {
     ...falsePass,
-    error: new SynodError("badDefinition", `no configuration checks the property ${name}`, { hint }),
+    error: createDefinitionError(`no configuration checks the property ${name}`, hint),
   };
 }
 

@@ -8,7 +8,7 @@
  * Throughout, `what` names the handler in error messages.
  */
 import { isDraft } from "immer";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError, SynodError } from "../../errors.ts";
 import { detached } from "../values/purity/return-values.ts";
 import { canonicalText, createRootPath, describeKind, type ValuePath } from "../values/value.ts";
 
@@ -111,7 +111,7 @@ function isSetWith(given: object, { option, text }: RankedOption, size: number):
  */
 export function toOptionArray<T>(what: string, given: Iterable<T>): readonly T[] {
   if (typeof given !== "object" || given === null || !(Symbol.iterator in given))
-    throw new SynodError("badDefinition", `${what} chooses from ${describeKind(given)}, not from an array or a Set`);
+    throw createDefinitionError(`${what} chooses from ${describeKind(given)}, not from an array or a Set`);
   const options: T[] = Array.isArray(given) ? given : [];
   if (!Array.isArray(given))
     for (const option of given) {
@@ -120,9 +120,10 @@ export function toOptionArray<T>(what: string, given: Iterable<T>): readonly T[]
     }
   if (options.length > MAX_OUTCOMES) throw createOutcomeLimitError(what);
   if (options.length > 0) return options;
-  throw new SynodError("badDefinition", `${what} chooses from no options`, {
-    hint: "Return from the handler before the call if there is nothing to choose, or rule that state out with `enabled`.",
-  });
+  throw createDefinitionError(
+    `${what} chooses from no options`,
+    "Return from the handler before the call if there is nothing to choose, or rule that state out with `enabled`.",
+  );
 }
 
 export function createOutcomeLimitError(

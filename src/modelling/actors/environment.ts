@@ -10,7 +10,7 @@
  */
 import { mixHash } from "../../base/hash.ts";
 import { createLoopPoller } from "../../base/long-work.ts";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError, SynodError } from "../../errors.ts";
 import type { Address, Event, Message } from "../define/event.ts";
 import { recordFailedChoices } from "../define/failed-choices.ts";
 import { requireKnown } from "../define/names.ts";
@@ -81,13 +81,14 @@ export function requireDeclared(
   requests: EnvironmentRequests,
 ): void {
   if (requests.syncs.length > 0 && !unsynced)
-    throw new SynodError("badDefinition", `${what} calls sync(), but its node has no disk with unsynced writes`, {
-      hint: 'Add unsynced: "prefix" or "subset" to the node. Without it, every write to a durable field is synced.',
-    });
+    throw createDefinitionError(
+      `${what} calls sync(), but its node has no disk with unsynced writes`,
+      'Add unsynced: "prefix" or "subset" to the node. Without it, every write to a durable field is synced.',
+    );
   for (const name of [...requests.resets, ...requests.readings]) {
     requireKnown(`${what} names the timer`, String(name), Object.keys(timers ?? {}));
     if (timers?.[name]?.after === undefined)
-      throw new SynodError("badDefinition", `${what} names the timer ${name}, which has no \`after\``);
+      throw createDefinitionError(`${what} names the timer ${name}, which has no \`after\``);
   }
 }
 
@@ -202,9 +203,10 @@ export class EnvironmentRecorder implements Environment {
   private chooseFrom<T>(given: Iterable<T>): T {
     const { choices } = this.ensureRequests();
     if (choices.length >= MAX_CHOICES)
-      throw new SynodError("badDefinition", `${this.what} makes more than ${MAX_CHOICES} choices in one step`, {
-        hint: "Every option is explored, so a loop must end whatever is chosen.",
-      });
+      throw createDefinitionError(
+        `${this.what} makes more than ${MAX_CHOICES} choices in one step`,
+        "Every option is explored, so a loop must end whatever is chosen.",
+      );
     const { optionIndices, rankings, pick, onChoice, earlierChoices = 0 } = this.requireAnswers("choose");
     const nth = earlierChoices + choices.length;
     const { option, index, count, ranking, copies } = pick
@@ -250,9 +252,10 @@ export class EnvironmentRecorder implements Environment {
 
   private requireAnswers(functionName: string): EnvironmentAnswers {
     if (this.answers !== undefined) return this.answers;
-    throw new SynodError("badDefinition", `${this.what} calls ${functionName}, which is not available here`, {
-      hint: "Only the handlers of a node can call it, and only when they are checked or simulated.",
-    });
+    throw createDefinitionError(
+      `${this.what} calls ${functionName}, which is not available here`,
+      "Only the handlers of a node can call it, and only when they are checked or simulated.",
+    );
   }
 }
 

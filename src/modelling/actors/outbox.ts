@@ -4,7 +4,7 @@
  */
 
 import { SingleEntryCache } from "../../base/memo.ts";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import type { Address, Message } from "../define/event.ts";
 import type { Inbox, InboxEnvelope } from "../define/network.ts";
 import type { Update } from "../define/system.ts";
@@ -45,9 +45,10 @@ export class Outbox {
     const { nodes } = this.shared;
     const receiver = findNode(nodes, to);
     if (receiver !== undefined) return receiver.inbox;
-    throw new SynodError("badDefinition", `${this.node.identity.address} ${verb} ${to}, which does not exist`, {
-      hint: `The nodes are ${nodes.map(({ identity }) => identity.address).join(", ")}.`,
-    });
+    throw createDefinitionError(
+      `${this.node.identity.address} ${verb} ${to}, which does not exist`,
+      `The nodes are ${nodes.map(({ identity }) => identity.address).join(", ")}.`,
+    );
   }
 
   private readonly internEnvelope = (message: Message): InboxEnvelope => {

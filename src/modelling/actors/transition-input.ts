@@ -1,6 +1,6 @@
 /** The types and validation of the arguments of `transition` (transition.ts), which steps one node in a unit test. */
 
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import { type Address, type Message, parseNodeIndex, roleOf } from "../define/event.ts";
 import type { EventKindWith, NodeFault } from "../define/event-kinds.ts";
 import { emitWarnings, type Fields, validateFields } from "../define/fields.ts";
@@ -49,29 +49,31 @@ const SYSTEM_ONLY_FIELDS = ["connection", "during", "within", "lost"];
  */
 export function validateState(state: unknown): void {
   if (Object.keys(Object(state)).join() !== "state,sent,recorded,reached") return;
-  throw new SynodError("badDefinition", "the state is the whole result of a step", { hint: "Pass its field `state`." });
+  throw createDefinitionError("the state is the whole result of a step", "Pass its field `state`.");
 }
 
 /** Throws SYN006 if the event is invalid. */
 export function validateEvent(event: NodeEvent, { address }: TransitionOptions): void {
   if (event.kind === undefined)
-    throw new SynodError("badDefinition", "the event has no `kind`", {
-      hint: 'To deliver a message, pass { kind: "deliver", from, message }.',
-    });
+    throw createDefinitionError(
+      "the event has no `kind`",
+      'To deliver a message, pass { kind: "deliver", from, message }.',
+    );
   requireKnown("the event has the kind", String(event.kind), Object.keys(REQUIRED_FIELDS));
-  if ("to" in event) throw new SynodError("badDefinition", "an event names its receiver in `node`, not in `to`");
+  if ("to" in event) throw createDefinitionError("an event names its receiver in `node`, not in `to`");
   const unsupported = SYSTEM_ONLY_FIELDS.find((field) => field in event);
   if (unsupported !== undefined)
-    throw new SynodError("badDefinition", `an event with \`${unsupported}\` depends on more than the node's state`, {
-      hint: "Use `scenario` to step a whole system.",
-    });
+    throw createDefinitionError(
+      `an event with \`${unsupported}\` depends on more than the node's state`,
+      "Use `scenario` to step a whole system.",
+    );
   const fields: Fields = {
     required: { kind: "a string", ...REQUIRED_FIELDS[event.kind] },
     optional: { node: "a string", chose: "a list", turn: "a number" },
   };
   emitWarnings(validateFields("the event", event, fields));
   if (event.node && address && event.node !== address)
-    throw new SynodError("badDefinition", `the event happens to ${event.node}, but the address is ${address}`);
+    throw createDefinitionError(`the event happens to ${event.node}, but the address is ${address}`);
   if (event.kind !== "deliver") return;
   requireAddress("the sender", event.from);
   requireKind("the event: message.type", event.message.type, "a string");
@@ -85,16 +87,16 @@ export function validateOptions({ timers }: AnyNodeDefinition, options: Transiti
   const { address, roles, expired } = options;
   for (const [role, count] of Object.entries(roles ?? {}))
     if (!Number.isInteger(count) || count < 0)
-      throw new SynodError("badDefinition", `roles.${role} must be a number of nodes, such as 3`);
+      throw createDefinitionError(`roles.${role} must be a number of nodes, such as 3`);
   for (const timer of expired || []) requireKnown("`expired` names the timer", timer, Object.keys(timers ?? {}));
   if (typeof address !== "string") return;
   requireAddress("the address", address);
   const count = roles?.[roleOf(address)] ?? Number.POSITIVE_INFINITY;
   if (parseNodeIndex(address) >= count)
-    throw new SynodError("badDefinition", `${address} does not exist, since roles.${roleOf(address)} is ${count}`);
+    throw createDefinitionError(`${address} does not exist, since roles.${roleOf(address)} is ${count}`);
 }
 
 function requireAddress(what: string, address: string): void {
   if (roleOf(address) !== address) return;
-  throw new SynodError("badDefinition", `${what} is "${address}", not a role and an index such as "server 0"`);
+  throw createDefinitionError(`${what} is "${address}", not a role and an index such as "server 0"`);
 }

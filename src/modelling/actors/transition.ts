@@ -1,6 +1,6 @@
 /** Steps one node outside a system, for unit tests. The handlers run through `reactInFull`, as they do in a search. */
 
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import { requireArguments } from "../define/arguments.ts";
 import { emitDeferredWork } from "../define/deferred-reports.ts";
 import { type Address, type Message, parseNodeIndex } from "../define/event.ts";
@@ -108,16 +108,18 @@ function createStandaloneNode(definition: AnyNodeDefinition, options: Transition
   emitWarnings([...validateNode(address, definition)]);
   validateOptions(definition, options);
   if (definition.sequential)
-    throw new SynodError("badDefinition", `${address} runs sequential code, whose calls involve other nodes`, {
-      hint: "Use `scenario` to step a whole system.",
-    });
+    throw createDefinitionError(
+      `${address} runs sequential code, whose calls involve other nodes`,
+      "Use `scenario` to step a whole system.",
+    );
   const counts = new Map(Object.entries(options.roles ?? {}));
   const addressesOf = (role: string) => {
     const length = counts.get(role);
     if (length !== undefined) return Array.from({ length }, (_, index): Address => `${role} ${index}`);
-    throw new SynodError("badDefinition", `${address} needs to know how many nodes have the role ${role}`, {
-      hint: `Pass the number in the options, as in { roles: { ${role}: 3 } }.`,
-    });
+    throw createDefinitionError(
+      `${address} needs to know how many nodes have the role ${role}`,
+      `Pass the number in the options, as in { roles: { ${role}: 3 } }.`,
+    );
   };
   return {
     definition,
@@ -159,13 +161,13 @@ function reactToEvent(
     case "act":
       return runSpontaneous("action", event.action, definition.actions);
     case "restart":
-      if (!definition.durable) throw new SynodError("badDefinition", `${address} cannot restart without \`durable\``);
+      if (!definition.durable) throw createDefinitionError(`${address} cannot restart without \`durable\``);
       return runHook(
         "restart",
         computeStateAfterCrash(computeInitialState(definition, address, index), before, definition),
       );
     case "destroy":
-      if (!definition.replace) throw new SynodError("badDefinition", `${address} has no \`replace\` handler`);
+      if (!definition.replace) throw createDefinitionError(`${address} has no \`replace\` handler`);
       return runHook("replace", computeInitialState(definition, address, index));
     default:
       return event satisfies never;
@@ -197,7 +199,8 @@ function selectReaction(
   if (chosen !== undefined) return chosen;
   const problem = chose ? `cannot choose ${toShortText(chose)}` : `has ${reactions.length} outcomes`;
   const examples = reactions.slice(0, MAX_LISTED_OUTCOMES).map((each) => toShortText(listTaken(each)));
-  throw new SynodError("badDefinition", `${stimulus.what} ${problem}`, {
-    hint: `Set \`chose\` to the result of each call of choose, such as ${examples.join(" or ")}.`,
-  });
+  throw createDefinitionError(
+    `${stimulus.what} ${problem}`,
+    `Set \`chose\` to the result of each call of choose, such as ${examples.join(" or ")}.`,
+  );
 }

@@ -10,7 +10,7 @@ import { dedupe, exclude } from "../../base/lists.ts";
 import { formatCount, sum } from "../../base/numbers.ts";
 import { filterKeys } from "../../base/records.ts";
 import { createWarning } from "../../base/warning.ts";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError, SynodError } from "../../errors.ts";
 import type { Time } from "../define/durations.ts";
 import { type Fields, validateFields } from "../define/fields.ts";
 import { toFairness } from "../define/liveness.ts";
@@ -157,7 +157,7 @@ function validateAddress(what: string, address: string, addresses: readonly stri
   const problem = `${what} names ${address}, which is not the address of a node`;
   if (/^.+ \d+$/.test(address)) return [createWarning("unknown-address", [address, what], problem)];
   const listed = addresses.map((each) => JSON.stringify(each));
-  throw new SynodError("badDefinition", problem, { hint: `Choose from ${listed.join(", ")}.` });
+  throw createDefinitionError(problem, `Choose from ${listed.join(", ")}.`);
 }
 
 /** Yields any warnings, and throws SYN006 if the node is invalid. */
@@ -170,7 +170,7 @@ export function* validateNode(address: string, node: AnyNodeDefinition): Generat
   if (typeof node.unsynced === "string") {
     requireKnown(`${address}: \`unsynced\` is`, node.unsynced, ["prefix", "subset"]);
     if (!node.durable || node.durable.length === 0)
-      throw new SynodError("badDefinition", `${address} has \`unsynced\`, but no \`durable\` fields to write`);
+      throw createDefinitionError(`${address} has \`unsynced\`, but no \`durable\` fields to write`);
   }
   yield* validateSteps(node.timers, TIMER_FIELDS);
   yield* validateSteps(node.actions, STEP_FIELDS);
@@ -236,9 +236,7 @@ function* validateTime(time: Time, nodes: readonly AnyNodeDefinition[]) {
   const known = Object.keys(TIME_FIELDS.optional ?? {});
   const [unknown] = Object.entries(time).find(([name, value]) => !known.includes(name) && isQuantity(value)) ?? [];
   if (unknown !== undefined)
-    throw new SynodError("badDefinition", `time has the unknown field ${unknown}`, {
-      hint: suggestName(unknown, known),
-    });
+    throw createDefinitionError(`time has the unknown field ${unknown}`, suggestName(unknown, known));
   if (nodes.flatMap(({ timers }) => Object.values(timers ?? {})).every(({ after }) => after === undefined))
     yield createWarning("ineffective-option", ["time"], "`time` has no effect: no timer has `after`");
 }

@@ -5,7 +5,7 @@
  * declares or, with a warning, any string field.
  */
 
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import type { Address } from "../define/event.ts";
 import { requireKnown } from "../define/names.ts";
 import { isRecord } from "../define/views.ts";
@@ -24,7 +24,7 @@ export function requireDiscriminant(address: Address, initial: object, { discrim
   const value = (initial as ValueRecord)[discriminant];
   if (typeof value !== "object" || value === null) return;
   const problem = `the discriminant ${discriminant} is ${describeKind(value)}, not a string, number or boolean`;
-  throw new SynodError("badDefinition", `${address}: ${problem}`);
+  throw createDefinitionError(`${address}: ${problem}`);
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Turns the arguments of a model's `withProperties` (model.ts), called *additions*, into flat arrays of properties. */
 import { createWarning } from "../../base/warning.ts";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import { describeKind } from "../values/value.ts";
 import { runDefinition, runTrialBuild } from "./builds.ts";
 import { collectCreated, collectReturnedProperties, flattenGroups, listUnusedNames } from "./created-properties.ts";
@@ -43,7 +43,8 @@ export function flattenProperties<View>(model: string, given: unknown): Property
   const all = items.some(isProperty) ? items : [given].flat();
   const at = all.findIndex((each) => !isProperty(each));
   if (at < 0) return all as Property<View>[];
-  throw new SynodError("badDefinition", `${describeKind(all[at])} cannot be added to ${model} as a property`, {
-    hint: "Pass the result of always, step, sometimes, refines, …",
-  });
+  throw createDefinitionError(
+    `${describeKind(all[at])} cannot be added to ${model} as a property`,
+    "Pass the result of always, step, sometimes, refines, …",
+  );
 }

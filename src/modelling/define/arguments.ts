@@ -3,7 +3,7 @@
 import { basename } from "node:path";
 import { findUserSite } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError, type SynodError } from "../../errors.ts";
 import { type DefinitionValueKind, describeKind, isKind } from "../values/value.ts";
 import { type Address, roleOf } from "./event.ts";
 
@@ -43,7 +43,7 @@ export function createUsageError(usage: string, problem: string): SynodError {
   const [name] = usage.split("(");
   const site = findUserSite(new Error().stack);
   const where = site === undefined ? "" : ` at ${basename(site.file)}:${site.line}`;
-  return new SynodError("badDefinition", `${name}${where} ${problem}`, { hint: `Write it as in: ${usage}` });
+  return createDefinitionError(`${name}${where} ${problem}`, `Write it as in: ${usage}`);
 }
 
 /** Throws SYN006 if a node has passed a message to `broadcast` in place of the role. */

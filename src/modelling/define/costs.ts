@@ -1,7 +1,7 @@
 /**
  * Cost definitions. A cost is the number of messages and message delays between two witnesses of a protocol.
  */
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import type { Address } from "./event.ts";
 import type { NodeFault } from "./event-kinds.ts";
 import { findDuplicateName } from "./names.ts";
@@ -49,9 +49,10 @@ export const MAX_SIZES = 8;
 export function requireCosts(model: string, tables: readonly CostTable[]): void {
   const problem = findTableProblem(tables);
   if (problem === undefined) return;
-  throw new SynodError("badDefinition", `${model} has ${problem}`, {
-    hint: `Each table needs a unique \`by\`, 1 to ${MAX_SIZES} sizes, and at least one run.`,
-  });
+  throw createDefinitionError(
+    `${model} has ${problem}`,
+    `Each table needs a unique \`by\`, 1 to ${MAX_SIZES} sizes, and at least one run.`,
+  );
 }
 
 function findTableProblem(tables: readonly CostTable[]): string | undefined {

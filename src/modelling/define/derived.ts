@@ -8,7 +8,7 @@
  */
 
 import { SingleEntryCache } from "../../base/memo.ts";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import { requireFinished } from "../values/purity/call.ts";
 import { DerivedSummaries } from "../values/summaries.ts";
 import type { Value } from "../values/value.ts";
@@ -40,11 +40,12 @@ export type Derived<Source, Result> = <Holder extends object>(holder: Holder, ke
  * const chosen = sometimes("a-value-is-chosen", ({ observed }) => chosenIn(observed, "votes").length > 0);
  */
 export function derived<Source, Result>(compute: (source: Source) => Result): Derived<Source, Result> {
-  if (typeof compute !== "function") throw new SynodError("badDefinition", "derived needs a function");
+  if (typeof compute !== "function") throw createDefinitionError("derived needs a function");
   if (isEvaluating())
-    throw new SynodError("badDefinition", "derived is called inside a view or property", {
-      hint: "Call it once, outside, and use the function that it returns.",
-    });
+    throw createDefinitionError(
+      "derived is called inside a view or property",
+      "Call it once, outside, and use the function that it returns.",
+    );
   const run = (source: Value) => requireFinished("the function in derived", compute(source as Source));
   const summaries = new DerivedSummaries(run);
   /** This function's projection for each kind of source: a field's projection, or undefined for a whole component. */
@@ -58,9 +59,10 @@ export function derived<Source, Result>(compute: (source: Source) => Result): De
   };
   return (holder, key, ...others: unknown[]) => {
     if (typeof holder !== "object" || holder === null || key === undefined || others.length > 0)
-      throw new SynodError("badDefinition", "a derived value takes only an object and the name of one of its fields", {
-        hint: 'Write chosenIn(observed, "votes"). The function receives that field and nothing else.',
-      });
+      throw createDefinitionError(
+        "a derived value takes only an object and the name of one of its fields",
+        'Write chosenIn(observed, "votes"). The function receives that field and nothing else.',
+      );
     const location = locateValue(holder, key);
     // The holder is not part of the state, but an object of the user's own view, for example.
     if (location === undefined) return run(holder[key]);

@@ -1,5 +1,5 @@
 /** Validates durations and converts them to integers, so that all arithmetic on time is exact. */
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import { describeKind } from "../values/value.ts";
 
 /**
@@ -55,7 +55,7 @@ export function toDurationLimit(what: string, given: unknown): number {
  */
 export function toDurationRange(what: string, after: unknown, drift: number): DurationRange {
   if (Array.isArray(after) && after.length !== 2)
-    throw new SynodError("badDefinition", `${what} has ${after.length} elements, but a range is [least, most]`);
+    throw createDefinitionError(`${what} has ${after.length} elements, but a range is [least, most]`);
   const [least, most]: readonly unknown[] = Array.isArray(after) ? after : [after, after];
   const isOpen = Array.isArray(after) && most === Number.POSITIVE_INFINITY;
   const range = [
@@ -63,7 +63,7 @@ export function toDurationRange(what: string, after: unknown, drift: number): Du
     isOpen ? UNBOUNDED : requirePositive(what, scaleDuration(what, most, SCALE + drift, Math.ceil)),
   ] as const;
   if ((least as number) <= (most as number)) return range;
-  throw new SynodError("badDefinition", `${what} is [${least}, ${most}], but a range is [least, most]`);
+  throw createDefinitionError(`${what} is [${least}, ${most}], but a range is [least, most]`);
 }
 
 /** Returns the drift in millionths, rounded up. Throws SYN006 unless it is at least 0 and less than 1. */
@@ -71,9 +71,10 @@ export function scaleDrift(drift: number | undefined): number {
   // The product of two doubles may lie just above the integer that it stands for.
   const millionths = Math.max(0, Math.ceil((drift ?? 0) * SCALE - 1e-6));
   if ((drift ?? 0) >= 0 && millionths < SCALE) return millionths;
-  throw new SynodError("badDefinition", `the drift must be at least 0 and less than 1, not ${drift}`, {
-    hint: "It is a fraction: 0.02 means 2 %.",
-  });
+  throw createDefinitionError(
+    `the drift must be at least 0 and less than 1, not ${drift}`,
+    "It is a fraction: 0.02 means 2 %.",
+  );
 }
 
 /**
@@ -81,14 +82,14 @@ export function scaleDrift(drift: number | undefined): number {
  * `roundOutwards`, which widens the range so that no run is lost.
  */
 function scaleDuration(what: string, given: unknown, factor: number, roundOutwards: (exact: number) => number): number {
-  if (typeof given !== "number")
-    throw new SynodError("badDefinition", `${what} is ${describeKind(given)}, not a duration`);
+  if (typeof given !== "number") throw createDefinitionError(`${what} is ${describeKind(given)}, not a duration`);
   if (!Number.isFinite(given) || given < 0)
-    throw new SynodError("badDefinition", `${what} is ${given}, but a duration must be finite and not negative`);
+    throw createDefinitionError(`${what} is ${given}, but a duration must be finite and not negative`);
   if (given > MAX_DURATION)
-    throw new SynodError("badDefinition", `${what} is ${given}, but a duration can be at most ${MAX_DURATION}`, {
-      hint: "Use a larger unit of time.",
-    });
+    throw createDefinitionError(
+      `${what} is ${given}, but a duration can be at most ${MAX_DURATION}`,
+      "Use a larger unit of time.",
+    );
   const product = Math.abs(given * factor);
   const nearest = Math.round(product);
   // A decimal fraction such as 0.1 is not exact as a double, so a product within rounding error counts as whole.
@@ -97,7 +98,8 @@ function scaleDuration(what: string, given: unknown, factor: number, roundOutwar
 
 function requirePositive(what: string, duration: number): number {
   if (duration > 0) return duration;
-  throw new SynodError("badDefinition", `${what} is 0, which could stop time`, {
-    hint: "If steps that take no time can follow each other forever, no later timer fires. Use a small positive value.",
-  });
+  throw createDefinitionError(
+    `${what} is 0, which could stop time`,
+    "If steps that take no time can follow each other forever, no later timer fires. Use a small positive value.",
+  );
 }

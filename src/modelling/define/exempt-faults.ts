@@ -5,7 +5,7 @@
  * determine the property's result, and the engines can memoise it without knowing the event. A crash and an ordinary
  * step never connect the same two states, even if they leave the nodes alike.
  */
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError, SynodError } from "../../errors.ts";
 import { requireKind } from "../values/value.ts";
 import type { ReadComponent, System } from "./system.ts";
 
@@ -36,9 +36,10 @@ export function validateExcept(name: string, except: unknown): { except?: readon
   const faults = [...(except as readonly ExemptFault[])];
   for (const fault of faults)
     if (!EXEMPTIBLE.includes(fault))
-      throw new SynodError("badDefinition", `property ${name} cannot exempt ${String(fault)}`, {
-        hint: '`except` takes "restart" (a crash) and "destroy" (a crash that loses the disk).',
-      });
+      throw createDefinitionError(
+        `property ${name} cannot exempt ${String(fault)}`,
+        '`except` takes "restart" (a crash) and "destroy" (a crash that loses the disk).',
+      );
   return faults.length === 0 ? {} : { except: faults };
 }
 

@@ -5,7 +5,7 @@
 
 import { escapeWorkflowCommands } from "../../base/printable.ts";
 import { createWarning } from "../../base/warning.ts";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import { type DefinitionValueKind, isKind, requireKind } from "../values/value.ts";
 import { findProperPlace } from "./misplaced-options.ts";
 import { findNearestName, formatDidYouMean } from "./names.ts";
@@ -61,7 +61,7 @@ function warnAboutUnknownField(
   const known = [...Object.keys({ ...required, ...optional }), ...harmless];
   const problem = `${what} has the unknown field ${name}`;
   const intended = value === undefined ? undefined : findIntendedField(name, values, fields);
-  if (intended !== undefined) throw new SynodError("badDefinition", problem, { hint: `Did you mean ${intended}?` });
+  if (intended !== undefined) throw createDefinitionError(problem, `Did you mean ${intended}?`);
   const place = isOfModel ? findProperPlace(name, value, known) : undefined;
   const generalAdvice = `${formatDidYouMean(name, known)}${fields.advice === undefined ? "" : `; ${fields.advice}`}`;
   const advice = place === undefined ? generalAdvice : `; write it as in: ${place}`;

@@ -3,7 +3,7 @@
 import { listNames } from "../../base/lists.ts";
 import { formatCount } from "../../base/numbers.ts";
 import { createWarning } from "../../base/warning.ts";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError, SynodError } from "../../errors.ts";
 import { requireKind } from "../values/value.ts";
 import { type Configuration, type Expectation, formatConfigurationName } from "./configuration.ts";
 import { type ModelDraws, resolveDrawValues } from "./draws.ts";
@@ -154,7 +154,7 @@ function validateConfiguration(what: string, configuration: UnvalidatedConfigura
   const warnings = validateConfigurationOrStage(what, configuration, CONFIGURATION, parameters);
   const { expect, stages } = configuration;
   const conflict = findConflict(configuration);
-  if (conflict !== undefined) throw new SynodError("badDefinition", `${what} ${conflict}`);
+  if (conflict !== undefined) throw createDefinitionError(`${what} ${conflict}`);
   return [
     ...warnings,
     ...(expect === undefined ? [] : validateFields(`${what}: expect`, expect, EXPECTATION)),
@@ -214,15 +214,14 @@ export function requireNames(model: string, configurations: readonly { readonly 
   const names = listNames(configurations);
   for (const name of [model, ...names.filter((each) => each !== "")])
     if (!/^[a-z0-9]+(-[a-z0-9]+)*$/.test(name))
-      throw new SynodError("badDefinition", `a model or configuration cannot be named ${JSON.stringify(name)}`, {
-        hint: "Use lower case letters, digits and dashes.",
-      });
+      throw createDefinitionError(
+        `a model or configuration cannot be named ${JSON.stringify(name)}`,
+        "Use lower case letters, digits and dashes.",
+      );
   const duplicate = findDuplicateName(names);
   if (duplicate === undefined) return;
   const which = duplicate === "" ? "without a name" : `called ${duplicate}`;
-  throw new SynodError("badDefinition", `${model} has two configurations ${which}`, {
-    hint: "Give one of them another name.",
-  });
+  throw createDefinitionError(`${model} has two configurations ${which}`, "Give one of them another name.");
 }
 
 /** Throws unless a configuration and its stages set and draw valid values, and its `runs` and `depth` are in range. */
@@ -262,9 +261,10 @@ export function requireRunsAndDepth(label: string, given: Record<keyof typeof LI
   for (const field of ["runs", "depth"] as const) {
     const value = given[field];
     if (value === undefined || (Number.isInteger(value) && value >= 1 && value <= LIMITS[field])) continue;
-    throw new SynodError("badDefinition", `${label}: \`${field}\` cannot be ${value}`, {
-      hint: `It must be a whole number from 1 to ${formatCount(LIMITS[field])}.`,
-    });
+    throw createDefinitionError(
+      `${label}: \`${field}\` cannot be ${value}`,
+      `It must be a whole number from 1 to ${formatCount(LIMITS[field])}.`,
+    );
   }
 }
 

@@ -6,7 +6,7 @@
  */
 import { includesName } from "../../base/lists.ts";
 import { isProjectDefinition } from "../../base/site.ts";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import type { Configuration } from "./configuration.ts";
 import type { PropertyMetadata } from "./evidence.ts";
 import type { Property } from "./property.ts";
@@ -41,9 +41,10 @@ export function resolveNameClashes<State, Model extends NameClashSubject<State>>
   }
   const clash = built.properties.find((each) => isTaken(each.name) && !canRename(each));
   if (clash !== undefined)
-    throw new SynodError("badDefinition", `${model} already has a property called ${clash.name}`, {
-      hint: "Give the added property another name.",
-    });
+    throw createDefinitionError(
+      `${model} already has a property called ${clash.name}`,
+      "Give the added property another name.",
+    );
   const renameIfTaken = <Each extends Property<never>>(property: Each): Each =>
     isTaken(property.name) && canRename(property) ? { ...property, name: toBundledName(property.name) } : property;
   const skipped = built.skipped?.map((each) => ({ ...each, property: renameIfTaken(each.property) }));

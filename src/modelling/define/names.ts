@@ -1,11 +1,11 @@
 /** Checks that names in definitions exist and are unique. Otherwise a typo could silently disable a step. */
 import { closest, distance } from "fastest-levenshtein";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 
 /** Throws SYN006 for an unknown name. The error message starts with `what`, followed by the name. */
 export function requireKnown(what: string, name: string, known: readonly string[]): void {
   if (known.includes(name)) return;
-  throw new SynodError("badDefinition", `${what} ${name}, which does not exist`, { hint: suggestName(name, known) });
+  throw createDefinitionError(`${what} ${name}, which does not exist`, suggestName(name, known));
 }
 
 /** Returns the first duplicate name, if any. */

@@ -4,7 +4,7 @@
  * (draws.ts).
  */
 import { createWarning } from "../../base/warning.ts";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import { type DrawDomain, formatCombination } from "./draws.ts";
 import { requireKnown } from "./names.ts";
 import type { Parameter, ParameterAssignment, Parameters } from "./parameters.ts";
@@ -15,14 +15,15 @@ export function collectNeeds(model: string, parameters: Parameters): ParameterAs
   for (const [name, needs] of all)
     for (const [other, value] of Object.entries(needs)) {
       const what = `${model}: parameter ${name} needs`;
-      if (other === name) throw new SynodError("badDefinition", `${what} itself`);
+      if (other === name) throw createDefinitionError(`${what} itself`);
       requireKnown(what, other, Object.keys(parameters));
       const needed = parameters[other] as Parameter;
       const isPossible = value !== undefined && (value === needed.default || value === needed.parse(String(value)));
       if (!isPossible)
-        throw new SynodError("badDefinition", `${what} ${other} to be ${JSON.stringify(value)}, which is impossible`, {
-          hint: `${other} accepts ${needed.accepts}.`,
-        });
+        throw createDefinitionError(
+          `${what} ${other} to be ${JSON.stringify(value)}, which is impossible`,
+          `${other} accepts ${needed.accepts}.`,
+        );
     }
   return all.length === 0 ? undefined : Object.fromEntries(all);
 }

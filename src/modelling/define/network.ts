@@ -11,7 +11,7 @@
  * message, which would otherwise block the ones behind it.
  */
 import { countOccurrences } from "../../base/counts.ts";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import { canonicalText } from "../values/value.ts";
 import type { Address, Message } from "./event.ts";
 import { validateFields } from "./fields.ts";
@@ -61,7 +61,7 @@ const SEMANTICS: Readonly<Record<Network["kind"], Omit<Network, "kind" | "noop">
  * (`"consume"`). It names that empty step, and has nothing to do with the no-op command of Multi-Paxos.
  */
 export function bag(options: { readonly noop: "leave" | "consume" }): Network {
-  if (options === undefined) throw new SynodError("badDefinition", 'bag needs an option, as in bag({ noop: "leave" })');
+  if (options === undefined) throw createDefinitionError('bag needs an option, as in bag({ noop: "leave" })');
   const warnings = validateFields("bag", options, { isOfModel: true, required: { noop: "a string" } });
   requireKnown("`noop` of a bag is", options.noop, ["leave", "consume"]);
   return createNetwork("bag", options.noop, warnings);

@@ -1,7 +1,7 @@
 /**
  * Compares the budgets of a stage with those of its configuration.
  */
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import type { System } from "./system.ts";
 
 /**
@@ -17,7 +17,7 @@ export function requireNarrower<State>(what: string, whole: System<State>, stage
     const limit = stageLimit === Number.POSITIVE_INFINITY ? "no limit" : stageLimit;
     const problem = `${what} allows more than the configuration: its ${name} is ${limit}, not ${allowed}`;
     const hint = "A stage may only restrict its configuration.";
-    throw new SynodError("badDefinition", problem, { hint });
+    throw createDefinitionError(problem, hint);
   }
 }
 

@@ -10,7 +10,7 @@
 import { dedupe, listNames } from "../../base/lists.ts";
 import { captureCallers } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError, SynodError } from "../../errors.ts";
 import { DeferredWork } from "../values/deferred/deferred-work.ts";
 import type { AuditMode } from "../values/purity/audit.ts";
 import { callUserCode } from "../values/purity/call.ts";
@@ -168,7 +168,7 @@ function compileSystem<State extends object>(
 ): System<State> {
   const { initial, actions, constraints = [] } = definition;
   const states = (Array.isArray(initial) ? initial : [initial]) as readonly State[];
-  if (states.length === 0) throw new SynodError("badDefinition", "there is no initial state");
+  if (states.length === 0) throw createDefinitionError("there is no initial state");
   const names = Object.keys(states[0] ?? {});
   requireSameComponents(states, names);
   /** Names that properties have tried to read but that are not components. */
@@ -200,9 +200,10 @@ function requireSameComponents(states: readonly object[], names: readonly string
   const keysByState = states.map((state) => Object.keys(state));
   for (const found of keysByState) {
     if (found.length === names.length && names.every((name) => found.includes(name))) continue;
-    throw new SynodError("badDefinition", `initial states must have the same components: [${names}] and [${found}]`, {
-      hint: FIXED_COMPONENTS_HINT,
-    });
+    throw createDefinitionError(
+      `initial states must have the same components: [${names}] and [${found}]`,
+      FIXED_COMPONENTS_HINT,
+    );
   }
 }
 
@@ -216,9 +217,10 @@ function collectFairness<State>(
     const event = canonicalText(toActionEvent(each));
     const fairness = toFairness(`action ${each.name}`, each.fair ?? true);
     if (known.has(event) && known.get(event) !== fairness)
-      throw new SynodError("badDefinition", `action ${each.name} is defined twice, with different fairness`, {
-        hint: "Give them different `args`, or the same `fair`.",
-      });
+      throw createDefinitionError(
+        `action ${each.name} is defined twice, with different fairness`,
+        "Give them different `args`, or the same `fair`.",
+      );
     known.set(event, fairness);
   }
   return {
@@ -350,8 +352,7 @@ function toEffect<State>(
     if (component < 0) throw createUnknownComponentError(title, name, components);
     const isRead = (action.reads as readonly string[]).includes(name);
     if (isBlindUpdate(value)) {
-      if (isRead)
-        throw new SynodError("badDefinition", `${title} reads ${name}, so it must write a value, not an update`);
+      if (isRead) throw createDefinitionError(`${title} reads ${name}, so it must write a value, not an update`);
       const what = `${title}, updating ${name},`;
       const apply = (old: Value) => applyBlindUpdate(what, name, value, old, audit);
       updates.push([component, { key: ["update", ...value.blind], apply, mayBeNoop: true }]);
@@ -394,7 +395,7 @@ function applyBlindUpdate(
 function createUnknownComponentError(title: string, name: string, components: readonly string[]): SynodError {
   const known = suggestName(name, components);
   const hint = findNearestName(name, components) === undefined ? `${known} ${FIXED_COMPONENTS_HINT}` : known;
-  return new SynodError("badDefinition", `${title} names ${name}, which does not exist`, { hint });
+  return createDefinitionError(`${title} names ${name}, which does not exist`, hint);
 }
 
 function isBlindUpdate(value: unknown): value is BlindUpdate<Value> {
@@ -408,7 +409,7 @@ function compileConstraints<State>(
   audit: ComponentAudit,
 ): { readonly bounds: readonly ModelBound[]; readonly constrain: (group: Group) => Group } {
   const duplicate = findDuplicateName(listNames(constraints));
-  if (duplicate !== undefined) throw new SynodError("badDefinition", `two state constraints are called ${duplicate}`);
+  if (duplicate !== undefined) throw createDefinitionError(`two state constraints are called ${duplicate}`);
   /** The constraints that have cut something off. */
   const reached = new Set<string>();
   const bounds = constraints.map(({ name, limit }) => ({ name, limit, reached: () => reached.has(name) }));

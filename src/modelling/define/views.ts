@@ -7,7 +7,7 @@
  */
 
 import { types } from "node:util";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import { isBytes } from "../values/bytes.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import { classifyValue, createRootPath, type Value, type ValueRecord } from "../values/value.ts";
@@ -51,9 +51,10 @@ function constructView<State, View>(view: (state: State) => View, state: State):
 /** Throws SYN006 if a view is being constructed. Must be called whenever a property reads the state. */
 export function requireNotConstructingView(): void {
   if (!isConstructing) return;
-  throw new SynodError("badDefinition", "the view in `sharedBy` reads the state eagerly", {
-    hint: "Define every field of the view as a getter, including the fields of array elements.",
-  });
+  throw createDefinitionError(
+    "the view in `sharedBy` reads the state eagerly",
+    "Define every field of the view as a getter, including the fields of array elements.",
+  );
 }
 
 /** Where a value of a state comes from: a component (one variable of the state), or the part that is projected. */

@@ -4,7 +4,7 @@
  * fields of the node's state, and survive a crash.
  */
 import { combineHash, hashText, mixHash } from "../../base/hash.ts";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import type { Address } from "../define/event.ts";
 import { FIRST_DATE, type RandomBitSource } from "../values/purity/sources.ts";
 import type { FakedSourceKind, OwnSources } from "../values/purity/stand-ins.ts";
@@ -24,7 +24,7 @@ const FIELD_BY_FAKE = { clock: "fakeClock", random: "fakeRandom" } as const;
 export function validateFakes(what: string, { fake }: AnyObjectNode): void {
   for (const each of fake || [])
     if (typeof each !== "string" || !Object.hasOwn(FIELD_BY_FAKE, each))
-      throw new SynodError("badDefinition", `${what}: fake may list "clock" and "random", not ${toShortText(each)}`);
+      throw createDefinitionError(`${what}: fake may list "clock" and "random", not ${toShortText(each)}`);
 }
 
 export const listFakes = ({ fake }: AnyObjectNode): FakedSourceKind[] =>
@@ -64,16 +64,13 @@ export class RunningFakes implements OwnSources {
   advanceClock(milliseconds: Value): void {
     const what = `${this.address}: advanceClock`;
     if (this.elapsed === undefined)
-      throw new SynodError("badDefinition", `${what} needs a clock of the object's own`, {
-        hint: 'Add `fake: ["clock"]` to its node.',
-      });
+      throw createDefinitionError(`${what} needs a clock of the object's own`, 'Add `fake: ["clock"]` to its node.');
     if (typeof milliseconds !== "number" || !Number.isInteger(milliseconds) || milliseconds < 0)
-      throw new SynodError(
-        "badDefinition",
+      throw createDefinitionError(
         `${what} needs a whole number of milliseconds, 0 or more, not ${toShortText(milliseconds)}`,
       );
     if (FIRST_DATE + this.elapsed + milliseconds > LAST_DATE)
-      throw new SynodError("badDefinition", `${what} goes beyond the last date that JavaScript has`);
+      throw createDefinitionError(`${what} goes beyond the last date that JavaScript has`);
     this.fields.fakeClock = this.elapsed + milliseconds;
   }
 }

@@ -6,7 +6,7 @@
 
 import { isDraft, original } from "immer";
 import { mapValues } from "../../base/records.ts";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import { requireArguments, warnAboutExtraArgument } from "../define/arguments.ts";
 import type { Address, Message } from "../define/event.ts";
 import { type Fields, validateFields } from "../define/fields.ts";
@@ -86,7 +86,7 @@ function validateObjectNode(definition: AnyObjectNode): string[] {
   const warnings = validateFields(what, definition, DEFINITION_FIELDS);
   const { on, actions = {}, timers = {}, save, load } = definition;
   if ((save === undefined) !== (load === undefined))
-    throw new SynodError("badDefinition", `${what} needs both \`save\` and \`load\`, or neither`);
+    throw createDefinitionError(`${what} needs both \`save\` and \`load\`, or neither`);
   for (const [type, handler] of Object.entries(on)) requireKind(`${what}: on.${type}`, handler, "a function");
   for (const [name, step] of [...Object.entries(actions), ...Object.entries(timers)])
     requireKind(`${what}: ${name}.run`, step?.run, "a function");

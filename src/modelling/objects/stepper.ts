@@ -6,7 +6,7 @@
  * choices, as when an object is built again from its inputs.
  */
 
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError, SynodError } from "../../errors.ts";
 import { requireRole } from "../define/arguments.ts";
 import type { Address, Message } from "../define/event.ts";
 import type { EngineHost } from "../define/host.ts";
@@ -138,9 +138,10 @@ class ContextChannel {
 
   private requireRunningStep(): RunningObjectStep {
     if (this.running !== undefined) return this.running;
-    const error = new SynodError("badDefinition", `the object of ${this.self} uses its context outside its own steps`, {
-      hint: "A callback must run before the handler returns, and not in `view`, `save`, a promise or a timer. If the library defers it, collect its work in the object, and do that in an action.",
-    });
+    const error = createDefinitionError(
+      `the object of ${this.self} uses its context outside its own steps`,
+      "A callback must run before the handler returns, and not in `view`, `save`, a promise or a timer. If the library defers it, collect its work in the object, and do that in an action.",
+    );
     // The error is also recorded, in case the library catches it.
     throw this.deferred?.noteFailure(error) ?? error;
   }

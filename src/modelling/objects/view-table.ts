@@ -13,7 +13,7 @@
  * The simulator never returns to an earlier state, so its steps use one live object, and add nothing to the table.
  */
 
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import type { Address, Event } from "../define/event.ts";
 import { COMPLETE_VIEW, type EngineHost, HOST, type NodeRun, type SystemScope } from "../define/host.ts";
 import { sameValue } from "../values/value.ts";
@@ -275,9 +275,10 @@ export class ViewTable {
       }
       const replayed = histories.get(`${this.stepper.identity.self} ${key}`);
       if (replayed !== undefined) return createEntry(key, replayed);
-      throw new SynodError("badDefinition", `${this.stepper.identity.self} has a state that no object of it has had`, {
-        hint: "Only the handlers of an object node can make or change its state.",
-      });
+      throw createDefinitionError(
+        `${this.stepper.identity.self} has a state that no object of it has had`,
+        "Only the handlers of an object node can make or change its state.",
+      );
     });
   }
 

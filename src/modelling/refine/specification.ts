@@ -6,7 +6,7 @@
 
 import { types } from "node:util";
 import { createLoopPoller } from "../../base/long-work.ts";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError, SynodError } from "../../errors.ts";
 import { detachFromBuild } from "../define/builds.ts";
 import { isSystem } from "../define/model.ts";
 import { formatDidYouMean } from "../define/names.ts";
@@ -135,7 +135,7 @@ export class Specification {
 
 function requireTransitionSystem(property: string, given: unknown): System<unknown> {
   const createError = (problem: string, hint: string) =>
-    new SynodError("badDefinition", `the specification of ${property} ${problem}`, { hint });
+    createDefinitionError(`the specification of ${property} ${problem}`, hint);
   const system = isObject(given) && !isSystem(given) ? given.system : given;
   const usage = "Pass the result of transitionSystem, or call a model that has one, as in voting().";
   if (!isSystem(system)) throw createError(`is ${describeKind(given)}`, usage);

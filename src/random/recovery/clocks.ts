@@ -6,7 +6,7 @@
  * timer without a duration takes half to all of a period.
  */
 
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import type { AnyNodeDefinition } from "../../modelling/actors/actors.ts";
 import { getMaxRemainingTime, toTimerClock, type Zone } from "../../modelling/define/clocks.ts";
 import { type DurationRange, SCALE, UNBOUNDED } from "../../modelling/define/durations.ts";
@@ -328,7 +328,7 @@ function parseTimerDuration(label: string, value: unknown): DurationRange | unde
   const [min, max, ...others]: readonly unknown[] = Array.isArray(value) ? value : [value, value];
   const areNumbers = typeof min === "number" && typeof max === "number" && others.length === 0;
   if (!(areNumbers && Number.isFinite(min) && min >= 0 && max >= min && max > 0))
-    throw new SynodError("badDefinition", `${label} is ${String(value)}, not a positive number or [least, most]`);
+    throw createDefinitionError(`${label} is ${String(value)}, not a positive number or [least, most]`);
   if (Number.isFinite(max)) return [min, max];
   return min === 0 ? undefined : [min, 2 * min];
 }

@@ -6,7 +6,7 @@
  * only when it is read (run-state.ts).
  */
 
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import type { Address, Event } from "../../modelling/define/event.ts";
 import { listComponentOwners, type System } from "../../modelling/define/system.ts";
 import { getInitialValues } from "../../modelling/trace/interpret.ts";
@@ -79,7 +79,7 @@ export class Cluster<State = unknown> {
     return this.survivors.getOrInsertComputed(stopped.join(), () => {
       const { nodes } = this;
       const unknown = stopped.findIndex((each) => each === undefined || !nodes.includes(each));
-      if (unknown >= 0) throw new SynodError("badDefinition", `the stopped node ${stopped[unknown]} does not exist`);
+      if (unknown >= 0) throw createDefinitionError(`the stopped node ${stopped[unknown]} does not exist`);
       const isStopped = nodes.map((node) => stopped.includes(node as Address));
       const isUp = nodes.map((node, component) => node !== undefined && !isStopped[component]);
       const listLiveGroups = (kind: FaultFreeStepKind) =>

@@ -5,7 +5,7 @@
  */
 
 import { formatCount } from "../../base/numbers.ts";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError, SynodError } from "../../errors.ts";
 import { type Address, parseNodeIndex, roleOf } from "../../modelling/define/event.ts";
 import { requireKnown } from "../../modelling/define/names.ts";
 import { type RecoveryDefinition, violation } from "../../modelling/define/property.ts";
@@ -58,9 +58,10 @@ export function validateDownRule(label: string, rule: Readonly<Record<string, un
   if (fields === 1 && typeof minorityOf === "string") return;
   if (fields === 2 && typeof of === "string" && Number.isInteger(atMost) && (atMost as number) >= 0) return;
   if (fields === 2 && typeof of === "string" && typeof isQuorum === "function") return;
-  throw new SynodError("badDefinition", `${label} does not say which nodes may stay down`, {
-    hint: 'Write { minorityOf: "server" }, { atMost: 1, of: "server" } or ["server 0"]. An object may add `recovering`.',
-  });
+  throw createDefinitionError(
+    `${label} does not say which nodes may stay down`,
+    'Write { minorityOf: "server" }, { atMost: 1, of: "server" } or ["server 0"]. An object may add `recovering`.',
+  );
 }
 
 export function describeDownRule(rule: DownNodeRule): string {
@@ -88,12 +89,9 @@ export function listDownSets(property: string, rule: DownNodeRule, system: Syste
     const later = members.filter((node) => set.every((other) => parseNodeIndex(other) < parseNodeIndex(node)));
     sets.push(...later.map((node) => [...set, node]));
     if (sets.length > ("isQuorum" in rule ? MAX_QUORUM_CANDIDATES : MAX_DOWN_SETS))
-      throw new SynodError(
-        "badDefinition",
+      throw createDefinitionError(
         `property ${property}: down allows over ${formatCount(MAX_DOWN_SETS)} sets of nodes`,
-        {
-          hint: "Use fewer nodes, or a function that picks one set in each state.",
-        },
+        "Use fewer nodes, or a function that picks one set in each state.",
       );
   }
   return sets;

@@ -7,7 +7,7 @@
  */
 
 import { createLoopPoller, LoopAbandoned } from "../../base/long-work.ts";
-import { isErrorOfKind, SynodError } from "../../errors.ts";
+import { createDefinitionError, isErrorOfKind, SynodError } from "../../errors.ts";
 import { getStateOrigin } from "../../modelling/actors/actors.ts";
 import type { Zone } from "../../modelling/define/clocks.ts";
 import type { Address } from "../../modelling/define/event.ts";
@@ -130,12 +130,9 @@ export class FaultFreeRunner<State = unknown> {
   /** Supplies the value of a component whenever a goal accesses it through `view`. */
   private readonly read = (component: number, projection?: Projection): Value => {
     if (this.starts[component] === "empty")
-      throw new SynodError(
-        "badDefinition",
+      throw createDefinitionError(
         "the goal of `recovers` cannot read messages with `inFlight` or a set network",
-        {
-          hint: "Once the faults are over, the network keeps no old messages. Read the nodes or an observer instead.",
-        },
+        "Once the faults are over, the network keeps no old messages. Read the nodes or an observer instead.",
       );
     const isOfNode = this.cluster.nodes[component] !== undefined;
     this.hasReadDownNode ||= isOfNode && !this.survivors.isUp[component];

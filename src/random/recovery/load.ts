@@ -3,7 +3,7 @@
  * makes one request, and they start in rounds. loaded-attempt.ts runs them.
  */
 
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import type { AnyNodeDefinition, ObserversByName } from "../../modelling/actors/actors.ts";
 import type { FaultFreeAdditions } from "../../modelling/define/additions.ts";
 import { type Address, roleOf } from "../../modelling/define/event.ts";
@@ -88,7 +88,7 @@ export function createLoadAdditions(
 ): FaultFreeAdditions {
   const { role, clients, rounds, observers } = load;
   if (!components.some((component) => component.name === `${role} 0`))
-    throw new SynodError("badDefinition", `${name} adds clients to the role ${role}, which has no nodes`);
+    throw createDefinitionError(`${name} adds clients to the role ${role}, which has no nodes`);
   const roundClients = Array.from({ length: rounds }, () => clients).flat();
   return { role, nodes: [clients[0]!, ...roundClients, clients[0]!], observers };
 }

@@ -21,7 +21,7 @@
  * system has come to a halt, which is a miss too.
  */
 
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import type { Address } from "../../modelling/define/event.ts";
 import { MAX_SETTLING_STEPS } from "./bursts.ts";
 import type { Survivors } from "./cluster.ts";
@@ -397,9 +397,10 @@ export class LoadedAttempt<State> {
     const { runner } = this;
     const step = runner.findLocalStep(run.runState, client);
     if (step === undefined)
-      throw new SynodError("badDefinition", `${client}, which ${this.task.name} adds, has no enabled action or timer`, {
-        hint: "Whatever its index, it must submit a request in an action, or in `start` with a timer that resends it.",
-      });
+      throw createDefinitionError(
+        `${client}, which ${this.task.name} adds, has no enabled action or timer`,
+        "Whatever its index, it must submit a request in an action, or in `start` with a timer that resends it.",
+      );
     run.take(step);
   }
 

@@ -8,7 +8,7 @@ import { setImmediate } from "node:timers";
 import { formatCount } from "../../base/numbers.ts";
 import { HAS_GROUPS, superviseGroup } from "../../base/process-group.ts";
 import { createWarning } from "../../base/warning.ts";
-import { SynodError, summariseError } from "../../errors.ts";
+import { createDefinitionError, summariseError } from "../../errors.ts";
 import type { Value } from "../../modelling/values/value.ts";
 import {
   awaitWithTimeout,
@@ -249,4 +249,4 @@ const SETUP_HINTS = {
 };
 
 const createSetupError = (problem: keyof typeof SETUP_HINTS, { command }: ProcessImplementation, reason: string) =>
-  new SynodError("badDefinition", `${problem} ${command.join(" ")}: ${reason}`, { hint: SETUP_HINTS[problem] });
+  createDefinitionError(`${problem} ${command.join(" ")}: ${reason}`, SETUP_HINTS[problem]);

@@ -6,7 +6,7 @@
 import { setImmediate } from "node:timers";
 import { inspect, isDeepStrictEqual } from "node:util";
 import { createWarning } from "../../base/warning.ts";
-import { SynodError, summariseError } from "../../errors.ts";
+import { createDefinitionError, SynodError, summariseError } from "../../errors.ts";
 import type { Address } from "../../modelling/define/event.ts";
 import { describeKind, mapParts, requireKind, type Value } from "../../modelling/values/value.ts";
 import { requireNoDoubt } from "../../verdict/doubts.ts";
@@ -131,9 +131,10 @@ export class InProcessHost implements ImplementationHost {
     const uncopied = findUncopyablePart(saved);
     if (uncopied === undefined)
       return inspect(saved, { depth: 4, compact: true, breakLength: Number.POSITIVE_INFINITY });
-    throw new SynodError("badDefinition", `\`save\` takes only plain data, bytes and dates, but it got ${uncopied}`, {
-      hint: "The node failed after a restart with an incomplete copy. Serialise the value, as for a real disk.",
-    });
+    throw createDefinitionError(
+      `\`save\` takes only plain data, bytes and dates, but it got ${uncopied}`,
+      "The node failed after a restart with an incomplete copy. Serialise the value, as for a real disk.",
+    );
   }
 
   private async startIncarnation(address: Address, saved: Value): Promise<NodeIncarnation> {
@@ -269,18 +270,20 @@ function validateNode(created: unknown): ImplementedNode {
     }
     return created;
   }
-  throw new SynodError("badDefinition", `\`create\` returns ${describeKind(created)}, not a node`, {
-    hint: "Return an object with the methods receive, timeout, act and state, as far as the role needs them.",
-  });
+  throw createDefinitionError(
+    `\`create\` returns ${describeKind(created)}, not a node`,
+    "Return an object with the methods receive, timeout, act and state, as far as the role needs them.",
+  );
 }
 
 /** Returns the call that takes a step. Throws SYN006 if the node lacks the method. */
 function createStepCall(node: ImplementedNode, input: Exclude<HostInput, { kind: "start" }>): () => unknown {
   const method = METHODS[input.kind];
   if (typeof node[method] !== "function")
-    throw new SynodError("badDefinition", `the implementation of ${input.node} has no method \`${method}\``, {
-      hint: "The model takes such a step, so the object that `create` returns needs that method.",
-    });
+    throw createDefinitionError(
+      `the implementation of ${input.node} has no method \`${method}\``,
+      "The model takes such a step, so the object that `create` returns needs that method.",
+    );
   if (input.kind === "deliver") return () => node.receive?.(input.from, copyPlainData(input.message));
   return input.kind === "timeout" ? () => node.timeout?.(input.timer) : () => node.act?.(input.action);
 }

@@ -1,6 +1,6 @@
 /** Validates the arguments of `conforms`. A test runs without type checking, so a misspelt option would weaken it. */
 
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError, SynodError } from "../../errors.ts";
 import { requireFixed } from "../../modelling/define/instances.ts";
 import { type Checkable, isModel, isSystem, requireCheckable } from "../../modelling/define/model.ts";
 import { requireKind } from "../../modelling/values/value.ts";
@@ -44,7 +44,7 @@ export function requireImplementation(implementation: Implementation): void {
     implementation.command.length === 0 ||
     !implementation.command.every((word) => typeof word === "string" && word !== "")
   )
-    throw new SynodError("badDefinition", `${label}: command must be an executable and its arguments, as strings`);
+    throw createDefinitionError(`${label}: command must be an executable and its arguments, as strings`);
 }
 
 export function requireOptions(options: ConformanceOptions): void {

@@ -4,7 +4,7 @@
  * array of cells (random/walk/step.ts).
  */
 
-import { SynodError, summariseError } from "../../errors.ts";
+import { createDefinitionError, SynodError, summariseError } from "../../errors.ts";
 import { handlesAtOnce, MAX_INLINE_MESSAGES } from "../../modelling/actors/reaction.ts";
 import type { Address, Event } from "../../modelling/define/event.ts";
 import { actsOn } from "../../modelling/define/event-kinds.ts";
@@ -216,10 +216,7 @@ export class ConformancePlayer {
   ): string[] {
     const hasState = "state" in output;
     if (!hasState && this.implementation.view !== undefined)
-      throw new SynodError(
-        "badDefinition",
-        `the implementation has a \`view\`, but ${node.address} reports no \`state\``,
-      );
+      throw createDefinitionError(`the implementation has a \`view\`, but ${node.address} reports no \`state\``);
     const state = hasState ? this.views.getOrInsertComputed(after, () => this.computeView(after)) : undefined;
     coverage.recordComparison(expectation, state);
     try {

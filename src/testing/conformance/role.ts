@@ -4,7 +4,7 @@
  * given to an implementation one by one.
  */
 
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import type { AnyNodeDefinition } from "../../modelling/actors/actors.ts";
 import { type Address, type Event, isSameEvent, roleOf } from "../../modelling/define/event.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
@@ -152,4 +152,4 @@ function requireDrivable(model: Checkable, nodes: readonly RoleNode[]): void {
 }
 
 const createUndrivableError = ({ name }: Checkable, reason: string, hint: string) =>
-  new SynodError("badDefinition", `no implementation can be tested against ${name}: ${reason}`, { hint });
+  createDefinitionError(`no implementation can be tested against ${name}: ${reason}`, hint);

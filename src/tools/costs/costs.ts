@@ -4,7 +4,7 @@
  */
 
 import { findByName, listNames } from "../../base/lists.ts";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError, SynodError } from "../../errors.ts";
 import type { InFlight } from "../../modelling/actors/actors.ts";
 import type { CostRun, CostTable } from "../../modelling/define/costs.ts";
 import { isReached } from "../../modelling/define/evaluate.ts";
@@ -74,9 +74,10 @@ type NodePlacement = Pick<CostTable, "together" | "outside">;
 export function measureCost<State>(model: Checkable<State>, span: CostSpan, placement: NodePlacement = {}): Cost {
   const { system } = model;
   if (!hasNodes(system))
-    throw new SynodError("badDefinition", `${model.name} has no nodes, so there are no messages to count`, {
-      hint: "Only an actorSystem has costs.",
-    });
+    throw createDefinitionError(
+      `${model.name} has no nodes, so there are no messages to count`,
+      "Only an actorSystem has costs.",
+    );
   const begin = span.from === undefined ? undefined : requireWitness(model, span.from);
   const ends = span.to.map((name) => requireWitness(model, name));
   const { together = [], outside = [] } = placement;

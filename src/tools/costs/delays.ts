@@ -9,7 +9,7 @@
  * the delays since the last timeout. Durations only decide which timers can fire next.
  */
 
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import type { InFlight } from "../../modelling/actors/actors.ts";
 import { type Address, type Event, isSameEvent, type Message, stripOutcome } from "../../modelling/define/event.ts";
 import type { NodeFault } from "../../modelling/define/event-kinds.ts";
@@ -78,9 +78,10 @@ export class DelayCounter<State> {
   injectFault(fault: NodeFault, node: Address): void {
     const faultStep = this.listSteps(fault).find(isOutcomeOf({ kind: fault, node }));
     if (faultStep === undefined)
-      throw new SynodError("badDefinition", `${fault} of ${node} is not enabled in the state where counting starts`, {
-        hint: "`faults` must allow it, and the node must have state to lose.",
-      });
+      throw createDefinitionError(
+        `${fault} of ${node} is not enabled in the state where counting starts`,
+        "`faults` must allow it, and the node must have state to lose.",
+      );
     this.take(faultStep);
   }
 

@@ -5,7 +5,7 @@ import { resolve } from "node:path";
 import { dedupe } from "../../../base/lists.ts";
 import { toProjectPath } from "../../../base/paths.ts";
 import { findBundledModelFile } from "../../../base/site.ts";
-import { SynodError } from "../../../errors.ts";
+import { createDefinitionError, SynodError } from "../../../errors.ts";
 import type { ModelEntry } from "../../../job/job-item.ts";
 import { findModelFiles, isOfOtherFile } from "../../../job/saved/origin.ts";
 import { stripConfiguration } from "../../../modelling/define/configuration.ts";
@@ -95,7 +95,7 @@ async function loadExportedModels(path: string, subject: string, origin: string)
 function requireDistinctModelNames(models: Model[], exporter: string): Model[] {
   const twice = findDuplicateName(models.map(({ modelName }) => modelName));
   if (twice === undefined) return models;
-  throw new SynodError("badDefinition", `${exporter} two models called ${twice}`, { hint: "Rename one of them." });
+  throw createDefinitionError(`${exporter} two models called ${twice}`, "Rename one of them.");
 }
 
 /**

@@ -5,7 +5,7 @@
  * after a crash.
  */
 
-import { SynodError } from "../../../errors.ts";
+import { createDefinitionError } from "../../../errors.ts";
 import { type DurationRange, scaleDrift, type Time, toDurationRange, UNBOUNDED } from "../../define/durations.ts";
 import type { Message } from "../../define/event.ts";
 import type { Timer } from "../../define/node.ts";
@@ -95,12 +95,9 @@ export class NodeTimers {
     const range =
       typeof after === "function" ? this.query(what, local, (self) => after(self, index), toRange) : toRange(after);
     if (fair === "strong" || (fair === false && range[1] !== UNBOUNDED))
-      throw new SynodError(
-        "badDefinition",
+      throw createDefinitionError(
         `${address}: ${name} has a duration, so it cannot have fair: ${JSON.stringify(fair)}`,
-        {
-          hint: "Its duration decides when it fires. Remove `fair`.",
-        },
+        "Its duration decides when it fires. Remove `fair`.",
       );
     return range;
   }
