@@ -1,4 +1,4 @@
-/** Removes duplicates from lists, and looks things up by name in them. All functions keep the order of the items. */
+/** Groups, sorts and filters arrays, and looks things up by name in them. Only sorting changes the order of items. */
 
 interface HasName {
   readonly name: string;
@@ -6,10 +6,14 @@ interface HasName {
 
 export const dedupe = <Item>(items: Iterable<Item> = []): Item[] => [...new Set(items)];
 
+/** Groups items by a key, in the order of the keys' first occurrence. */
+export function groupBy<Item>(items: readonly Item[], getKey: (item: Item) => unknown): Item[][] {
+  return [...Map.groupBy(items, (item) => getKey(item)).values()];
+}
+
 /** Keeps the first item with each key. */
 export function dedupeBy<Item>(items: readonly Item[], getKey: (item: Item) => unknown): Item[] {
-  const keys = items.map(getKey);
-  return items.filter((_, at) => keys.indexOf(keys[at]) === at);
+  return groupBy(items, getKey).map(([first]) => first as Item);
 }
 
 /** Keeps the first of the items that are the same. */

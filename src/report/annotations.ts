@@ -8,8 +8,7 @@
  */
 
 import { resolve } from "node:path";
-import { groupBy } from "../base/group-by.ts";
-import { dedupe } from "../base/lists.ts";
+import { dedupe, groupBy } from "../base/lists.ts";
 import { pluralise } from "../base/numbers.ts";
 import { toPrintable } from "../base/printable.ts";
 import { type CodeChange, formatLineRange, formatMoment, getLastLine } from "../job/result/code.ts";

@@ -4,8 +4,7 @@
  * similar way. `printed` names a configuration whose failures have been printed already, and so are not repeated.
  */
 
-import { groupBy } from "../base/group-by.ts";
-import { listNames } from "../base/lists.ts";
+import { listNames, groupBy } from "../base/lists.ts";
 import { formatCount, pluralise } from "../base/numbers.ts";
 import { compareByInterest, listFailures } from "../job/result/failures.ts";
 import type { CompletedOutcome, ErrorOutcome } from "../job/result/outcome.ts";

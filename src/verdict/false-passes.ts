@@ -4,7 +4,7 @@
  * Skipping a property is fine if another configuration checks it, or if the user's own selection leaves it out.
  * Otherwise it gives a warning, or an error if no configuration of the model could check it.
  */
-import { groupBy } from "../base/group-by.ts";
+import { groupBy } from "../base/lists.ts";
 import { createWarning } from "../base/warning.ts";
 import { createDefinitionError, SynodError } from "../errors.ts";
 import type { JobPart } from "../modelling/define/job-part.ts";

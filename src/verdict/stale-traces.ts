@@ -4,8 +4,7 @@
  * model say what became of each trace in each configuration. The status "lost" means that it could not be replayed.
  */
 
-import { groupBy } from "../base/group-by.ts";
-import { includesName } from "../base/lists.ts";
+import { includesName, groupBy } from "../base/lists.ts";
 import { createWarning } from "../base/warning.ts";
 import type { FalsePass, Ledger, LedgerEntry, UnreplayedEntry } from "./ledger.ts";
 

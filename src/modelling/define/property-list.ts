@@ -4,8 +4,7 @@
  * `<name>-advances`, which can be created only once the system's initial states are known.
  */
 
-import { groupBy } from "../../base/group-by.ts";
-import { dedupe, listNames } from "../../base/lists.ts";
+import { dedupe, listNames, groupBy } from "../../base/lists.ts";
 import { iterateWithPolling } from "../../base/long-work.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import type { Value } from "../values/value.ts";

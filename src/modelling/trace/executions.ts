@@ -7,7 +7,7 @@
  * recorded as an attempt, and only the attempts that belong to the step as it was taken are kept.
  */
 
-import { groupBy } from "../../base/group-by.ts";
+import { groupBy } from "../../base/lists.ts";
 import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import type { NodeReaction } from "../actors/reaction.ts";
 import {

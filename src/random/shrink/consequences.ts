@@ -3,7 +3,7 @@
  * sent, and so on. That takes a whole request or leader change out of a long run, in which its steps are interleaved
  * with those of many others. long-runs.ts calls it.
  */
-import { groupBy } from "../../base/group-by.ts";
+import { groupBy } from "../../base/lists.ts";
 import type { Event } from "../../modelling/define/event.ts";
 import { getEventType } from "../../search/engine/event-attributes.ts";
 import { getSimilarityKey } from "../walk/similarity.ts";

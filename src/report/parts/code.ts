@@ -3,7 +3,7 @@
  * code frames of the changed lines for which there is evidence. Other changed functions are only named.
  */
 
-import { groupBy } from "../../base/group-by.ts";
+import { groupBy } from "../../base/lists.ts";
 import { pluralise } from "../../base/numbers.ts";
 import {
   type ChangedLine,

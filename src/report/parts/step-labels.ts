@@ -5,7 +5,7 @@
  * node's name. A scenario is a test that lists steps in this same format, and ignores lines that start with `#`.
  */
 
-import { groupBy } from "../../base/group-by.ts";
+import { groupBy } from "../../base/lists.ts";
 import { actsOn } from "../../modelling/define/event-kinds.ts";
 import type { NodeLane } from "../../modelling/define/requests.ts";
 import { formatStepTime, toEventColumns } from "../../modelling/trace/describe.ts";

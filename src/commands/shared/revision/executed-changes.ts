@@ -8,8 +8,7 @@
  * - Nothing else that ran has changed.
  */
 
-import { groupBy } from "../../../base/group-by.ts";
-import { dedupe } from "../../../base/lists.ts";
+import { dedupe, groupBy } from "../../../base/lists.ts";
 import {
   type ChangedLine,
   type CodeChange,

@@ -8,7 +8,7 @@
  * `LATENCY`, and the longest timer `TIMEOUT`.
  */
 
-import { groupBy } from "../../../base/group-by.ts";
+import { groupBy } from "../../../base/lists.ts";
 import type { FaultBudget } from "../../../modelling/actors/faults.ts";
 import type { NodeFault } from "../../../modelling/define/event-kinds.ts";
 import type { Network } from "../../../modelling/define/network.ts";

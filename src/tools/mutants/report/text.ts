@@ -4,8 +4,7 @@
  */
 
 import { basename } from "node:path";
-import { groupBy } from "../../../base/group-by.ts";
-import { exclude } from "../../../base/lists.ts";
+import { exclude, groupBy } from "../../../base/lists.ts";
 import { formatCount, formatSeconds, pluralise } from "../../../base/numbers.ts";
 import {
   compact,
