@@ -21,6 +21,21 @@ export function dedupeWith<Item>(items: readonly Item[], isSame: (a: Item, b: It
   return items.filter((each, at) => items.findIndex((other) => isSame(each, other)) === at);
 }
 
+type SortKey = number | string | boolean;
+
+/** Compares numbers by size, and strings by their code units, which unlike a locale is the same on every machine. */
+export const compareSortKeys = (a: SortKey, b: SortKey): number => (a < b ? -1 : Number(a > b));
+
+/** Returns a new array with the lowest key first. Items with equal keys keep their order. */
+export function sortBy<Item>(items: Iterable<Item>, getKey: (item: Item) => SortKey): Item[] {
+  return [...items].sort((a, b) => compareSortKeys(getKey(a), getKey(b)));
+}
+
+/** Like `sortBy`, with the highest key first. */
+export function sortByDescending<Item>(items: Iterable<Item>, getKey: (item: Item) => number): Item[] {
+  return sortBy(items, (item) => -getKey(item));
+}
+
 /** Returns the items that are not among the `unwanted` ones. */
 export function exclude<Item>(items: readonly Item[], unwanted: readonly Item[]): Item[] {
   return items.filter((each) => !unwanted.includes(each));

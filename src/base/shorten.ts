@@ -7,6 +7,7 @@
  * longest part is shortened first, until the whole text fits.
  */
 import { formatCount, pluralise } from "./numbers.ts";
+import { sortBy, sortByDescending } from "./lists.ts";
 
 /** A pair of brackets, with the comma-separated items between them. */
 interface BracketGroup {
@@ -83,7 +84,7 @@ export function* generateShorterForms(text: string, strings: readonly StringInTe
   for (;;) {
     // A part's current form is its first. Replacing from the right keeps the offsets of the earlier parts valid.
     yield parts.reduceRight((rest, { start, end, forms }) => rest.slice(0, start) + forms[0] + rest.slice(end), text);
-    const [longest] = parts.filter(({ forms }) => forms.length > 1).sort((a, b) => getFormLength(b) - getFormLength(a));
+    const [longest] = sortByDescending(parts.filter(({ forms }) => forms.length > 1), getFormLength);
     if (longest === undefined) return;
     longest.forms.shift();
   }
@@ -129,7 +130,7 @@ function findParts(text: string, strings: readonly StringInText[]): ShortenableP
   const stringParts: ShortenablePart[] = [];
   // Each string is blanked out once found, so that neither a shorter string nor a bracket is found inside it.
   let masked = text;
-  const longestFirst = strings.toSorted((a, b) => b.text.length - a.text.length);
+  const longestFirst = sortByDescending(strings, ({ text }) => text.length);
   for (const { text: whole, focus } of longestFirst)
     for (let start = masked.indexOf(whole); start >= 0; start = masked.indexOf(whole, start + whole.length)) {
       const end = start + whole.length;
@@ -139,7 +140,7 @@ function findParts(text: string, strings: readonly StringInText[]): ShortenableP
     }
   const groups = findBracketGroups(masked, text).map((group) => ({ ...group, forms: listGroupForms(text, group) }));
   const isOutermost = (part: ShortenablePart) => !groups.some(({ start, end }) => start < part.start && part.end < end);
-  return [...groups, ...stringParts.filter(isOutermost)].sort((a, b) => a.start - b.start);
+  return sortBy([...groups, ...stringParts.filter(isOutermost)], ({ start }) => start);
 }
 
 /** Returns the forms of a bracketed collection, from the longest to the shortest. */

@@ -21,6 +21,7 @@ import type { Invocation } from "./shared/cli/terminal.ts";
 import { runSession } from "./shared/session/session.ts";
 import { countsAsFailure, readShard, restoreThrownError, type ShardOutcome } from "./shared/session/shard-file.ts";
 import { type LoadedShard, listMissingShards, requireSameJob, requireSameModel } from "./shared/session/shards.ts";
+import { sortBy } from "../base/lists.ts";
 
 export async function mergeCommand(invocation: Invocation): Promise<number> {
   const { folder, options } = invocation;
@@ -55,7 +56,7 @@ export async function mergeCommand(invocation: Invocation): Promise<number> {
     throw new Error("a merged result needs no model");
   };
 
-  const stopped = shards.filter(({ interrupted }) => interrupted).toSorted((a, b) => a.part - b.part);
+  const stopped = sortBy(shards.filter(({ interrupted }) => interrupted), ({ part }) => part);
   const isPartial = options.partial && missing.length + stopped.length > 0;
   if (isPartial) invocation.stderr.write(`warning: ${describeUnfinishedShards(stopped, missing)}\n`);
   // A shard that was not stopped leaves out configurations only because of `--bail`.
@@ -139,7 +140,7 @@ function findOwningShards(shards: readonly LoadedShard[], at: number): readonly 
 /** Merges the outcomes of one configuration. Throws the error that an unsharded run would have hit first. */
 function mergeOutcomes(outcomes: readonly ShardOutcome[]): EngineOutcome {
   const getRunNumber = (outcome: ShardOutcome) => ("run" in outcome ? (outcome.run?.random?.run ?? 0) : 0);
-  const [error] = outcomes.filter((each) => "error" in each).toSorted((a, b) => getRunNumber(a) - getRunNumber(b));
+  const [error] = sortBy(outcomes.filter((each) => "error" in each), getRunNumber);
   if (error !== undefined) throw restoreThrownError(error);
   const [first] = outcomes as [EngineOutcome];
   if ("gone" in first || outcomes.length === 1) return first;

@@ -3,7 +3,7 @@
  * with other values under which it has no effect.
  */
 
-import { includesName } from "../base/lists.ts";
+import { includesName, compareSortKeys } from "../base/lists.ts";
 import { pluralise } from "../base/numbers.ts";
 import type { DrawsResult } from "../modelling/define/draws.ts";
 import type { ParameterValue } from "../modelling/define/parameters.ts";
@@ -40,7 +40,7 @@ export function listUnsearchedValues(
   for (const [name, value] of simulations.map(selectEffectiveParameters).flatMap(listTriedValues))
     if (searched.every(({ parameters }) => parameters[name] !== value))
       byName.getOrInsertComputed(name, () => new Set()).add(value);
-  const sortValues = (values: Set<ParameterValue>) => [...values].sort((a, b) => (a < b ? -1 : 1));
+  const sortValues = (values: Set<ParameterValue>) => [...values].sort(compareSortKeys);
   return [...byName].map(([name, values]) => toPrintable(`${name}=${formatAsRanges(sortValues(values), " or ")}`, 200));
 }
 

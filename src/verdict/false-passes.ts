@@ -4,7 +4,7 @@
  * Skipping a property is fine if another configuration checks it, or if the user's own selection leaves it out.
  * Otherwise it gives a warning, or an error if no configuration of the model could check it.
  */
-import { groupBy } from "../base/lists.ts";
+import { groupBy, sortByDescending } from "../base/lists.ts";
 import { createWarning } from "../base/warning.ts";
 import { createDefinitionError, SynodError } from "../errors.ts";
 import type { JobPart } from "../modelling/define/job-part.ts";
@@ -57,7 +57,7 @@ function findUncheckedProperties(ledgers: readonly Ledger[]): FalsePass[] {
   const omissions = sound.flatMap(listOmissions);
   // Each group has the omissions of one property, in all the configurations that omit it.
   return groupBy(omissions, ({ record }) => getEntryKey(record)).flatMap((group) => {
-    const [mostRelevant] = group.toSorted((a, b) => getRank(b) - getRank(a));
+    const [mostRelevant] = sortByDescending(group, getRank);
     if (mostRelevant === undefined || sound.some((ledger) => hasChecked(ledger, mostRelevant.record))) return [];
     const isLeftOut = group.some((each) => isLeftOutByUser(each, ledgers));
     const reason = getSkipReason(mostRelevant);

@@ -6,7 +6,7 @@
  * and the report says which bugs they catch.
  */
 
-import { listNames } from "../../base/lists.ts";
+import { listNames, sortBy } from "../../base/lists.ts";
 import { formatWithOptions, quoteForShell } from "../../base/shell.ts";
 import { buildEntry, formatSelector, getEntryName, type ModelEntry } from "../../job/job-item.ts";
 import type { OnProgress } from "../../job/progress.ts";
@@ -123,7 +123,7 @@ export function selectMutants(entries: readonly ModelEntry[], options: CommandOp
   // The added properties may be a function of the model's parameters, which returns none for some configurations.
   const affected = all.filter((mutant) => listAddedProperties(mutant.build()).length > 0);
   if (affected.length === 0) throw createNothingAddedError();
-  return affected.toSorted((a, b) => Number(a.expected !== undefined) - Number(b.expected !== undefined));
+  return sortBy(affected, ({ expected }) => Number(expected !== undefined));
 }
 
 /** Returns the sound configurations that `synod check` would run, and the named planted bugs or else all of them. */

@@ -11,6 +11,7 @@ import { isDraft } from "immer";
 import { createDefinitionError, SynodError } from "../../errors.ts";
 import { detached } from "../values/purity/return-values.ts";
 import { canonicalText, createRootPath, describeKind, type ValuePath } from "../values/value.ts";
+import { compareSortKeys } from "../../base/lists.ts";
 
 /** The limit on the outcomes of one event. */
 export const MAX_OUTCOMES = 10_000;
@@ -92,7 +93,7 @@ function rankOptions(what: string, options: readonly unknown[]): OptionRanking {
     text: serialiseOption(option, path),
     position,
   }));
-  return ranking.sort((a, b) => (a.text < b.text ? -1 : Number(a.text > b.text)));
+  return ranking.sort((a, b) => compareSortKeys(a.text, b.text));
 }
 
 /**

@@ -7,7 +7,7 @@
  * times of a trace. A *zone* is the set of times that the clocks may have left in a state, given as a matrix of bounds.
  */
 
-import { exclude } from "../../base/lists.ts";
+import { exclude, compareSortKeys } from "../../base/lists.ts";
 import { UNBOUNDED } from "./durations.ts";
 import type { Address } from "./event.ts";
 
@@ -167,5 +167,5 @@ export function applyClockOperations(
     }
   }
   // The sort is stable, so clocks with the same name stay in the order of their age.
-  return running.sort((a, b) => (a.clock < b.clock ? -1 : Number(a.clock > b.clock)));
+  return running.sort((a, b) => compareSortKeys(a.clock, b.clock));
 }

@@ -16,6 +16,7 @@ import { canonicalText } from "../values/value.ts";
 import type { Address, Message } from "./event.ts";
 import { validateFields } from "./fields.ts";
 import { requireKnown } from "./names.ts";
+import { compareSortKeys } from "../../base/lists.ts";
 
 export interface InboxEnvelope {
   readonly from: Address;
@@ -113,7 +114,7 @@ export function sortSends<Sent extends { readonly to: Address; readonly message:
   // The sort is stable, so the messages to one receiver that get the empty suffix keep their order.
   return sent
     .map((each) => ({ each, key: `${each.to}\0${isUnordered?.(each) ? canonicalText(each.message) : ""}` }))
-    .sort((a, b) => (a.key < b.key ? -1 : Number(a.key > b.key)))
+    .sort((a, b) => compareSortKeys(a.key, b.key))
     .map(({ each }) => each);
 }
 

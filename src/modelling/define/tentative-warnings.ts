@@ -6,7 +6,7 @@
  * inconclusive.
  */
 
-import { dedupe } from "../../base/lists.ts";
+import { dedupe, sortBy } from "../../base/lists.ts";
 
 /** Creates the facts that a check can see. They are strings, so that threads and shards can exchange them. */
 export const FACTS = {
@@ -96,8 +96,7 @@ export const createTriggeredFact = ({ name }: { readonly name: string }): SeenFa
 /** Returns one entry for each set of properties. The result does not depend on the order of the entries. */
 export function mergeSeenFacts(all: readonly SeenFacts[]): SeenFacts[] {
   const withFacts = all.filter(({ facts }) => facts.length > 0);
-  return [...Map.groupBy(withFacts, ({ properties }) => JSON.stringify(dedupe(properties).sort()))]
-    .sort(([a], [b]) => (a < b ? -1 : 1))
+  return sortBy(Map.groupBy(withFacts, ({ properties }) => JSON.stringify(dedupe(properties).sort())), ([key]) => key)
     .map(([key, group]) => ({
       properties: JSON.parse(key),
       facts: dedupe(group.flatMap(({ facts }) => facts)).sort(),

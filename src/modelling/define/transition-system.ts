@@ -7,7 +7,7 @@
  * `update`. The fewer components it reads, the faster the search.
  */
 
-import { dedupe, listNames } from "../../base/lists.ts";
+import { dedupe, listNames, compareSortKeys } from "../../base/lists.ts";
 import { captureCallers } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
 import { createDefinitionError, SynodError } from "../../errors.ts";
@@ -435,7 +435,7 @@ function compileConstraints<State>(
 
   /** Makes a group also read the constraints' components, and have no steps in a state that violates one. */
   function constrain(group: Group): Group {
-    const reads = dedupe([...group.reads, ...compiled.flatMap((each) => each.reads)]).sort((a, b) => a - b);
+    const reads = dedupe([...group.reads, ...compiled.flatMap((each) => each.reads)]).sort(compareSortKeys);
     /** Narrows `values`, which are in the order of `reads`, to those of the `wanted` components. */
     const pick = (values: readonly Value[], wanted: readonly number[]) =>
       wanted.map((component) => values[reads.indexOf(component)]);

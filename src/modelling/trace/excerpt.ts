@@ -10,6 +10,7 @@ import { isBytes } from "../values/bytes.ts";
 import { sameValue, type Value } from "../values/value.ts";
 import { formatExactly, looksAlike, showValue } from "./describe.ts";
 import { getItemsByKey } from "./difference.ts";
+import { sortBy } from "../../base/lists.ts";
 
 export interface ExcerptFocus {
   /** Roughly how many characters a value may take. */
@@ -122,7 +123,7 @@ function addBrackets(value: Value, text: string): string {
  */
 function listKeysAroundFirstGap(keys: readonly string[]): string[] {
   if (!keys.every((key) => /^\d+$/.test(key))) return [];
-  const sorted = keys.toSorted((a, b) => Number(a) - Number(b));
+  const sorted = sortBy(keys, Number);
   const after = sorted.findIndex((key, at) => Number(key) !== Number(sorted[0]) + at);
   return after < 0 ? [] : sorted.slice(after - 1, after + 1);
 }

@@ -12,6 +12,7 @@ import { isRecord } from "../define/views.ts";
 import type { Value } from "../values/value.ts";
 import { showValue } from "./describe.ts";
 import { describeContrast, type ExcerptFocus, formatExcerpt, getPartsByKey, listDifferingKeys } from "./excerpt.ts";
+import { sortBy, sortByDescending } from "../../base/lists.ts";
 
 /** The characters for one field in each of the shorter versions. */
 const FIELD_WIDTHS = [200, 80];
@@ -74,7 +75,7 @@ function formatGroup(group: EqualNodeGroup, groups: readonly EqualNodeGroup[], f
   const { role, names, fields } = group;
   const peers = groups.filter((each) => each.role === role);
   const differing = new Set(peers.flatMap((peer) => listDifferingKeys(fields, peer.fields)));
-  const ordered = [...fields].sort(([a], [b]) => Number(differing.has(b)) - Number(differing.has(a)));
+  const ordered = sortByDescending(fields, ([key]) => Number(differing.has(key)));
   const listPeerValues = (field: string) => peers.map((peer) => peer.fields.get(field));
   const whole = ordered
     .map(([field, value]) => `${field} ${formatExcerpt(value, listPeerValues(field), focus)}`)
@@ -83,6 +84,6 @@ function formatGroup(group: EqualNodeGroup, groups: readonly EqualNodeGroup[], f
     const describeField = (field: string) => describeContrast(field, fields.get(field), peer.fields.get(field), focus);
     return `like ${peer.names[0]}, but ${listDifferingKeys(fields, peer.fields).map(describeField).join(", ")}`;
   });
-  const [shortest] = [whole, ...comparisons].sort((a, b) => a.length - b.length);
+  const [shortest] = sortBy([whole, ...comparisons], ({ length }) => length);
   return `${names.join(", ")}: ${shortest}`;
 }

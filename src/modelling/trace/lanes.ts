@@ -10,6 +10,7 @@
  */
 import { type Address, type Event, findSender } from "../define/event.ts";
 import type { NodeLane, StepLanes } from "../define/requests.ts";
+import { sortBy } from "../../base/lists.ts";
 
 export interface StepInLanes {
   readonly event: Event;
@@ -63,5 +64,5 @@ export function listUsedLanes(steps: readonly StepInLanes[]): UsedLane[] {
     if (sender !== undefined) recordUse(sender, lanes?.from, at + 1);
     if ("node" in event) recordUse(event.node, lanes?.node, at + 1);
   }
-  return [...used.values()].sort((a, b) => a.index - b.index);
+  return sortBy(used.values(), ({ index }) => index);
 }

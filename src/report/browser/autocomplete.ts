@@ -3,7 +3,7 @@
  * values that they take in the run. page/condition.ts defines the syntax.
  */
 
-import { dedupe } from "../../base/lists.ts";
+import { dedupe, sortByDescending } from "../../base/lists.ts";
 import { groupPartsByRole } from "../page/condition.ts";
 import { isLane, type RunPageData, type StatePart } from "../page/run-page-data.ts";
 import type { PageValuePool } from "../page/value-pool.ts";
@@ -20,7 +20,7 @@ export function createCompleter({ parts, states }: RunPageData, values: PageValu
   const byRole = groupPartsByRole(parts, ({ kind }) => kind !== "budget");
   // Every field that a condition can name, such as `any server.role`, with the nodes that it refers to.
   const knownFields = [...byRole].flatMap(([role, places]) => {
-    const fields = listTableFields(values, states, places).toSorted((a, b) => Number(b.changes) - Number(a.changes));
+    const fields = sortByDescending(listTableFields(values, states, places), ({ changes }) => Number(changes));
     const anyNode = { name: `any ${role}`, places };
     const singleNodes = places.map((place) => ({ name: parts[place]?.name ?? "", places: [place] }));
     const hasAny = places.length > 1 && places.every((place) => isLane(parts[place] as StatePart));

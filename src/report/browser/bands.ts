@@ -5,7 +5,7 @@
  */
 
 import { countOccurrences } from "../../base/counts.ts";
-import { dedupe } from "../../base/lists.ts";
+import { dedupe, sortBy } from "../../base/lists.ts";
 import { roleOf } from "../../modelling/define/event.ts";
 import { groupPartsByRole } from "../page/condition.ts";
 import { isLane, type RunPageData } from "../page/run-page-data.ts";
@@ -96,9 +96,9 @@ function assignTints(bands: readonly Omit<ValueBand, "tint" | "colour">[]): (tex
   const getKind = (text: string) => (areNumbers ? text : (text.split(" ")[0] ?? ""));
   const initialCounts = countOccurrences(bands.filter(({ first }) => first === 0).map(({ text }) => getKind(text)));
   const [commonest, ...otherInitial] = [...initialCounts].sort(([, a], [, b]) => b - a).map(([kind]) => kind);
-  const byAppearance = bands.toSorted((a, b) => a.first - b.first).map(({ text }) => getKind(text));
+  const byAppearance = sortBy(bands, ({ first }) => first).map(({ text }) => getKind(text));
   const ranked = areNumbers
-    ? byAppearance.toSorted((a, b) => Number(a) - Number(b))
+    ? sortBy(byAppearance, Number)
     : [commonest, ...byAppearance.filter((kind) => !initialCounts.has(kind)), ...otherInitial];
   const kinds = dedupe(ranked);
   return (text) => kinds.indexOf(getKind(text)) / Math.max(1, kinds.length - 1);

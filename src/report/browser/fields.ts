@@ -3,6 +3,7 @@
  * for the whole run so that the layout does not shift between steps.
  */
 import type { PageValuePool } from "../page/value-pool.ts";
+import { sortBy } from "../../base/lists.ts";
 
 export interface StateTableField {
   /** The path to the field, such as `["leads", "epoch"]`. It is empty if the state has no fields. */
@@ -27,7 +28,7 @@ export function listTableFields(
   places: readonly number[],
 ): readonly StateTableField[] {
   const columns = places.map((place) => new Set(states.map((state) => state[place])));
-  return expandFields(values, columns, []).sort((a, b) => Number(a.isHigh) - Number(b.isHigh));
+  return sortBy(expandFields(values, columns, []), ({ isHigh }) => Number(isHigh));
 }
 
 /** Returns one row for the field at `path`, or the rows of its nested fields if it is a small object. */

@@ -1,20 +1,21 @@
 /** Finds the steps of a run in which properties are violated, which the trace viewer tags and marks with bars. */
 
 import { findFirstViolation, type PageEvaluation, type RunPageData } from "../page/run-page-data.ts";
+import { sortBy, sortByDescending } from "../../base/lists.ts";
 
 /** Groups the properties by the step that first violates them. The one that the counterexample is for comes first. */
 export function groupByFirstViolation({
   judgements,
   property,
 }: RunPageData): ReadonlyMap<number, readonly PageEvaluation[]> {
-  const ordered = judgements.toSorted((a, b) => Number(b.name === property) - Number(a.name === property));
+  const ordered = sortByDescending(judgements, ({ name }) => Number(name === property));
   return Map.groupBy(ordered, ({ marks }) => findFirstViolation(marks));
 }
 
 /** Returns the violated properties in order of their first violation. */
 export function listViolatedProperties({ judgements }: RunPageData): readonly PageEvaluation[] {
   const violated = judgements.filter(({ marks }) => findFirstViolation(marks) >= 0);
-  return violated.sort((a, b) => findFirstViolation(a.marks) - findFirstViolation(b.marks));
+  return sortBy(violated, ({ marks }) => findFirstViolation(marks));
 }
 
 /** Returns the inclusive ranges of states in which a property is violated. Each property has a column of its own. */

@@ -5,7 +5,7 @@
  * The history of a step is what it records and what it changes in the observers that the violated property reads.
  */
 
-import { findByName, listNames } from "../../base/lists.ts";
+import { findByName, listNames, sortBy } from "../../base/lists.ts";
 import { actsOn } from "../../modelling/define/event-kinds.ts";
 import { type Evidence, listFollowUpSections } from "../../modelling/define/evidence.ts";
 import { pickParameterFields } from "../../modelling/define/instances.ts";
@@ -94,7 +94,7 @@ export function buildRunPageData<State>(input: RunPageInput<State>): RunPageData
     stages,
     loop: run.loop,
     lanes,
-    requestLanes: requests.map((each) => toRequestLane(each, lanes)).sort((a, b) => a.lane - b.lane),
+    requestLanes: sortBy(requests.map((each) => toRequestLane(each, lanes)), ({ lane }) => lane),
     parts: [
       ...parts,
       ...abstractVariables.map((variable): StatePart => ({ name: `abstract ${variable}`, kind: "abstract" })),

@@ -5,6 +5,7 @@
  */
 import { splitPath } from "./condition.ts";
 import type { PooledValue } from "./run-page-data.ts";
+import { sortByDescending } from "../../base/lists.ts";
 
 /** The structure of a value. */
 export type DecodedValue =
@@ -66,7 +67,7 @@ export class PageValuePool {
     const matches = [...this.nameItems(id)]
       .map(([name, value]) => ({ name, value, words: splitPath(name) }))
       .filter(({ words }) => words.length > 0 && words.every((word, at) => word === path[at]));
-    const [longest] = matches.sort((a, b) => b.words.length - a.words.length);
+    const [longest] = sortByDescending(matches, ({ words }) => words.length);
     if (longest === undefined) return { value: id, names: [], rest: path };
     const inner = this.followPath(longest.value, path.slice(longest.words.length));
     return { ...inner, names: [longest.name, ...inner.names] };

@@ -3,7 +3,7 @@
  * code frames of the changed lines for which there is evidence. Other changed functions are only named.
  */
 
-import { groupBy } from "../../base/lists.ts";
+import { groupBy, sortByDescending } from "../../base/lists.ts";
 import { pluralise } from "../../base/numbers.ts";
 import {
   type ChangedLine,
@@ -121,7 +121,7 @@ function renderCodeFrame(
   { style, width, verbose }: TextLayout,
 ): string[] {
   const weigh = (each: ChangedLine) => 2 * Number(isAdded(each)) + Number(hasCondition(each));
-  const shownLines = all.toSorted((a, b) => weigh(b) - weigh(a)).slice(0, count);
+  const shownLines = sortByDescending(all, weigh).slice(0, count);
   const digits = Math.max(...shownLines.map(({ line = "" }) => String(line).length));
   const columns = width - digits - 5;
   const formatLine = ({ text }: ChangedLine) => toPrintable(text.replaceAll("\t", " ").trim());

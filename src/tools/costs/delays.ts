@@ -18,6 +18,7 @@ import { type EnabledTransition, getInitialValues } from "../../modelling/trace/
 import { type MessageCopy, MessageTracker } from "../../modelling/trace/message-tracker.ts";
 import type { Value } from "../../modelling/values/value.ts";
 import { listMatchingSteps } from "../../report/correction.ts";
+import { sortBy } from "../../base/lists.ts";
 
 /** The limits of a run. */
 const MAX_STEPS = 10_000;
@@ -56,7 +57,7 @@ export class DelayCounter<State> {
     this.isLocal = isLocal;
     this.values = getInitialValues(system, 0);
     this.flights = new MessageTracker(system.components, this.values);
-    this.sent = this.flights.all.toSorted((a, b) => getSenderIndex(a) - getSenderIndex(b));
+    this.sent = sortBy(this.flights.all, getSenderIndex);
     this.scheduleArrivals();
   }
 
@@ -103,7 +104,7 @@ export class DelayCounter<State> {
   /** Returns the timeout to take in a quiescent state, if any is left, and counts it as fired. */
   private chooseTimeout(): EnabledTransition | undefined {
     const countFirings = (step: EnabledTransition) => this.timeouts.filter((key) => key === getTimerKey(step)).length;
-    const [next] = this.listSteps("timeout").sort((a, b) => countFirings(a) - countFirings(b));
+    const [next] = sortBy(this.listSteps("timeout"), countFirings);
     if (next === undefined || this.timeouts.length >= MAX_TIMEOUTS) return undefined;
     this.timeouts.push(getTimerKey(next));
     this.lastTimeout = this.now;

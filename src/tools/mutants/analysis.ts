@@ -6,7 +6,7 @@
  */
 
 import { relative, sep } from "node:path";
-import { dedupe, listNames } from "../../base/lists.ts";
+import { dedupe, listNames, sortBy } from "../../base/lists.ts";
 import { sum } from "../../base/numbers.ts";
 import { hasKeys } from "../../base/records.ts";
 import { SynodError } from "../../errors.ts";
@@ -362,8 +362,7 @@ function selectEdits(
   { places, folder }: MutationJob,
 ): NumberedEdit[] {
   // Files are loaded concurrently, so they must be sorted for the mutants to have the same numbers in every thread.
-  const all = [...edits]
-    .sort(([a], [b]) => (toRelativePath(a, folder) < toRelativePath(b, folder) ? -1 : 1))
+  const all = sortBy(edits, ([file]) => toRelativePath(file, folder))
     .flatMap(([source, fileEdits]) =>
       fileEdits.map((edit) => ({ source, edit, number: getEditNumber(edit, original.edits.get(source) ?? []) })),
     );

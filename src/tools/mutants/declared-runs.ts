@@ -36,6 +36,7 @@ import {
 import type { MutantFailure, MutantStatus } from "./result.ts";
 import { findMutantFailure } from "./routine-check.ts";
 import type { ProbeTally } from "./source/probes.ts";
+import { sortByDescending } from "../../base/lists.ts";
 
 export interface RunsTarget extends MutationTarget {
   readonly runs: number;
@@ -134,7 +135,7 @@ export class DeclaredRuns {
   private selectChunks(mutant: SourceMutant, work: number): MeasuredChunk[] {
     const computeDensity = ({ tally, result }: MeasuredChunk) => mutant.countDifferences([tally]) / (1 + result.work);
     const affected = this.measured.filter(({ tally }) => mutant.mayDifferIn([tally]));
-    const ranked = affected.sort((a, b) => computeDensity(b) - computeDensity(a));
+    const ranked = sortByDescending(affected, computeDensity);
     const selected: MeasuredChunk[] = [];
     for (const chunk of ranked)
       if (sum([...selected, chunk].map(({ result }) => result.work)) <= work) selected.push(chunk);

@@ -8,7 +8,7 @@
  * - Nothing else that ran has changed.
  */
 
-import { dedupe, groupBy } from "../../../base/lists.ts";
+import { dedupe, groupBy, sortByDescending } from "../../../base/lists.ts";
 import {
   type ChangedLine,
   type CodeChange,
@@ -130,7 +130,7 @@ function rankFunctions(
     const size = added.length + added.filter(hasCondition).length;
     return { ...group, score: size / rank / Math.sqrt(1 + otherUses) };
   });
-  return ranked.sort((a, b) => b.score - a.score);
+  return sortByDescending(ranked, ({ score }) => score);
 }
 
 /**

@@ -7,7 +7,7 @@
  */
 
 import { dirname, resolve } from "node:path";
-import { dedupe } from "../../../base/lists.ts";
+import { dedupe, sortByDescending } from "../../../base/lists.ts";
 import { isWithin } from "../../../base/paths.ts";
 import { summariseError } from "../../../errors.ts";
 import {
@@ -140,7 +140,7 @@ function sortByRarity(step: ExecutedCode, { executed: all }: CoveredRun): Functi
 function moveHandlerFirst(functions: readonly FunctionPlace[], { trigger }: ExecutedCode): readonly FunctionPlace[] {
   const normalise = (name: string) => name.toLowerCase().replaceAll(/^(?:on|handle)|[-_ ]/g, "");
   const named = functions.filter(({ name }) => trigger !== undefined && normalise(name) === normalise(trigger));
-  const [handler] = named.sort((a, b) => countLines(b) - countLines(a));
+  const [handler] = sortByDescending(named, countLines);
   return handler === undefined ? functions : dedupe([handler, ...functions]);
 }
 

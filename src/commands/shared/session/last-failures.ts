@@ -24,6 +24,7 @@ import { buildExceptionTrace, buildTrace, formatTraceFileName } from "../../../r
 import type { Counterexample } from "../../../verdict/result.ts";
 import { createLayout, formatExceptionTrace, type Invocation } from "../cli/terminal.ts";
 import { createTraceOrigin } from "./traces.ts";
+import { sortBy } from "../../../base/lists.ts";
 
 type ReproducedFailure = StillFailing | ModelError;
 
@@ -45,7 +46,7 @@ export class LastFailures {
   replay(all: readonly JobItem[]): void {
     const { previous, signal, options } = this.invocation;
     const open = all.filter(({ name }) => !previous?.found.has(name) && !previous?.lost.has(name));
-    for (const trace of this.traces.toSorted((a, b) => a.steps.length - b.steps.length)) {
+    for (const trace of sortBy(this.traces, ({ steps }) => steps.length)) {
       const item = open.find(({ name }) => name === trace.model && !this.stillFailing.has(name));
       if (item === undefined || signal.aborted) continue;
       const failure = this.retry(item, trace);

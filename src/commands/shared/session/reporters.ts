@@ -35,6 +35,7 @@ import { runWithStdout } from "../threads/reserved-stdout.ts";
 import { runWithCleanUp } from "./file-locks.ts";
 import type { SessionScope } from "./scope.ts";
 import { formatShardFileName, readShard } from "./shard-file.ts";
+import { sortBy } from "../../../base/lists.ts";
 
 const BUILT_IN_REPORTERS: ReadonlyMap<string, (run: CommandRun, setting: Setting) => Report> = new Map([
   ["html", createHtmlReport],
@@ -74,7 +75,7 @@ export async function loadReporters({ command, folder, options }: SessionScope) 
   // The verdict reporters come last, because they show the exit code, which depends on whether the other reports could
   // be written. Among them, those that may print come last, since printing cannot be taken back.
   // Any other reporter has the index -1.
-  return found.sort((a, b) => VERDICT_REPORTERS.indexOf(a.name) - VERDICT_REPORTERS.indexOf(b.name));
+  return sortBy(found, ({ name }) => VERDICT_REPORTERS.indexOf(name));
 }
 
 /** The reporters that must show a failure exactly if the exit code is not 0. */

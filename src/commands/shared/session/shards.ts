@@ -5,7 +5,7 @@
 
 import { join, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { dedupe, exclude, listNames } from "../../../base/lists.ts";
+import { dedupe, exclude, listNames, compareSortKeys } from "../../../base/lists.ts";
 import { pluralise } from "../../../base/numbers.ts";
 import { readJsonFile } from "../../../base/read-text.ts";
 import { SynodError } from "../../../errors.ts";
@@ -87,7 +87,7 @@ export function readShardWeights(folder: string, file: string | undefined): Shar
  * median of the known weights. The assignment is deterministic, so all machines agree on it.
  */
 export function assignToShard(names: readonly string[], weights: ShardWeights, { part, of }: Shard): number[] {
-  const known = names.flatMap((name) => weights.get(name) ?? []).sort((a, b) => a - b);
+  const known = names.flatMap((name) => weights.get(name) ?? []).sort(compareSortKeys);
   const median = known[known.length >> 1] ?? 1;
   const weighted = names.map((name, at) => ({ at, weight: weights.get(name) ?? median }));
   const loads = Array.from({ length: of }, () => ({ weight: 0, share: [] as number[] }));
@@ -99,7 +99,7 @@ export function assignToShard(names: readonly string[], weights: ShardWeights, {
     least.weight += weight;
     least.share.push(at);
   }
-  return (loads[part - 1]?.share ?? []).sort((a, b) => a - b);
+  return (loads[part - 1]?.share ?? []).sort(compareSortKeys);
 }
 
 export type LoadedShard<File = ShardFile> = File & { readonly path: string };

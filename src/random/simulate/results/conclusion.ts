@@ -6,7 +6,7 @@
  * A failure is *decisive* if it stops the simulation. The result keeps tentative warnings in `doubts`.
  */
 
-import { dedupe, dedupeBy, exclude, listNames } from "../../../base/lists.ts";
+import { dedupe, dedupeBy, exclude, listNames, sortBy } from "../../../base/lists.ts";
 import type { LimitKind } from "../../../base/long-work.ts";
 import { sum } from "../../../base/numbers.ts";
 import { omitUndefined } from "../../../base/records.ts";
@@ -153,7 +153,7 @@ export function buildSimulationResult(
 /** Aggregates the findings up to the first failure that stops the simulation. */
 function aggregate(outline: SimulationOutline, totals: readonly RoundTotals[], findings: RunFindings) {
   const { expected, stoppedBy, definition, refuted } = outline;
-  const inOrder = outline.failures.toSorted((a, b) => a.run - b.run);
+  const inOrder = sortBy(outline.failures, ({ run }) => run);
   const decisiveFailure = selectDecisiveFailures(expected, inOrder).at(0);
   // The last run (1-based) and the last round (0-based) that count.
   const lastRun = decisiveFailure?.run ?? Number.POSITIVE_INFINITY;
@@ -207,7 +207,7 @@ function aggregate(outline: SimulationOutline, totals: readonly RoundTotals[], f
     const round = findEarliest("enabled", name, lastRound);
     return { name, isIdle, ...omitUndefined({ round }) };
   });
-  const counted = totals.filter(({ round }) => round <= lastRound).sort((a, b) => a.round - b.round);
+  const counted = sortBy(totals.filter(({ round }) => round <= lastRound), ({ round }) => round);
   const listPerRound = (field: "runs" | "steps" | "cut") => counted.map((round) => round[field]);
   const inPlace = counted.map((round) => round.simulated);
   const rounds = {
@@ -219,7 +219,7 @@ function aggregate(outline: SimulationOutline, totals: readonly RoundTotals[], f
     ...(refuted.length > 0 && { refuted: refuted.toSorted() }),
   };
   const counts = { runs: sum(listPerRound("runs")), steps: sum(rounds.steps), cut: sum(rounds.cut) };
-  const furthest = decisiveFailure ? [] : [...findings.furthest].sort(([a], [b]) => (a < b ? -1 : 1));
+  const furthest = decisiveFailure ? [] : sortBy(findings.furthest, ([key]) => key);
   return { ...counts, failures, properties, witnesses, rounds, furthest };
 }
 
@@ -293,7 +293,7 @@ function refutesLongWait(part: SimulationResult, warning: NamedWarning): boolean
 
 /** Merges the warnings of shards. Each stands unless the runs of some shard refute it. */
 function mergeShardWarnings(parts: readonly SimulationResult[], refuted: readonly string[]): ResultWarnings {
-  const inOrder = parts.toSorted((a, b) => a.shard.part - b.shard.part);
+  const inOrder = sortBy(parts, ({ shard }) => shard.part);
   const keepStanding = <Named extends NamedWarning>(all: readonly Named[]) =>
     dedupeBy(all, getWarningKey).filter(
       (each) => !isRefuted(each, refuted) && !parts.some((part) => refutesLongWait(part, each)),

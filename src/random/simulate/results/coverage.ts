@@ -2,7 +2,7 @@
  * Aggregates the coverage of random runs: distinct states, the discovery rate, and step types per phase.
  * Each thread records its own rounds (coverage-recorder.ts). Coverage never affects the verdict.
  */
-import { dedupe } from "../../../base/lists.ts";
+import { dedupe, sortBy } from "../../../base/lists.ts";
 import { FingerprintSet } from "./fingerprint-set.ts";
 
 /** How often a type of step (`sort`) was taken in a phase, which is a node's role with its `phase` field, if any. */
@@ -65,7 +65,7 @@ export class CoverageTally {
     const { states, runs } = this;
     const start = Math.floor((0.75 * runs) / STRIDE);
     const rate = (states - this.statesByStride[start]!) / Math.max(1, runs - start * STRIDE);
-    const exercised = [...this.exercised].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, each]) => each);
+    const exercised = sortBy(this.exercised, ([key]) => key).map(([, each]) => each);
     return {
       states,
       statesAreMore: states >= MAX_STATES,

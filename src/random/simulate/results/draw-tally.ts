@@ -9,6 +9,7 @@
 import type { DrawDomain, DrawsResult } from "../../../modelling/define/draws.ts";
 import { hasEffect } from "../../../modelling/define/needs.ts";
 import type { ParameterAssignment, ParameterValue } from "../../../modelling/define/parameters.ts";
+import { compareSortKeys } from "../../../base/lists.ts";
 
 /** Returns the tally of one draw, or an empty one. `model` has the fixed values and the needs. */
 export function createDrawTally(
@@ -34,7 +35,7 @@ export function addDrawTallies(one: DrawsResult, other: DrawsResult): DrawsResul
   }));
   const effective = buildEffectiveField(one.effective ?? other.effective, (name) => {
     const values = new Set([one, other].flatMap((tally) => tally.effective?.[name] ?? []));
-    return [...values].sort((a, b) => (a < b ? -1 : 1));
+    return [...values].sort(compareSortKeys);
   });
   return { count: one.count + other.count, parameters, ...effective };
 }

@@ -8,6 +8,7 @@ import type { Event, Message } from "../../../modelling/define/event.ts";
 import { computeSortKey, type Inbox, type Network } from "../../../modelling/define/network.ts";
 import { sameValue } from "../../../modelling/values/value.ts";
 import type { LiveNode } from "./live-node.ts";
+import { compareSortKeys } from "../../../base/lists.ts";
 
 /** The `goneAt` of a packet that is still in flight. */
 const NEVER = 2 ** 30;
@@ -164,7 +165,7 @@ export class Packets {
     // A real inbox is sorted, and a set has no duplicates.
     const sorted = envelopes
       .map((envelope) => ({ envelope, order: computeSortKey(this.kind, envelope) }))
-      .sort((a, b) => (a.order < b.order ? -1 : Number(a.order > b.order)));
+      .sort((a, b) => compareSortKeys(a.order, b.order));
     return sorted
       .filter(({ order }, at) => this.kind !== "set" || order !== sorted[at - 1]?.order)
       .map(({ envelope }) => envelope);

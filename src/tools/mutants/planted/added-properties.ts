@@ -4,7 +4,7 @@
  * configuration with the added properties.
  */
 
-import { findByName, includesName, listNames } from "../../../base/lists.ts";
+import { findByName, includesName, listNames, sortBy } from "../../../base/lists.ts";
 import { quoteForShell } from "../../../base/shell.ts";
 import { addResultWarnings, listLabelledWarnings } from "../../../modelling/define/accepted-warnings.ts";
 import { type Checkable, listAddedProperties } from "../../../modelling/define/model.ts";
@@ -111,8 +111,7 @@ function summariseProperty(property: string, all: readonly TriedConfiguration[])
     partial: listSoundNames(filterByStatus("held").filter(({ trial, isWitness }) => trial.isPartial && !isWitness)),
     vacuous: listSoundNames(filterByStatus("vacuous")),
     unchecked: listSoundNames(filterByStatus("unknown")),
-    violations: filterByStatus("wrong")
-      .sort((a, b) => (a.steps ?? 0) - (b.steps ?? 0))
+    violations: sortBy(filterByStatus("wrong"), ({ steps }) => steps ?? 0)
       .map(({ name, steps = 0, message = "", trial, isSound }) => ({
         name,
         steps,

@@ -3,7 +3,7 @@
  * configurations, and which planted bugs it catches.
  */
 
-import { listNames } from "../../../base/lists.ts";
+import { listNames, sortByDescending } from "../../../base/lists.ts";
 import { formatCount, pluralise } from "../../../base/numbers.ts";
 import {
   compact,
@@ -90,8 +90,7 @@ function formatCatchLines(
     catches.map(({ name }) => toPrintable(name)),
     44,
   );
-  const rows = catches
-    .toSorted((a, b) => countStepsEarlier(b) - countStepsEarlier(a))
+  const rows = sortByDescending(catches, countStepsEarlier)
     .map((each) => ({ name: padToWidth(toPrintable(each.name), column), comparison: describeComparison(each) }));
   const fits = rows.every(({ name, comparison }) => `      ${name}  ${comparison}`.length <= width);
   const undecidedNote = `it may also catch ${formatNames(undecided, verbose)}, where the search stopped early`;

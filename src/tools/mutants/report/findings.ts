@@ -23,6 +23,7 @@ import {
   type UnconfirmedFailure,
 } from "../result.ts";
 import type { SourceMutationRun } from "./run.ts";
+import { sortBy } from "../../../base/lists.ts";
 
 export function listMutantResults({ plan, outcomes }: SourceMutationRun): MutantResult[] {
   return plan.mutations.flatMap((mutation, at) => {
@@ -111,7 +112,7 @@ export function groupFindings(results: readonly MutantResult[]): MutantFinding[]
     else finding.push(result);
   }
   for (const finding of findings) finding.sort((a, b) => getRank(a) - getRank(b));
-  return findings.sort(([a], [b]) => getRank(a) - getRank(b));
+  return sortBy(findings, ([first]) => getRank(first));
 }
 
 function belongTogether(earlier: MutantResult, later: MutantResult): boolean {

@@ -4,7 +4,7 @@
  */
 
 import { basename } from "node:path";
-import { exclude, groupBy } from "../../../base/lists.ts";
+import { exclude, groupBy, sortByDescending } from "../../../base/lists.ts";
 import { formatCount, formatSeconds, pluralise } from "../../../base/numbers.ts";
 import {
   compact,
@@ -91,7 +91,7 @@ function formatHeading(result: MutantResult, { verbose }: TextLayout): string {
 function groupByCommand(findings: readonly MutantFinding[]): MutantFinding[][] {
   const holes = findings.filter(([first]) => getProof(first));
   const groups = groupBy(holes, ([first]) => formatProofCommand(first) ?? "");
-  return groups.sort((a, b) => b.flat().length - a.flat().length);
+  return sortByDescending(groups, (each) => each.flat().length);
 }
 
 /** Shortens the groups evenly, so that the holes of one command do not hide the other commands. */
