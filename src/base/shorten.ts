@@ -7,7 +7,7 @@
  * longest part is shortened first, until the whole text fits.
  */
 import { formatCount, pluralise } from "./numbers.ts";
-import { sortBy, sortByDescending } from "./lists.ts";
+import { sortBy, sortByDescending, dedupe } from "./lists.ts";
 
 /** A pair of brackets, with the comma-separated items between them. */
 interface BracketGroup {
@@ -135,7 +135,7 @@ function findParts(text: string, strings: readonly StringInText[]): ShortenableP
     for (let start = masked.indexOf(whole); start >= 0; start = masked.indexOf(whole, start + whole.length)) {
       const end = start + whole.length;
       const shorter = STRING_LENGTHS.map((length) => excerptAround(whole, focus, length));
-      stringParts.push({ start, end, forms: [...new Set([whole, ...shorter])] });
+      stringParts.push({ start, end, forms: dedupe([whole, ...shorter]) });
       masked = masked.slice(0, start) + "\0".repeat(whole.length) + masked.slice(end);
     }
   const groups = findBracketGroups(masked, text).map((group) => ({ ...group, forms: listGroupForms(text, group) }));

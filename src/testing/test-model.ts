@@ -7,7 +7,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import * as vitest from "vitest";
 import { escapeWorkflowCommands, toPrintable } from "../base/printable.ts";
-import { omitUndefined } from "../base/records.ts";
+import { omitUndefined, hasKeys } from "../base/records.ts";
 import { parseSites } from "../base/site.ts";
 import { createDefinitionError, SynodError } from "../errors.ts";
 import {
@@ -116,7 +116,7 @@ function defineTests(model: unknown, testOptions: TestModelOptions, callSite: Er
   });
   const { saved, replays, ofOtherFiles } = planReplays(job, readable, { folder, options, selects: "tested model" });
   const request = { options, saved };
-  const variant = Object.keys(options.set).length === 0 ? "" : ` with ${formatCombination(options.set)}`;
+  const variant = !hasKeys(options.set) ? "" : ` with ${formatCombination(options.set)}`;
   const formatTitle = (name: string, remark = "") => escapeWorkflowCommands(toPrintable(name + variant + remark, 1000));
 
   // If they ran concurrently, the checks would share one thread, and count against each other's timeouts.

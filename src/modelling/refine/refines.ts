@@ -31,6 +31,7 @@ import { requireFinished } from "../values/purity/call.ts";
 import { requireKind, sameValue } from "../values/value.ts";
 import { Specification } from "./specification.ts";
 import { StateSet } from "./state-set.ts";
+import { exclude } from "../../base/lists.ts";
 
 /** The number of steps of the specification that a counterexample lists. */
 const MAX_LISTED_STEPS = 100;
@@ -132,7 +133,7 @@ export function refines<View, Abstract extends object>(
 
   const companionsFor = (start: RefinementStart<View>) =>
     createCompanions(start).map((each) => ({ ...each, definedAt }));
-  const variables = abstract.variables.filter((each) => !constant.includes(each));
+  const variables = exclude(abstract.variables, constant);
   const { deferred } = abstract.system;
   // A refinement covers every step, so `step` gets an empty `except`. The user's options are validated separately, so
   // that an `except` among them is reported as unknown.

@@ -10,7 +10,7 @@ import { isBytes } from "../values/bytes.ts";
 import { sameValue, type Value } from "../values/value.ts";
 import { formatExactly, looksAlike, showValue } from "./describe.ts";
 import { getItemsByKey } from "./difference.ts";
-import { sortBy } from "../../base/lists.ts";
+import { sortBy, dedupe } from "../../base/lists.ts";
 
 export interface ExcerptFocus {
   /** Roughly how many characters a value may take. */
@@ -38,7 +38,7 @@ const isSameKind = (a: Value, b: Value): boolean =>
   a instanceof Object && b instanceof Object && Object.getPrototypeOf(a) === Object.getPrototypeOf(b);
 
 export function listDifferingKeys(own: PartsByKey, other: PartsByKey): string[] {
-  return [...new Set([...own.keys(), ...other.keys()])].filter((key) => !sameValue(own.get(key), other.get(key)));
+  return dedupe([...own.keys(), ...other.keys()]).filter((key) => !sameValue(own.get(key), other.get(key)));
 }
 
 /** Describes how the value at a path differs from another, as in `sessions[client 7].last 3, no chosen[12]`. */
@@ -108,7 +108,7 @@ function excerptParts(value: Value, others: readonly Value[], focus: ExcerptFocu
     shown.set(key, text);
   }
   // An essential key may be one that only a peer has.
-  const allKeys = [...new Set([...keys, ...essential])];
+  const allKeys = dedupe([...keys, ...essential]);
   return addBrackets(value, joinWithGaps(allKeys.map((key) => shown.get(key))));
 }
 

@@ -13,6 +13,7 @@ import type { Component, Effect, System } from "../define/system.ts";
 import { canonicalText } from "../values/value.ts";
 import { type EventColumns, toEventColumns } from "./describe.ts";
 import type { AddressedMessage, RunPath, StateVector } from "./interpret.ts";
+import { dedupe, exclude } from "../../base/lists.ts";
 
 /** One copy of a message, tracked from when it is sent until it arrives. */
 export interface MessageCopy {
@@ -123,7 +124,7 @@ export class MessageTracker {
     // `listAddedEnvelopes(a, b)` is the multiset difference b − a. It matches the first of equal copies in b, so
     // reversing b leaves the oldest ones over.
     const gone = listAddedEnvelopes(inbox, before.toReversed(), this.getMessageId).reverse();
-    const remaining = before.filter((copy) => !gone.includes(copy));
+    const remaining = exclude(before, gone);
     const arrived = listAddedEnvelopes(remaining, inbox, this.getMessageId).map(({ from, message }) => {
       // After a tick, a message that seems new continues a vanished copy with the same sender and type.
       const isSameKind = (each: MessageCopy) => each.from === from && each.message.type === message.type;
@@ -194,6 +195,6 @@ function groupByDescription(
   describe: (message: AddressedMessage) => string,
 ): string[] {
   return [...Map.groupBy(messages, describe)].map(([description, alike]) =>
-    toPrintable(`${description} to ${[...new Set(alike.map(({ to }) => to))].join(", ")}`, 240),
+    toPrintable(`${description} to ${dedupe(alike.map(({ to }) => to)).join(", ")}`, 240),
   );
 }

@@ -6,6 +6,7 @@
 import { changesVariant, describeChangeResult, describeStepOutcome } from "./change-text.ts";
 import type { StateChange } from "./difference.ts";
 import type { ReplayedStep } from "./replay.ts";
+import { exclude } from "../../base/lists.ts";
 
 export interface RankedEffects {
   /** What the property reads, and what happens to messages, timers and disks. */
@@ -33,7 +34,7 @@ export function rankEffects(step: ReplayedStep): RankedEffects {
   ];
   const others = [...describeAll(tags), ...recorded.map(stripRecordsVerb), ...describeAll(fields), ...sends];
   if (relevant.length + others.length === 0) return { relevant, others: describeStepOutcome(step) };
-  return { relevant, others: others.filter((text) => !relevant.includes(text)) };
+  return { relevant, others: exclude(others, relevant) };
 }
 
 /** Shortens `records vote …` to `vote …`. An event that begins with a word needs no verb. */

@@ -14,6 +14,7 @@ import { describeKind, requireKind } from "../../modelling/values/value.ts";
 import { listAddresses } from "../walk/interned-event.ts";
 import { getNodeStates } from "./down-node-reliance.ts";
 import { validateGoalResult } from "./goal.ts";
+import { exclude, dedupe } from "../../base/lists.ts";
 
 type AddressList = readonly Address[];
 
@@ -78,7 +79,7 @@ function countMaxDown(rule: DownNodeRule, members: number): number {
 export function listDownSets(property: string, rule: DownNodeRule, system: System<unknown>): (readonly Address[])[] {
   const all = listAddresses(system);
   const role = getDownRole(rule);
-  requireKnown(`property ${property}: down names the role`, role, [...new Set(all.map(roleOf))]);
+  requireKnown(`property ${property}: down names the role`, role, dedupe(all.map(roleOf)));
   const members = all.filter((node) => roleOf(node) === role);
   const maxDown = countMaxDown(rule, members.length);
   const sets: (readonly Address[])[] = [[]];
@@ -110,7 +111,7 @@ export function leavesQuorum(
 ): boolean {
   const locals = getNodeStates(state)[of]!;
   const all = Array.from({ length: locals.length }, (_, index): Address => `${of} ${index}`);
-  const present = all.filter((node) => !absent.includes(node));
+  const present = exclude(all, absent);
   const isQuorumFor = (index: number, nodes: AddressList) =>
     requireBoolean(`\`isQuorum\` of ${name}`, isQuorum(locals[index], nodes));
   const voters = [...all.keys()].filter((index) => !absent.includes(all[index]!) && isQuorumFor(index, all));

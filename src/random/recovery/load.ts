@@ -9,6 +9,7 @@ import type { FaultFreeAdditions } from "../../modelling/define/additions.ts";
 import { type Address, roleOf } from "../../modelling/define/event.ts";
 import type { System } from "../../modelling/define/system.ts";
 import type { Cluster, Survivors } from "./cluster.ts";
+import { exclude, dedupe } from "../../base/lists.ts";
 
 /**
  * The value of the option `load`. Its functions receive states of the system that has the extra clients and observers.
@@ -47,7 +48,7 @@ export class LoadClients {
   readonly systemNodeCount: number;
 
   constructor({ role, clients, rounds }: ClientLoad, { nodes }: Cluster) {
-    const everyNode = [...new Set(nodes)].filter((node) => node !== undefined);
+    const everyNode = dedupe(nodes).filter((node) => node !== undefined);
     const members = everyNode.filter((node) => roleOf(node) === role) as Address[];
     const kinds = clients.length;
     // The extra clients are the last nodes of their role: `first`, then those of the rounds, then `last`.
@@ -69,7 +70,7 @@ export class LoadClients {
     listening: readonly Address[] = active,
   ): Survivors {
     const keepOnly = (clients: readonly Address[]) =>
-      cluster.getSurvivors([...down, ...this.all.filter((client) => !clients.includes(client))]);
+      cluster.getSurvivors([...down, ...exclude(this.all, clients)]);
     const running = keepOnly(active);
     if (listening === active) return running;
     const reachable = keepOnly(listening);

@@ -8,6 +8,7 @@ import { listDifferingFields } from "../../modelling/values/parts.ts";
 import { isSameState, UpdateChange } from "../walk/step.ts";
 import { listStatesBetween, type RunState } from "./run-state.ts";
 import type { SynchronousRun } from "./synchronous-run.ts";
+import { dedupe, exclude } from "../../base/lists.ts";
 
 const MAX_NAMES = 4;
 
@@ -26,7 +27,7 @@ export function describeStall({ runner, middle, runState }: SynchronousRun): Sta
   const fields = sortDistinct(late.flatMap((each) => nodes.flatMap((node) => listChangedFields(each, node))));
   const facts = sortDistinct(late.flatMap(listRecordedFacts));
   const earlier = sortDistinct(early.flatMap(listRecordedFacts));
-  const ceased = earlier.filter((type) => !facts.includes(type));
+  const ceased = exclude(earlier, facts);
   const end = runner.computeStateKey(runState);
   const isCycle = early.some((each) => isSameState(runner.computeStateKey(each), end));
   const isMoving = fields.length + facts.length > 0 && !isCycle;
@@ -60,7 +61,7 @@ function listRecordedFacts({ taken }: RunState): string[] {
   });
 }
 
-const sortDistinct = (names: readonly string[]): string[] => [...new Set(names)].sort();
+const sortDistinct = (names: readonly string[]): string[] => dedupe(names).sort();
 
 export function formatNames(names: readonly string[]): string {
   const shown = names.slice(0, MAX_NAMES).map((name) => `\`${name}\``);

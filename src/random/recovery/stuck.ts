@@ -4,7 +4,7 @@
  * final states of the nodes.
  */
 
-import { groupBy } from "../../base/lists.ts";
+import { groupBy, dedupe } from "../../base/lists.ts";
 import { formatCount } from "../../base/numbers.ts";
 import { toDisplayedEvent, tryToDisplay } from "../../modelling/define/display.ts";
 import type { Address, Event } from "../../modelling/define/event.ts";
@@ -132,7 +132,7 @@ function listInFlightTypes({ runState, survivors }: SynchronousRun): string[] {
   const types = cells.flatMap((cell) =>
     cell instanceof WalkMailbox ? cell.deliverable.map(({ eventType }) => eventType) : [],
   );
-  return [...new Set(types)].sort();
+  return dedupe(types).sort();
 }
 
 /** Returns a line for each kind of these steps. */

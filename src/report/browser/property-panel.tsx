@@ -10,6 +10,7 @@ import { findFirstViolation, isUnchecked, type PageEvaluation } from "../page/ru
 import { listViolatedProperties } from "./landmarks.ts";
 import { type SelectedStepProps, StepLink, useRunView } from "./run-view.tsx";
 import { BoldText, ShortText, Text } from "./value.tsx";
+import { exclude } from "../../base/lists.ts";
 
 export function PropertyPanel({ at }: SelectedStepProps) {
   const { run } = useRunView();
@@ -17,7 +18,7 @@ export function PropertyPanel({ at }: SelectedStepProps) {
   if (judgements.length === 0) return null;
   const checked = judgements.filter(({ kind }) => kind !== "sometimes");
   const violated = listViolatedProperties(run);
-  const unviolated = checked.filter((each) => !violated.includes(each));
+  const unviolated = exclude(checked, violated);
   const holding = unviolated.filter((each) => !isUnchecked(each));
   // Whether some property was evaluated in only a part of the states, so that "in every state" would claim too much.
   const isSampled = holding.some(({ marks }) => marks.includes("a"));

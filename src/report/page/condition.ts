@@ -14,6 +14,7 @@
 import { SynodError } from "../../errors.ts";
 import { roleOf } from "../../modelling/define/event.ts";
 import { isLane, type StatePart } from "./run-page-data.ts";
+import { listNames } from "../../base/lists.ts";
 
 /** A reference to a part of the state, or to a field within it. */
 export interface StateReference {
@@ -92,7 +93,7 @@ export function parseCondition(text: string, parts: readonly StatePart[]): State
   const trimmed = text.replace(/^[\s("']+/, "");
   const isAbout = (name: string) => trimmed.startsWith(name);
   // `was` also occurs in ordinary search text, so it counts only if the text starts with a part of the state.
-  const hasWas = /\swas\b/i.test(text) && ["any ", "another ", ...parts.map(({ name }) => name)].some(isAbout);
+  const hasWas = /\swas\b/i.test(text) && ["any ", "another ", ...listNames(parts)].some(isAbout);
   if (!hasWas && !text.match(TOKENS)?.some((token) => OPERATOR.test(token))) return undefined;
   const places: StateReference[] = [];
   return { places, readings: listBindings(text, parts).map((names) => parseClause(text, names, parts, places)) };
@@ -244,7 +245,7 @@ function parseReference(phrase: string, names: PartBinding): StateReference | un
 }
 
 function createUnknownPartError(text: string, parts: readonly StatePart[]): SynodError {
-  const names = parts.slice(0, 9).map(({ name }) => name);
+  const names = listNames(parts.slice(0, 9));
   return new SynodError("unknownProperty", `no part of the state is called ${text}`, {
     hint: `The parts are ${names.join(", ")}${parts.length > 9 ? ", …" : ""}.`,
   });

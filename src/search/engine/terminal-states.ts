@@ -10,6 +10,7 @@ import { sometimes } from "../../modelling/define/property.ts";
 import { TerminalStateDetector } from "../../modelling/trace/terminal-states.ts";
 import { PropertyEvaluator } from "./evaluation/evaluator.ts";
 import type { StateSpace } from "./state-space.ts";
+import { exclude } from "../../base/lists.ts";
 
 export class TerminalStateCheck<State> {
   readonly property: Ending<State>;
@@ -56,7 +57,7 @@ export class TerminalStateCheck<State> {
       return true;
     }
     // The property accepts runs that end at one of the bounds in its `upTo`. Any other bound leaves it open.
-    const bounds = reached.filter((each) => !this.property.upTo.includes(each));
+    const bounds = exclude(reached, this.property.upTo);
     if (bounds.length > 0) {
       this.firstOpen ??= { state, bounds };
       this.openEnds++;

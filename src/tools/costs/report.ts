@@ -1,6 +1,6 @@
 /** Renders cost tables as text with an ASCII plot, and as a Markdown page with SVG plots. */
 
-import { groupBy } from "../../base/lists.ts";
+import { groupBy, dedupe } from "../../base/lists.ts";
 import { formatCount, sum } from "../../base/numbers.ts";
 import {
   compact,
@@ -121,7 +121,7 @@ const NEVER = "never";
 function buildCostLines({ to, costs }: CostRow): CostLine[] {
   // Messages are counted up to the first witness only.
   const [first = ""] = to;
-  const types = [...new Set(costs.flatMap((cost) => Object.keys(cost?.[first]?.messages ?? {})))];
+  const types = dedupe(costs.flatMap((cost) => Object.keys(cost?.[first]?.messages ?? {})));
   const formatCells = (format: (spent: WitnessCost) => string, until = first) =>
     costs.map((cost) => {
       if (cost === null) return NONE;

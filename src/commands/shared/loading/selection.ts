@@ -10,7 +10,7 @@
 import { resolve } from "node:path";
 import { dedupe, dedupeWith, listNames } from "../../../base/lists.ts";
 import { toProjectPath } from "../../../base/paths.ts";
-import { filterKeys, mapValues } from "../../../base/records.ts";
+import { filterKeys, mapValues, hasKeys } from "../../../base/records.ts";
 import { formatWithOptions } from "../../../base/shell.ts";
 import { SynodError } from "../../../errors.ts";
 import { asksForSearch, hasSettings, type JobPurpose, planJob } from "../../../job/job.ts";
@@ -220,7 +220,7 @@ function createModelNeededError({ set, draw }: CommandOptions, entries: readonly
   const fitting = entries.find(({ model }) =>
     Object.keys({ ...set, ...draw }).every((name) => name in model.parameters),
   );
-  const [flag, command] = Object.keys(draw).length > 0 ? ["--draw", "simulate"] : ["--set", "check"];
+  const [flag, command] = hasKeys(draw) ? ["--draw", "simulate"] : ["--set", "check"];
   const modelName = fitting?.model.modelName ?? "<model>";
   return new SynodError("badParameter", `${flag} needs the name of a model, because there are several`, {
     hint: `Example: synod ${command} ${modelName}${formatSetFlags(set)}${formatDrawFlags(draw)}`,

@@ -8,7 +8,7 @@
  * - Nothing else that ran has changed.
  */
 
-import { dedupe, groupBy, sortByDescending } from "../../../base/lists.ts";
+import { dedupe, groupBy, sortByDescending, exclude } from "../../../base/lists.ts";
 import {
   type ChangedLine,
   type CodeChange,
@@ -120,7 +120,7 @@ function rankFunctions(
   suspectSteps: readonly ExecutedCode[],
   all: readonly ExecutedCode[],
 ) {
-  const otherSteps = all.filter((step) => !suspectSteps.includes(step));
+  const otherSteps = exclude(all, suspectSteps);
   const moments: ExecutionMoment[] = suspectSteps.map(({ when }) => when).filter((when) => when !== "property");
   const ranked = groupByFunction(edits, suspectSteps).map((group) => {
     // The cause may be merely the first use of a new feature, so the step after it in the list counts as much.

@@ -4,7 +4,7 @@
  * variables.
  */
 
-import { groupBy } from "../../../base/lists.ts";
+import { groupBy, dedupe } from "../../../base/lists.ts";
 import type { AnyNodeDefinition } from "../../../modelling/actors/actors.ts";
 import { roleOf } from "../../../modelling/define/event.ts";
 import { hasNodes, indexLocalComponents, type System } from "../../../modelling/define/system.ts";
@@ -78,7 +78,7 @@ function inferParticipants(initial: readonly InternedValue[]): GuidedParticipant
     return isUniform && parts.length > 1 && parts.length <= MAX_ENTRIES ? parts.length : 0;
   };
   const all = [...initial.keys()];
-  const processes = [...new Set(initial.map(countEntries))].flatMap((length) => {
+  const processes = dedupe(initial.map(countEntries)).flatMap((length) => {
     const components = all.filter((component) => countEntries(initial[component]!) === length);
     return Array.from({ length }, (_, entry) => ({ role: `one of ${length}`, components, entry, bit: 0, disk: [] }));
   });

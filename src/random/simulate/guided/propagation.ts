@@ -11,6 +11,7 @@ import type { WalkMailbox } from "../../walk/mailbox.ts";
 import type { Random } from "../../walk/random.ts";
 import { groupNodesByRole } from "./participants.ts";
 import type { GuidedRun } from "./run.ts";
+import { exclude } from "../../../base/lists.ts";
 
 /** The most hops by which the consequences of a step are followed. */
 const MAX_HOPS = 12;
@@ -49,7 +50,7 @@ export class Propagation {
     this.roles = groupNodesByRole(run.participants);
     this.inboxes = inboxes;
     this.isOrdered = inboxes[0]?.network === "fifo";
-    this.groups = [...system.groups.keys()].filter((group) => !faults.includes(group));
+    this.groups = exclude([...system.groups.keys()], faults);
     this.opaqueGroups = this.groups.filter(isOpaque);
   }
 

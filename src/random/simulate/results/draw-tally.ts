@@ -9,7 +9,7 @@
 import type { DrawDomain, DrawsResult } from "../../../modelling/define/draws.ts";
 import { hasEffect } from "../../../modelling/define/needs.ts";
 import type { ParameterAssignment, ParameterValue } from "../../../modelling/define/parameters.ts";
-import { compareSortKeys } from "../../../base/lists.ts";
+import { compareSortKeys, dedupe } from "../../../base/lists.ts";
 
 /** Returns the tally of one draw, or an empty one. `model` has the fixed values and the needs. */
 export function createDrawTally(
@@ -20,7 +20,7 @@ export function createDrawTally(
 ): DrawsResult {
   const parameters = Object.entries(values).map(([name, list]) => ({
     name,
-    values: [...new Set(list)].map((value) => ({ value, runs: value === combination[name] ? runs : 0 })),
+    values: dedupe(list).map((value) => ({ value, runs: value === combination[name] ? runs : 0 })),
   }));
   const draw = { ...model, parameters: { ...model?.parameters, ...combination } };
   const effective = buildEffectiveField(draw.needs, (name) => (hasEffect(name, draw) ? [draw.parameters[name]!] : []));
