@@ -6,20 +6,11 @@
  * call stacks at which the model and the property were defined, to find a file that exports them.
  */
 
-import { relative, resolve, sep } from "node:path";
+import { relative, resolve } from "node:path";
 import { findByName } from "../base/lists.ts";
 import { detectPackageManager } from "../base/package-manager.ts";
 import { quoteForShell } from "../base/shell.ts";
-import {
-  findBundledModelFile,
-  isProjectFile,
-  isSynodDefinition,
-  isUserCode,
-  type LazyCallStack,
-  listDefiningSites,
-  PACKAGE_ROOT,
-  type Site,
-} from "../base/site.ts";
+import { findBundledModelFile, isProjectFile, isSynodDefinition, isUserCode, type LazyCallStack, listDefiningSites, PACKAGE_ROOT, type Site, isInstalled } from "../base/site.ts";
 import { summariseError } from "../errors.ts";
 import { findDefiningFile } from "../job/saved/origin.ts";
 import { stripConfiguration } from "../modelling/define/configuration.ts";
@@ -271,7 +262,7 @@ function isMadeByTest(stack: readonly Site[], test: RunningTest): boolean {
 /** Returns the path of a file relative to the working folder, if it belongs to the project. */
 function toProjectPath(site: Site | undefined): string | undefined {
   const place = site === undefined ? "" : relative(process.cwd(), site.file);
-  return place !== "" && !place.startsWith("..") && !place.split(sep).includes("node_modules") ? place : undefined;
+  return place !== "" && !place.startsWith("..") && !isInstalled(place) ? place : undefined;
 }
 
 /** The seconds that an explanation may take if the timeout of the test is unknown. */

@@ -1,11 +1,12 @@
 /** Finds the tsconfig that applies to a file, following project references as `tsc` and editors do. */
 import { readFileSync } from "node:fs";
-import { dirname, join, resolve, sep } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import type { TransformFailure } from "esbuild";
 import { getOrStore } from "../disk-cache.ts";
 import { findFilesAbove } from "../files-above.ts";
 import { tryOrUndefined } from "../try-or-undefined.ts";
 import { loadEsbuild, loadTsconfigReader } from "./tools.ts";
+import { isInstalled } from "../site.ts";
 
 function parseProject(path: string) {
   const { createFilesMatcher, createPathsMatcher, parseTsconfig } = loadTsconfigReader();
@@ -63,5 +64,3 @@ function findIncludingProject(root: string, file: string): TsconfigProject | und
   }
   return undefined;
 }
-
-export const isInstalled = (file: string): boolean => file.split(sep).includes("node_modules");
