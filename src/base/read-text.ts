@@ -7,10 +7,7 @@ import { FILE_TOO_LONG, MAX_FILE_LENGTH } from "./limits.ts";
  * Returns the contents of a text file. Throws SYN024 if it cannot be read or decoded. If it is too long for a string,
  * throws the error that `createError` creates, without loading the file.
  */
-export function readTextFile(
-  path: string,
-  createError = (problem: string): Error => new SynodError("cannotRead", `cannot read ${path}: ${problem}`),
-): string {
+export function readTextFile(path: string, createError = (problem: string): Error => createFileError(path, problem)): string {
   try {
     const { size } = statSync(path);
     if (size <= MAX_FILE_LENGTH) {
@@ -52,22 +49,20 @@ export function readJsonFile(path: string, text = readTextFile(path)): unknown {
   try {
     return JSON.parse(text);
   } catch (failure) {
-    throw new SynodError("cannotRead", `cannot read ${path}: ${summariseError(failure)}`);
+    throw createReadError(path, failure);
   }
 }
 
 /** Converts a failure to read or decode a file into a SynodError. */
 export function createReadError(path: string, failure: unknown): SynodError {
-  if ((failure as NodeJS.ErrnoException).code !== "ERR_ENCODING_INVALID_ENCODED_DATA")
-    return new SynodError("cannotRead", `cannot read ${path}: ${describeReadFailure(failure)}`);
-  return new SynodError("cannotRead", `cannot read ${path}: it is not UTF-8`, { hint: "Save it again as UTF-8." });
+  const { code } = failure as NodeJS.ErrnoException;
+  if (code === "ERR_ENCODING_INVALID_ENCODED_DATA") return createFileError(path, "it is not UTF-8", "Save it again as UTF-8.");
+  if (code === "EISDIR") return createFileError(path, "it is a folder");
+  return createFileError(path, code === "ENOENT" ? "there is no such file" : summariseError(failure));
 }
 
-function describeReadFailure(failure: unknown): string {
-  const { code } = failure as NodeJS.ErrnoException;
-  if (code === "EISDIR") return "it is a folder";
-  return code === "ENOENT" ? "there is no such file" : summariseError(failure);
-}
+const createFileError = (path: string, problem: string, hint?: string) =>
+  new SynodError("cannotRead", `cannot read ${path}: ${problem}`, { hint });
 
 /** Detects the encoding from the byte order mark or the first character, which is ASCII in every file Synod reads. */
 export function detectEncoding([first, second]: Uint8Array): string {

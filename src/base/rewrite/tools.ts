@@ -7,6 +7,7 @@ import type * as Parser from "@babel/parser";
 import type * as Types from "@babel/types";
 import type * as Esbuild from "esbuild";
 import type * as GetTsconfig from "get-tsconfig";
+import { computeOnce } from "../memo.ts";
 
 const require = createRequire(import.meta.url);
 
@@ -14,20 +15,10 @@ export const loadEsbuild = (): typeof Esbuild => require("esbuild");
 export const readEsbuildVersion = (): string => require("esbuild/package.json").version;
 export const loadTsconfigReader = (): typeof GetTsconfig => require("get-tsconfig");
 
-let parserModule: typeof Parser | undefined;
-
-export function loadParser(): typeof Parser {
-  parserModule ??= loadWithoutSourceMaps(() => require("@babel/parser") as typeof Parser);
-  return parserModule;
-}
-
-let typesModule: typeof Types | undefined;
+export const loadParser = computeOnce((): typeof Parser => loadWithoutSourceMaps(() => require("@babel/parser")));
 
 /** Returns Babel's functions on syntax trees. It is called for every node, for which `require` would be too slow. */
-export function loadBabelTypes(): typeof Types {
-  typesModule ??= loadWithoutSourceMaps(() => require("@babel/types") as typeof Types);
-  return typesModule;
-}
+export const loadBabelTypes = computeOnce((): typeof Types => loadWithoutSourceMaps(() => require("@babel/types")));
 
 /** Node would keep Babel's large source maps in memory, although no report shows a location in Babel. */
 function loadWithoutSourceMaps<Module>(load: () => Module): Module {
