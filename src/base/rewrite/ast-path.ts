@@ -31,6 +31,13 @@ export function findAstPaths(tree: Node | undefined, isWanted = (_: Node) => tru
 export const findNodes = <Wanted extends Node>(tree: Node | undefined, isWanted: (node: Node) => node is Wanted) =>
   findAstPaths(tree, isWanted).map(([node]) => node as Wanted);
 
+export const findIdentifiers = (tree: Node | undefined): AstPath[] =>
+  findAstPaths(tree, ({ type }) => type === "Identifier");
+
+/** Returns the statements in some code whose type matches, except for those in nested functions. */
+export const findOwnStatements = (code: Node, type: RegExp): Node[] =>
+  findAstPaths(code, (node) => type.test(node.type)).flatMap((path) => (path.some(isFunction) ? [] : path[0]));
+
 export const isFunction = (node: Node | undefined): node is FunctionNode =>
   node !== undefined && "params" in node && "body" in node;
 
@@ -77,6 +84,12 @@ export function listChainNames(expression: Node): string[] {
   return isMember(node) ? [...listChainNames(node.object), getFieldName(node) ?? "[]"] : ["(…)"];
 }
 
+/** Returns a chain as a string, such as `Object.assign`. */
+export const formatChain = (expression: Node): string => listChainNames(expression).join(".");
+
+/** Returns the last name of a chain, such as the method that a callee names. */
+export const getLastName = (expression: Node): string => listChainNames(expression).at(-1) ?? "";
+
 /** Returns whether an expression is `null` or `undefined`. */
 export const isNullish = (node: Node): boolean =>
-  node.type === "NullLiteral" || listChainNames(node).join() === "undefined";
+  node.type === "NullLiteral" || formatChain(node) === "undefined";

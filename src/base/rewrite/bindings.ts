@@ -4,15 +4,7 @@
  * twice has two definitions.
  */
 import type { Function as FunctionNode, Node, Statement } from "@babel/types";
-import {
-  type AstPath,
-  findAstPaths,
-  isCall,
-  isFunction,
-  isMember,
-  listChainNames,
-  unwrapExpression,
-} from "./ast-path.ts";
+import { type AstPath, findAstPaths, isCall, isFunction, isMember, listChainNames, unwrapExpression, findIdentifiers } from "./ast-path.ts";
 import { loadSyntaxTree, resolveImport } from "./source-files.ts";
 import { readName } from "./tree.ts";
 
@@ -130,7 +122,7 @@ export class Bindings {
   private load(file: string): FileBindings {
     return this.files.getOrInsertComputed(file, () => {
       const tree = loadSyntaxTree(file);
-      const declared = findAstPaths(tree, ({ type }) => type === "Identifier").filter(isDeclaration);
+      const declared = findIdentifiers(tree).filter(isDeclaration);
       return {
         statements: tree?.type === "File" ? tree.program.body : [],
         declarations: Map.groupBy(declared, ([node]) => readName(node)),

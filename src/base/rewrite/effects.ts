@@ -4,18 +4,8 @@
  * unclear expression counts as having an effect, so that it causes no warning.
  */
 
-import type { Function as FunctionNode, Node, VariableDeclarator } from "@babel/types";
-import {
-  type AstPath,
-  type CallNode,
-  findAstPaths,
-  findNodes,
-  isCall,
-  isFunction,
-  isMember,
-  listChainNames,
-  unwrapExpression,
-} from "./ast-path.ts";
+import type { Function as FunctionNode, Node, ReturnStatement, VariableDeclarator } from "@babel/types";
+import { type AstPath, type CallNode, findAstPaths, findNodes, isCall, isMember, listChainNames, unwrapExpression, getLastName, findOwnStatements } from "./ast-path.ts";
 import type { Bindings } from "./bindings.ts";
 import { readName } from "./tree.ts";
 import { classifyUse } from "./value-flow.ts";
@@ -41,7 +31,7 @@ const mayAssert = (chain: readonly string[]): boolean =>
   ASSERTION_NAME.test(chain[0] ?? "") || ["should", "to", "assert"].some((name) => chain.includes(name));
 
 /** Returns whether a callee is a class of exceptions, such as `Error` or `assert.AssertionError`. */
-const isError = (callee: Node): boolean => /^([A-Z]\w*)?Error$/.test(listChainNames(callee).at(-1) ?? "");
+const isError = (callee: Node): boolean => /^([A-Z]\w*)?Error$/.test(getLastName(callee));
 
 /** Returns whether a node calls something without a name, as in `(() => {})()`. A chain has `(…)` for such a callee. */
 const isImmediateCall = (node: Node): boolean => listChainNames(node).join("") === "(…)()";
@@ -49,9 +39,7 @@ const isImmediateCall = (node: Node): boolean => listChainNames(node).join("") =
 /** Returns the expressions that a function returns. */
 export function listReturnedExpressions(fn: FunctionNode): Node[] {
   if (fn.body.type !== "BlockStatement") return [fn.body];
-  return findAstPaths(fn.body, (node) => node.type === "ReturnStatement").flatMap(([node, ...ancestors]) =>
-    node.type === "ReturnStatement" && node.argument && !ancestors.some(isFunction) ? [node.argument] : [],
-  );
+  return findOwnStatements(fn.body, /^Return/).flatMap((node) => (node as ReturnStatement).argument ?? []);
 }
 
 /** Returns the variables that some code declares, apart from those in patterns. */

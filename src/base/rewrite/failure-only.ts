@@ -1,9 +1,10 @@
 /** Finds the code of a file that runs only on a violation or an exception, and so is not meant to run in a pass. */
 import type { Node } from "@babel/types";
-import { type AstPath, findAstPaths, getFieldName, isCall, isFunction, listChainNames } from "./ast-path.ts";
+import { type AstPath, getFieldName, isCall, isFunction, formatChain, findOwnStatements } from "./ast-path.ts";
 import { readName } from "./tree.ts";
 
 const FAILING_FUNCTION = /^((\w+\.)?violation|assert\.fail|assertNever|unreachable)$/;
+const JUMP = /^(Return|Break|Continue)/;
 
 interface FailureCode {
   readonly nodes: Set<unknown>;
@@ -37,7 +38,7 @@ export function findFailureCode(paths: readonly AstPath[]): ReadonlySet<unknown>
 /** Returns whether a node leads to failure code, given what is known about its children and the next statement. */
 function endsInFailure([node, parent]: AstPath, { nodes, functions }: FailureCode): boolean {
   if (isCall(node)) {
-    const name = listChainNames(node.callee).join(".");
+    const name = formatChain(node.callee);
     return FAILING_FUNCTION.test(name) || functions.has(name);
   }
   if (node.type === "ThrowStatement") return true;
@@ -47,7 +48,7 @@ function endsInFailure([node, parent]: AstPath, { nodes, functions }: FailureCod
   if ("alternate" in node && nodes.has(node.consequent) && nodes.has(node.alternate)) return true;
   // A statement just before a failure only prepares it, unless it can jump elsewhere.
   const siblings: Node[] = parent?.type === "BlockStatement" ? parent.body : [];
-  return nodes.has(siblings[siblings.indexOf(node) + 1]) && listJumps(node).every(([jump]) => nodes.has(jump));
+  return nodes.has(siblings[siblings.indexOf(node) + 1]) && findOwnStatements(node, JUMP).every((jump) => nodes.has(jump));
 }
 
 /** Returns the identifier of a function, which may be that of its variable. */
@@ -55,6 +56,3 @@ function findFunctionId([node, parent]: AstPath): Node | undefined {
   if (node.type === "FunctionDeclaration") return node.id ?? undefined;
   return parent?.type === "VariableDeclarator" ? parent.id : undefined;
 }
-
-const listJumps = (code: Node): AstPath[] =>
-  findAstPaths(code, ({ type }) => /^(Return|Break|Continue)/.test(type)).filter((path) => !path.some(isFunction));

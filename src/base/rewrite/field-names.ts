@@ -6,17 +6,7 @@
  */
 
 import type { Node, ObjectExpression } from "@babel/types";
-import {
-  type AstPath,
-  findAstPaths,
-  getFieldName,
-  isCall,
-  isFunction,
-  isMember,
-  isNullish,
-  listChainNames,
-  unwrapExpression,
-} from "./ast-path.ts";
+import { type AstPath, findAstPaths, getFieldName, isCall, isFunction, isMember, isNullish, unwrapExpression, getLastName, formatChain } from "./ast-path.ts";
 import { hasUnknownImports, loadSyntaxTree, mentions, readSourceText } from "./source-files.ts";
 
 /** For each file and name, the nodes that have the name as their key or their text. */
@@ -56,7 +46,7 @@ export class FieldUsage {
       if (parent?.type !== "ObjectExpression") return node.type !== "StringLiteral";
       // A message has the field `type`, so it cannot become an object without one.
       if (getMessageType(parent) !== undefined && !siblings.has("type")) return false;
-      const isMerged = isCall(grandparent) && listChainNames(grandparent.callee).join() === "Object,assign";
+      const isMerged = isCall(grandparent) && formatChain(grandparent.callee) === "Object.assign";
       return (
         isMerged || hasDynamicKeys(parent) || parent.properties.some((each) => siblings.has(getFieldName(each) ?? ""))
       );
@@ -150,7 +140,7 @@ function isCreation([node, parent, grandparent]: AstPath): boolean {
   if (isMember(node))
     return (parent?.type === "AssignmentExpression" && parent.left === node) || parent?.type === "UpdateExpression";
   // What remains is a key, which creates the field unless it is destructured or only describes a `violation(…)`.
-  const isEvidence = isCall(grandparent) && listChainNames(grandparent.callee).join() === "violation";
+  const isEvidence = isCall(grandparent) && formatChain(grandparent.callee) === "violation";
   return parent?.type !== "ObjectPattern" && !isEvidence;
 }
 
@@ -171,7 +161,7 @@ function isBlank(value: Node): boolean {
 
 /** Returns whether a callee is one of Synod's functions whose strings are names and sentences, never keys. */
 const isDefinition = (callee: Node): boolean =>
-  /^(violation|always|alwaysEach|step|stepEach|sometimes|eventually|ofType)$/.test(listChainNames(callee).at(-1) ?? "");
+  /^(violation|always|alwaysEach|step|stepEach|sometimes|eventually|ofType)$/.test(getLastName(callee));
 
 /** Returns the type of a message literal, `unknown` if that is computed, and undefined for any other object. */
 function getMessageType({ properties }: ObjectExpression): string | { readonly unknown: true } | undefined {
@@ -188,13 +178,13 @@ const hasDynamicKeys = (literal: Node | undefined): boolean =>
 /** Returns whether the field that a use creates may end up in a message of the given type. */
 function mayBelongToMessage([node, parent, ...ancestors]: AstPath, type: string): boolean {
   // An assignment to `self.field` changes a node's own state.
-  if (isMember(node)) return listChainNames(node.object).join() !== "self";
+  if (isMember(node)) return formatChain(node.object) !== "self";
   if (parent?.type !== "ObjectExpression") return true;
   const literalType = getMessageType(parent);
   if (literalType !== undefined) return literalType === type || typeof literalType !== "string";
   // The object may be merged with a message, here or by a function that receives it.
   const isArgument =
     isCall(ancestors[0]) &&
-    !/^(define|actorSystem|set$|push$|add$)/.test(listChainNames(ancestors[0].callee).at(-1) ?? "");
+    !/^(define|actorSystem|set$|push$|add$)/.test(getLastName(ancestors[0].callee));
   return hasDynamicKeys(parent) || isArgument || ancestors.some((each) => each.type === "SpreadElement");
 }

@@ -6,7 +6,7 @@
  */
 import type { Node } from "@babel/types";
 import type { Site } from "../site.ts";
-import { type AstPath, findAstPaths, isCall, isFunction, isMember, listChainNames } from "./ast-path.ts";
+import { type AstPath, findAstPaths, isCall, isFunction, isMember, listChainNames, formatChain, findIdentifiers } from "./ast-path.ts";
 import { isReference } from "./bindings.ts";
 import { loadSyntaxTree, mayHaveScript, mayUse } from "./source-files.ts";
 import { isDiscarded } from "./value-flow.ts";
@@ -72,7 +72,7 @@ export class LaterUseAnalyser {
     // The value goes into a declaration, so it is used if one of the declared variables is.
     if (seen.has(declarator)) return false;
     seen.add(declarator);
-    const variables = findAstPaths(declarator.id ?? undefined, ({ type }) => type === "Identifier")
+    const variables = findIdentifiers(declarator.id ?? undefined)
       .filter(([, ...within]) => !within.some(({ type }) => type === "TSTypeAnnotation"))
       .flatMap(([name]) => listChainNames(name));
     return this.roots.has(declarator) || variables.some((each) => this.isVariableUsed(each, seen));
@@ -83,7 +83,7 @@ export class LaterUseAnalyser {
     const isUse = (reference: AstPath) => {
       const [, parent] = reference;
       // An importer knows a renamed export by another name, so it counts as used.
-      if (parent?.type === "ExportSpecifier") return listChainNames(parent.exported).join() !== variable;
+      if (parent?.type === "ExportSpecifier") return formatChain(parent.exported) !== variable;
       return this.mayBeUsed(reference, seen);
     };
     return references.filter(isReference).some(isUse) || this.isImported(variable);

@@ -4,15 +4,7 @@
  */
 import type { Node } from "@babel/types";
 import { isUserCode, type Site } from "../site.ts";
-import {
-  type AstPath,
-  findAstPaths,
-  isCall,
-  isFunction,
-  isMember,
-  listChainNames,
-  unwrapExpression,
-} from "./ast-path.ts";
+import { type AstPath, findAstPaths, isCall, isFunction, isMember, unwrapExpression, formatChain } from "./ast-path.ts";
 import { loadSyntaxTree } from "./source-files.ts";
 import { readName } from "./tree.ts";
 
@@ -52,9 +44,9 @@ export function isForMessage(stack: readonly Site[]): boolean {
 function holdsMessage(node: Node, child: Node | undefined): boolean {
   if (node.type === "TemplateLiteral") return node.quasis.some(({ value }) => /\p{L} | \p{L}/u.test(value.raw));
   if (node.type === "VariableDeclarator")
-    return /message|msg|label|context|why|reason/i.test(listChainNames(node.id).join());
+    return /message|msg|label|context|why|reason/i.test(formatChain(node.id));
   if (!isCall(node)) return false;
-  const called = listChainNames(node.callee).join(".");
+  const called = formatChain(node.callee);
   const position = (node.arguments as readonly unknown[]).indexOf(child);
   // The message follows one value in `assert(x, message)`, and two in `assert.equal(x, y, message)`.
   if (/^(assert|assert\.ok|expect)$/.test(called)) return position >= 1;
