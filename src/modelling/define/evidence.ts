@@ -1,7 +1,7 @@
 /** Property metadata, and the evidence that a violated property returns. */
 
 import { getSharedState } from "../../base/shared-state.ts";
-import { captureCallers, computeStackKey, type LazyCallStack } from "../../base/site.ts";
+import { captureCallers, computeStackKey, type LazyCallStack, type StackBoundary } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
 import { describeKind, isKind, requireKind } from "../values/value.ts";
 import { validateFields } from "./fields.ts";
@@ -144,6 +144,20 @@ export function validatePropertyOptions(
     };
   const warnings = validateFields(what, options, { isOfModel: true, harmless: [...COMMON_OPTIONS, ...extraOptions] });
   return warnings.length === 0 ? {} : { warnings };
+}
+
+/** Returns the fields common to all properties. `definition` is the API function that the model called. */
+export function createCommonFields(
+  definition: StackBoundary,
+  name: string,
+  given: PropertyOptions,
+  extraOptions?: readonly string[],
+): PropertyMetadata {
+  return {
+    ...toPropertyMetadata(name, given),
+    ...validatePropertyOptions(name, given, extraOptions),
+    definedAt: captureCallers(definition),
+  };
 }
 
 interface EvidenceTracking {
