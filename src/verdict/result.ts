@@ -10,6 +10,7 @@ import type { StoppedTimer } from "../modelling/define/system.ts";
 import type { SeenFacts, TentativeWarning } from "../modelling/define/tentative-warnings.ts";
 import type { PropertySkip, UncheckedProperty } from "../modelling/define/unchecked.ts";
 import type { Replay } from "../modelling/trace/replay.ts";
+import { type ObjectAssumptions } from "../modelling/define/host.ts";
 
 /** The reason why a result is inconclusive. */
 export type Inconclusive =
@@ -44,7 +45,8 @@ interface VacuityDetails {
   readonly usesExercises?: true;
 }
 
-export interface Counterexample extends Omit<Replay, "states"> {
+/** A run that violates a property. If the model draws parameters, it has the values of all parameters in this run. */
+export interface Counterexample extends Omit<Replay, "states">, Partial<ParameterAssignment> {
   readonly property: string;
   readonly evidence: Evidence;
   /** The index of the initial state that the trace starts from. */
@@ -53,10 +55,6 @@ export interface Counterexample extends Omit<Replay, "states"> {
   readonly saved?: string;
   /** Set if it is not the run in that file, but was found by a search for the same bug. */
   readonly isFoundBySearch?: true;
-  /** If the model draws parameters: the values of all parameters in this run, and those that are not the defaults. */
-  readonly parameters?: ParameterAssignment["parameters"];
-  readonly changed?: ParameterAssignment["changed"];
-  readonly needs?: ParameterAssignment["needs"];
   /** Set if the model draws nothing, and `parameters` are those of a smaller cluster that shrinking has found. */
   readonly isLowered?: true;
 }
@@ -189,7 +187,7 @@ export interface VerdictBasis {
 }
 
 /** `CheckResult` and `SimulationResult` add to this how far the search or the runs have got. */
-export interface CommonResult extends ParameterAssignment, ResultWarnings {
+export interface CommonResult extends ParameterAssignment, ResultWarnings, ObjectAssumptions {
   readonly name: string;
   readonly method: "search" | "runs";
   readonly verdict: "held" | "no-failure" | "violated" | "inconclusive";
@@ -212,10 +210,6 @@ export interface CommonResult extends ParameterAssignment, ResultWarnings {
   readonly leavesOut?: readonly string[];
   /** The properties on which the verdict says nothing. They are not among `properties`. */
   readonly unchecked?: readonly UncheckedProperty[];
-  /** The roles with object nodes. The verdict assumes that their views are complete. */
-  readonly assumedViews?: readonly string[];
-  /** The roles whose objects have a `fake`. The verdict covers no other times, and no other random numbers. */
-  readonly faked?: { readonly clock: readonly string[]; readonly random: readonly string[] };
   /** What the verdict of a job needs to know about the model. It is not a stable part of the API. */
   readonly basis?: VerdictBasis;
   /** Actions that were enabled despite being declared idle. */

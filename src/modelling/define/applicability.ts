@@ -13,7 +13,7 @@ import { describeKind } from "../values/value.ts";
 import { findNearestName, suggestName } from "./names.ts";
 import type { ParameterValues } from "./parameters.ts";
 import { isEvaluable, isRecovery, type Property } from "./property.ts";
-import type { SkippedProperty } from "./unchecked.ts";
+import { type SkippedProperty, type PropertyLists } from "./unchecked.ts";
 
 /** What a model's bounds rule out. */
 export interface BoundRestrictions {
@@ -38,17 +38,12 @@ export interface ApplicabilityContext extends BoundRestrictions {
   readonly appliesWithoutOverrides?: ((property: Property<never>) => boolean) | undefined;
 }
 
-interface ApplicabilitySubject<State> {
-  readonly properties: readonly Property<State>[];
-  readonly skipped?: readonly SkippedProperty[];
-}
-
 /**
  * Returns the model with its inapplicable properties moved to `skipped`. The remaining properties lose their `where`,
  * so that it is evaluated only once: a model that wraps this one may have other parameters.
  */
-export function skipInapplicable<State, Model extends ApplicabilitySubject<State>>(
-  model: Model & ApplicabilitySubject<State>,
+export function skipInapplicable<State, Model extends PropertyLists<State>>(
+  model: Model & PropertyLists<State>,
   context: ApplicabilityContext,
 ): Model {
   const properties: Property<State>[] = [];
@@ -140,7 +135,7 @@ export function appliesWith(parameters: ParameterValues, { name, where }: Proper
 
 /** Warns about each property that is skipped because its `independentOf` names a part that nothing idealises. */
 export function warnAboutUnknownParts(
-  { skipped = [] }: ApplicabilitySubject<never>,
+  { skipped = [] }: PropertyLists,
   listIdealisedParts: () => readonly string[],
 ): string[] {
   return skipped.flatMap(({ property: { name, independentOf }, reason, detail = "", origin }) => {
@@ -154,8 +149,8 @@ export function warnAboutUnknownParts(
 }
 
 /** Moves the `simulateOnly` properties to `skipped`, since only random runs check them. */
-export function skipSimulateOnly<State, Model extends ApplicabilitySubject<State>>(
-  model: Model & ApplicabilitySubject<State>,
+export function skipSimulateOnly<State, Model extends PropertyLists<State>>(
+  model: Model & PropertyLists<State>,
 ): Model {
   const skipped = model.properties.filter(({ simulateOnly }) => simulateOnly === true);
   if (skipped.length === 0) return model;
@@ -170,9 +165,9 @@ export function skipSimulateOnly<State, Model extends ApplicabilitySubject<State
 }
 
 /** Makes a search check the named properties, even if they are `simulateOnly`. */
-export function includeInSearch<State, Model extends ApplicabilitySubject<State>>(
+export function includeInSearch<State, Model extends PropertyLists<State>>(
   names: readonly string[],
-  model: Model & ApplicabilitySubject<State>,
+  model: Model & PropertyLists<State>,
 ): Model {
   const isWanted = ({ name, simulateOnly }: Property<State>) => simulateOnly && names.includes(name);
   if (!model.properties.some(isWanted)) return model;

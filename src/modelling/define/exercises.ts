@@ -12,27 +12,20 @@ import { type DrawDomain, formatCombination, type ModelDraws, pickCombination } 
 import { requireKnown } from "./names.ts";
 import type { ParameterValues } from "./parameters.ts";
 import type { System } from "./system.ts";
-
-interface ExercisingConfiguration {
-  readonly exercises?: readonly string[];
-  readonly expect?: object;
-  readonly full?: boolean;
-  readonly simulateOnly?: boolean;
-  readonly runs?: number;
-}
+import { type Configuration } from "./configuration.ts";
 
 /**
  * Returns whether a plain `synod check` runs a configuration and expects it to pass. Only such a configuration can
  * relieve the others of an action.
  */
-export const isRoutine = ({ full, simulateOnly, runs, expect }: ExercisingConfiguration) =>
+export const isRoutine = ({ full, simulateOnly, runs, expect }: Configuration) =>
   !full && !expect && (!simulateOnly || runs !== undefined);
 
 /** Returns the actions that only other configurations must enable. */
 export function listExercisedElsewhere(
   actions: readonly string[],
   ownActions: readonly string[],
-  configurations: readonly ExercisingConfiguration[],
+  configurations: readonly Configuration[],
 ): string[] {
   const listed = configurations.filter(isRoutine).flatMap(({ exercises = [] }) => exercises);
   return actions.filter((action) => listed.includes(action) && !ownActions.includes(action));
@@ -66,7 +59,7 @@ const LIMITS = { sampled: 100_000, built: 1000 };
  */
 export function attachExercises<Built extends ExercisedModel>(
   built: Built,
-  { exercises }: ExercisingConfiguration,
+  exercises: Configuration["exercises"],
 ): Built {
   if (exercises === undefined) return built;
   const known = new Set<string>();

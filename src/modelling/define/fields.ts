@@ -42,6 +42,10 @@ export function validateFields(what: string, given: unknown, fields: Fields): st
   return warnings;
 }
 
+export function listKnownFields({ required, optional, harmless = [] }: Fields): string[] {
+  return [...Object.keys({ ...required, ...optional }), ...harmless];
+}
+
 function isOmitted(value: unknown, kind: DefinitionValueKind): boolean {
   return value === undefined || value === null || (value === false && (kind === "an object" || kind === "a list"));
 }
@@ -56,13 +60,12 @@ function warnAboutUnknownField(
   name: string,
   fields: Fields,
 ): string {
-  const { required, optional, harmless = [], isOfModel } = fields;
   const value = values[name];
-  const known = [...Object.keys({ ...required, ...optional }), ...harmless];
+  const known = listKnownFields(fields);
   const problem = `${what} has the unknown field ${name}`;
   const intended = value === undefined ? undefined : findIntendedField(name, values, fields);
   if (intended !== undefined) throw createDefinitionError(problem, `Did you mean ${intended}?`);
-  const place = isOfModel ? findProperPlace(name, value, known) : undefined;
+  const place = fields.isOfModel ? findProperPlace(name, value, known) : undefined;
   const generalAdvice = `${formatDidYouMean(name, known)}${fields.advice === undefined ? "" : `; ${fields.advice}`}`;
   const advice = place === undefined ? generalAdvice : `; write it as in: ${place}`;
   return createWarning("unknown-field", [what, name], `${problem}, which is ignored${advice}`);

@@ -119,8 +119,11 @@ export function takeStatesFrom(system: ConfirmableSystem, source: ConfirmableSys
   if (own !== undefined && other !== undefined && own !== other) own.source = other;
 }
 
-interface ObjectAssumptions {
+/** What a verdict assumes about the objects of a system. */
+export interface ObjectAssumptions {
+  /** The roles with object nodes. The verdict assumes that their views are complete. */
   readonly assumedViews?: readonly string[];
+  /** The roles whose objects have a `fake`. The verdict covers no other times, and no other random numbers. */
   readonly faked?: FakedRoles;
 }
 

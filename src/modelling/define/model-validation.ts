@@ -1,6 +1,6 @@
 /** Validates a model definition and the result of its `build` function. */
 
-import { listNames } from "../../base/lists.ts";
+import { listNames, includesName } from "../../base/lists.ts";
 import { formatCount } from "../../base/numbers.ts";
 import { createWarning } from "../../base/warning.ts";
 import { createDefinitionError, SynodError } from "../../errors.ts";
@@ -8,11 +8,12 @@ import { requireKind } from "../values/value.ts";
 import { type Configuration, type Expectation, formatConfigurationName } from "./configuration.ts";
 import { type ModelDraws, resolveDrawValues } from "./draws.ts";
 import { generateInstances } from "./exercises.ts";
-import { emitWarnings, type Fields, validateFields } from "./fields.ts";
+import { emitWarnings, type Fields, validateFields, listKnownFields } from "./fields.ts";
 import { isProperty } from "./misplaced-options.ts";
 import { findDuplicateName, requireKnown } from "./names.ts";
 import { type Parameters, type ParameterValues, resolveParameters } from "./parameters.ts";
 import type { Property } from "./property.ts";
+import { filterKeys } from "../../base/records.ts";
 
 // The schemas for `validateFields`. Misspelling a `harmless` field causes only a warning, and `isOfModel` makes the
 // warning about a misplaced option say where it belongs.
@@ -97,15 +98,6 @@ const BUILT: Fields = {
 
 const SEARCH_LIMIT: Fields = { required: { seconds: "a number", advice: "a string" } };
 
-interface UnvalidatedConfiguration {
-  readonly name: string;
-  readonly set?: object;
-  readonly draw?: object;
-  readonly where?: unknown;
-  readonly expect?: object;
-  readonly stages?: readonly object[];
-}
-
 interface UnvalidatedBuild {
   readonly searchLimit?: object | undefined;
   readonly properties: readonly Property<never>[];
@@ -115,7 +107,7 @@ interface UnvalidatedBuild {
 interface UnvalidatedDefinition {
   readonly name: string;
   readonly parameters?: object;
-  readonly configurations?: readonly UnvalidatedConfiguration[];
+  readonly configurations?: readonly Configuration[];
 }
 
 /** Returns any warnings, and throws SYN006 if the definition is invalid. */
@@ -142,7 +134,7 @@ export function validateModel(definition: UnvalidatedDefinition): string[] {
 }
 
 /** Describes the first contradiction between a configuration's `draw` and its other options, if there is one. */
-function findConflict({ set = {}, draw, where, stages }: UnvalidatedConfiguration): string | undefined {
+function findConflict({ set = {}, draw, where, stages }: Configuration): string | undefined {
   if (draw === undefined) return where === undefined ? undefined : "has `where`, but no `draw`";
   if (Object.keys(draw ?? {}).length === 0) return "has a `draw` without parameters";
   if (stages !== undefined) return "has both `draw` and `stages`, which only a search can follow";
@@ -150,7 +142,7 @@ function findConflict({ set = {}, draw, where, stages }: UnvalidatedConfiguratio
   return both && `has ${both} in both \`set\` and \`draw\``;
 }
 
-function validateConfiguration(what: string, configuration: UnvalidatedConfiguration, parameters: object): string[] {
+function validateConfiguration(what: string, configuration: Configuration, parameters: object): string[] {
   const warnings = validateConfigurationOrStage(what, configuration, CONFIGURATION, parameters);
   const { expect, stages } = configuration;
   const conflict = findConflict(configuration);
@@ -167,9 +159,9 @@ function validateConfiguration(what: string, configuration: UnvalidatedConfigura
 /** Validates a configuration or a stage, in which a parameter has an effect only inside `set`. */
 function validateConfigurationOrStage(what: string, given: object, fields: Fields, parameters: object): string[] {
   requireKind(what, given, "an object");
-  const knownFields = [...Object.keys({ ...fields.required, ...fields.optional }), ...(fields.harmless ?? [])];
+  const knownFields = listKnownFields(fields);
   const misplaced = Object.keys(given).filter((name) => Object.hasOwn(parameters, name) && !knownFields.includes(name));
-  const others = Object.fromEntries(Object.entries(given).filter(([name]) => !misplaced.includes(name)));
+  const others = filterKeys({ ...given }, (name) => !misplaced.includes(name));
   return [
     ...validateFields(what, others, fields),
     ...misplaced.map((name) =>
@@ -199,7 +191,7 @@ export function validateBuilt(model: string, built: UnvalidatedBuild): string[] 
 function warnAboutUncheckedLandmarks({ properties, landmarks = [] }: UnvalidatedBuild): string[] {
   return landmarks
     .filter((each) => isProperty(each) && each.kind !== "sometimes")
-    .filter(({ name }) => properties.every((property) => property.name !== name))
+    .filter(({ name }) => !includesName(properties, name))
     .map(({ name }) =>
       createWarning(
         "unchecked-property",
@@ -210,7 +202,7 @@ function warnAboutUncheckedLandmarks({ properties, landmarks = [] }: Unvalidated
 }
 
 /** Throws SYN006 unless the model and its configurations have kebab-case names, and no configuration name repeats. */
-export function requireNames(model: string, configurations: readonly { readonly name: string }[]): void {
+export function requireNames(model: string, configurations: readonly Configuration[]): void {
   const names = listNames(configurations);
   for (const name of [model, ...names.filter((each) => each !== "")])
     if (!/^[a-z0-9]+(-[a-z0-9]+)*$/.test(name))

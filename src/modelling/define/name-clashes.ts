@@ -11,12 +11,7 @@ import type { Configuration } from "./configuration.ts";
 import type { PropertyMetadata } from "./evidence.ts";
 import type { Property } from "./property.ts";
 import { isRefinement } from "./property-list.ts";
-import type { SkippedProperty } from "./unchecked.ts";
-
-interface NameClashSubject<State> {
-  readonly properties: readonly Property<State>[];
-  readonly skipped?: readonly SkippedProperty[];
-}
+import { type PropertyLists } from "./unchecked.ts";
 
 export const toBundledName = (name: string): string => `${name} (bundled)`;
 
@@ -25,9 +20,9 @@ export const toBundledName = (name: string): string => `${name} (bundled)`;
  * the name is reserved (a configuration refers to it), or if the user has written both and can rename either. It also
  * throws for a refinement and its companion properties, since their names, such as `<name>-advances`, must match.
  */
-export function resolveNameClashes<State, Model extends NameClashSubject<State>>(
+export function resolveNameClashes<State, Model extends PropertyLists<State>>(
   model: string,
-  built: Model & NameClashSubject<State>,
+  built: Model & PropertyLists<State>,
   added: readonly PropertyMetadata[],
   isReserved: (added: PropertyMetadata) => boolean,
 ): Model {
