@@ -197,8 +197,7 @@ function compileSystem<State extends object>(
 
 /** Throws SYN006 unless every initial state has exactly the named components. */
 function requireSameComponents(states: readonly object[], names: readonly string[]): void {
-  const keysByState = states.map((state) => Object.keys(state));
-  for (const found of keysByState) {
+  for (const found of states.map(Object.keys)) {
     if (found.length === names.length && names.every((name) => found.includes(name))) continue;
     throw createDefinitionError(
       `initial states must have the same components: [${names}] and [${found}]`,
@@ -249,7 +248,7 @@ function buildGroups<State>(
   return [...byReads.values()].map(({ reads, members }) => {
     const steps = members.map((each) => compileAction(each, reads, components, audit));
     return {
-      name: reads.map((component) => components[component]).join(" × ") || "(reads nothing)",
+      name: toComponentNames(reads, components).join(" × ") || "(reads nothing)",
       reads,
       expand: (values, filter) => {
         const wanted = filter === undefined ? steps : steps.filter(({ event }) => filter(event));
@@ -263,10 +262,6 @@ function buildGroups<State>(
 }
 
 const NO_EFFECTS: readonly Effect[] = [];
-
-function describeDifference(effects: readonly Effect[], others: readonly Effect[]): string | undefined {
-  return areSameEffects(effects, others) ? undefined : "it leads to another state";
-}
 
 /** Returns an action's event, and a function that computes its effects from the values that it reads. */
 function compileAction<State>(
@@ -296,21 +291,17 @@ function compileAction<State>(
     for (const change of alternatives) requireChange(title, change);
     return alternatives.map((change) => toEffect(action, getEvent(change), change, components, audit));
   };
-  const names = toComponentNames(reads, components);
-  const listWrites = (effects: readonly Effect[]) => effects.map((effect) => collectWrittenValues(effect, components));
-  const isIdle = (effects: readonly Effect[]) => effects.length === 0;
-  const toDisplayed = (effects: readonly Effect[]) => toDisplayedEffects(effects, components);
-  const reader = {
+  const computeEffects = audit.wrap({
     what: title,
     definition: action,
-    names,
+    names: toComponentNames(reads, components),
     run,
-    isIdle,
-    listWrites,
-    describeDifference,
-    shown: toDisplayed,
-  };
-  return { event, computeEffects: audit.wrap(reader) };
+    isIdle: (effects) => effects.length === 0,
+    listWrites: (effects) => effects.map((effect) => collectWrittenValues(effect, components)),
+    describeDifference: (effects, others) => (areSameEffects(effects, others) ? undefined : "it leads to another state"),
+    shown: (effects) => toDisplayedEffects(effects, components),
+  });
+  return { event, computeEffects };
 }
 
 /** Returns the new component values by name, omitting updates that depend on the old value. */
@@ -419,13 +410,11 @@ function compileConstraints<State>(
     const buildState = createStateBuilder<State>(title, reads, components);
     const run = (values: readonly Value[]) =>
       Boolean(callUserCode(title, () => constraint.holds(buildState(watchBytes(values))), audit));
-    const names = toComponentNames(reads, components);
-    const isIdle = (isMet: boolean) => !isMet;
-    const holds = audit.wrap<boolean>({
+    const holds = audit.wrap({
       what: title,
-      names,
+      names: toComponentNames(reads, components),
       run,
-      isIdle,
+      isIdle: (isMet) => !isMet,
       describeDifference: describeResultDifference,
     });
     return { name: constraint.name, reads, holds };
