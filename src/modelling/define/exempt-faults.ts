@@ -5,7 +5,7 @@
  * determine the property's result, and the engines can memoise it without knowing the event. A crash and an ordinary
  * step never connect the same two states, even if they leave the nodes alike.
  */
-import { createDefinitionError, SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import { requireKind } from "../values/value.ts";
 import type { ReadComponent, System } from "./system.ts";
 
@@ -41,11 +41,4 @@ export function validateExcept(name: string, except: unknown): { except?: readon
         '`except` takes "restart" (a crash) and "destroy" (a crash that loses the disk).',
       );
   return faults.length === 0 ? {} : { except: faults };
-}
-
-/** Adds a hint to the exception of a step property that expects the event as a third argument. */
-export function addEventHint(thrown: unknown, check: ((...args: never) => unknown) | undefined): unknown {
-  if (!(thrown instanceof SynodError && thrown.cause instanceof TypeError) || (check?.length ?? 0) < 3) return thrown;
-  const hint = 'A step property gets no event. To exempt crashes, write step(name, check, { except: ["restart"] }).';
-  return new SynodError(thrown.kind, thrown.message, { hint, cause: thrown.cause });
 }
