@@ -7,6 +7,7 @@ import { type ApplicabilityContext, type BoundRestrictions, findPropertySkipReas
 import type { Configuration } from "./configuration.ts";
 import { tryUnrecorded } from "./created-properties.ts";
 import { type Parameters, type ParameterValues, resolveParameters } from "./parameters.ts";
+import { filterKeys } from "../../base/records.ts";
 
 interface TrialDefinition {
   readonly name: string;
@@ -15,27 +16,29 @@ interface TrialDefinition {
   build(values: never): BoundRestrictions;
 }
 
-export class OtherValuesProbe {
-  private readonly model: TrialDefinition;
-  private readonly restrictionsCache = new Map<string, BoundRestrictions>();
+export function createOtherValuesProbe({ name, parameters, configurations, build }: TrialDefinition) {
+  const restrictionsCache = new Map<string, BoundRestrictions>();
+  const resolveValues = (configuration?: Configuration): ParameterValues =>
+    resolveParameters(name, parameters, { ...configuration?.set } as ParameterValues);
 
-  constructor(model: TrialDefinition) {
-    this.model = model;
-  }
+  /** Builds the model with the given values, and returns what its bounds rule out. */
+  const computeRestrictions = (values: ParameterValues): BoundRestrictions =>
+    restrictionsCache.getOrInsertComputed(JSON.stringify(values), () => {
+      const { cannotProgress, idealises } = tryUnrecorded(() => build(values as never)) ?? {};
+      return { cannotProgress, idealises };
+    });
 
   /** Returns the values of each configuration. A drawn parameter has its default. */
-  readonly listConfigurationValues = (): ParameterValues[] =>
-    this.model.configurations.map((each) => this.resolveValues(each));
+  const listConfigurationValues = () => configurations.map(resolveValues);
 
   /** Returns the parts of the protocol that any configuration replaces with an ideal version (`idealises`). */
-  readonly listIdealisedParts = (): string[] =>
-    this.listConfigurationValues().flatMap((values) => this.computeRestrictions(values).idealises ?? []);
+  const listIdealisedParts = () => listConfigurationValues().flatMap((values) => computeRestrictions(values).idealises ?? []);
 
   /**
    * Returns a test for whether a property would apply without the user's overrides, or undefined if there are none.
    * `values` include the overrides. `current` is undefined for a direct call of the model.
    */
-  createTestWithoutOverrides(
+  function createTestWithoutOverrides(
     values: ParameterValues,
     overrides: ParameterValues,
     current?: Configuration,
@@ -43,22 +46,10 @@ export class OtherValuesProbe {
     const names = Object.keys(overrides);
     if (names.length === 0) return undefined;
     // Fixing a randomly drawn parameter leaves out its other values, with which the property may well apply.
-    if (names.some((name) => current?.draw?.[name] !== undefined)) return () => true;
-    const originalValues = Object.entries(this.resolveValues(current)).filter(([name]) => names.includes(name));
-    const parameters = { ...values, ...Object.fromEntries(originalValues) };
-    return (property) =>
-      findPropertySkipReason(property, { parameters, ...this.computeRestrictions(parameters) }) === undefined;
+    if (names.some((each) => current?.draw?.[each] !== undefined)) return () => true;
+    const original = { ...values, ...filterKeys(resolveValues(current), (each) => names.includes(each)) };
+    return (property) => findPropertySkipReason(property, { parameters: original, ...computeRestrictions(original) }) === undefined;
   }
 
-  private resolveValues(configuration: Configuration | undefined): ParameterValues {
-    return resolveParameters(this.model.name, this.model.parameters, { ...configuration?.set } as ParameterValues);
-  }
-
-  /** Builds the model with the given values, and returns what its bounds rule out. */
-  private computeRestrictions(values: ParameterValues): BoundRestrictions {
-    return this.restrictionsCache.getOrInsertComputed(JSON.stringify(values), () => {
-      const { cannotProgress, idealises } = tryUnrecorded(() => this.model.build(values as never)) ?? {};
-      return { cannotProgress, idealises };
-    });
-  }
+  return { listConfigurationValues, listIdealisedParts, createTestWithoutOverrides };
 }
