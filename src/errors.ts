@@ -98,13 +98,24 @@ export class SynodError extends Error {
   }
 }
 
-/** Creates SYN006, for a mistake in a definition. Its stack begins at the caller, as with `new`. */
-export function createDefinitionError(problem: string, hint?: string): SynodError {
-  const error = new SynodError("badDefinition", problem, { hint });
-  // The browser code imports types that lead to this file, and lacks the typings of V8's own methods.
-  Reflect.get(Error, "captureStackTrace")(error, createDefinitionError);
-  return error;
+/** Returns a function that creates errors of one kind. Their stacks begin at its caller, as they would with `new`. */
+function createErrorFactory(kind: ErrorKind) {
+  return function createError(problem: string, hint?: string): SynodError {
+    const error = new SynodError(kind, problem, { hint });
+    // The browser code imports types that lead to this file, and lacks the typings of V8's own methods.
+    Reflect.get(Error, "captureStackTrace")(error, createError);
+    return error;
+  };
 }
+
+// The most frequent kinds.
+export const createDefinitionError = createErrorFactory("badDefinition");
+export const createParameterError = createErrorFactory("badParameter");
+export const createReturnError = createErrorFactory("badReturn");
+export const createOptionError = createErrorFactory("unknownOption");
+export const createNoModelsError = createErrorFactory("noModels");
+export const createUndecidedError = createErrorFactory("undecided");
+export const createUnknownPropertyError = createErrorFactory("unknownProperty");
 
 /** Returns the standard fields of an error and of its causes. `outer` are the errors that it has caused. */
 function pickStandardFields(error: Error, outer: readonly Error[] = []): object {

@@ -6,7 +6,7 @@
 
 import { join, resolve } from "node:path";
 import { listNames } from "../base/lists.ts";
-import { SynodError } from "../errors.ts";
+import { createParameterError, createNoModelsError, createUnknownPropertyError } from "../errors.ts";
 import { buildEntry, type ModelEntry } from "../job/job-item.ts";
 import { MAX_SIZES } from "../modelling/define/costs.ts";
 import { requireFixed } from "../modelling/define/instances.ts";
@@ -65,14 +65,10 @@ async function* generateSheets(folder: string, options: CommandOptions): AsyncGe
   if (isSingleModel && (isCustom || entry.configuration !== undefined || entry.model.costs.length === 0))
     return yield buildCustomSheet(entry, options);
   if (isCustom)
-    throw new SynodError("badParameter", "--set, --from and --to require exactly one model", {
-      hint: "Example: synod costs paxos --set servers=3,5,7",
-    });
+    throw createParameterError("--set, --from and --to require exactly one model", "Example: synod costs paxos --set servers=3,5,7");
   const modelsWithCosts = models.filter(({ costs }) => costs.length > 0);
   if (modelsWithCosts.length === 0)
-    throw new SynodError("noModels", "none of these models defines `costs`", {
-      hint: "Name a single model to measure the cost of reaching each of its witnesses.",
-    });
+    throw createNoModelsError("none of these models defines `costs`", "Name a single model to measure the cost of reaching each of its witnesses.");
   for (const each of modelsWithCosts) yield* computeCostSheets(each);
 }
 
@@ -85,9 +81,7 @@ function buildCustomSheet(entry: ModelEntry, { set, from, to }: CommandOptions):
   const wanted = to.length > 0 ? to : built.flatMap((each) => listNames(listWitnesses(each)));
   const [witness = "", ...witnesses] = new Set(wanted);
   if (witness === "")
-    throw new SynodError("unknownProperty", `${entry.model.modelName} has no witness to measure`, {
-      hint: "Define one with sometimes(name, check).",
-    });
+    throw createUnknownPropertyError(`${entry.model.modelName} has no witness to measure`, "Define one with sometimes(name, check).");
   // The model's first table says which nodes share a machine, and whose messages are not counted.
   const [placement] = entry.model.costs;
   const span = { to: [witness, ...witnesses] as const, ...(from !== undefined && { from }) };
@@ -105,11 +99,11 @@ function parseColumns(set: CommandOptions["set"]) {
   if (first === undefined) return { by: "", sizes: [""], settings: [set] };
   const [by, values] = first;
   if (second !== undefined)
-    throw new SynodError("badParameter", `only one parameter may have several values, not both ${by} and ${second[0]}`);
+    throw createParameterError(`only one parameter may have several values, not both ${by} and ${second[0]}`);
   const sizes = String(values)
     .split(",")
     .map((each) => each.trim());
   if (sizes.length > MAX_SIZES)
-    throw new SynodError("badParameter", `${by} has ${sizes.length} values, but the maximum is ${MAX_SIZES}`);
+    throw createParameterError(`${by} has ${sizes.length} values, but the maximum is ${MAX_SIZES}`);
   return { by, sizes, settings: sizes.map((size) => ({ ...set, [by]: size })) };
 }

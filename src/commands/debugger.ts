@@ -5,7 +5,7 @@
 import type { Session } from "node:inspector/promises";
 import { pluralise } from "../base/numbers.ts";
 import { toPrintable } from "../base/printable.ts";
-import { SynodError } from "../errors.ts";
+import { createParameterError } from "../errors.ts";
 import type { StepExecution } from "../modelling/trace/executions.ts";
 import type { HandlerFunction } from "../modelling/values/purity/handler-calls.ts";
 import type { Terminal } from "./shared/cli/terminal.ts";
@@ -20,7 +20,7 @@ export async function debugStep(
   { stderr }: Terminal,
 ): Promise<void> {
   const createDebugError = (problem: string, hint?: string) =>
-    new SynodError("badParameter", `cannot debug step ${step}: ${problem}`, { hint });
+    createParameterError(`cannot debug step ${step}: ${problem}`, hint);
   const calls = executions[step]?.calls;
   if (calls === undefined)
     throw createDebugError(`the run ends after ${pluralise(executions.slice(1).length, "step")}`);

@@ -9,7 +9,7 @@
  */
 
 import { sum } from "../base/numbers.ts";
-import { restoreError, SynodError } from "../errors.ts";
+import { restoreError, SynodError, createOptionError } from "../errors.ts";
 import type { JobItem } from "../job/job-item.ts";
 import type { EngineOutcome } from "../job/result/outcome.ts";
 import type { ReplayOutcome } from "../job/saved/outcome.ts";
@@ -28,9 +28,7 @@ export async function mergeCommand(invocation: Invocation): Promise<number> {
   const files = options.words.map((path) => ({ path, ...readShard(path, folder) }));
   const [first] = files;
   if (first === undefined)
-    throw new SynodError("unknownOption", "merge takes the result files of all shards", {
-      hint: "Example: synod merge reports/shard-*.json",
-    });
+    throw createOptionError("merge takes the result files of all shards", "Example: synod merge reports/shard-*.json");
   requireSameJob(first, files);
   const missing = listMissingShards(files, first.of);
   if (!options.partial && missing.length > 0)
@@ -42,13 +40,13 @@ export async function mergeCommand(invocation: Invocation): Promise<number> {
       },
     );
   if (options.partial && first.command !== "simulate")
-    throw new SynodError("unknownOption", "--partial applies only to shards of synod simulate");
+    throw createOptionError("--partial applies only to shards of synod simulate");
   if (first.command === "mutants") {
     const shards = files.filter((each) => each.command === "mutants");
     return (await import("./mutants/report-results.ts")).mergeMutants(invocation, shards);
   }
   if (options.failOnSurvivors)
-    throw new SynodError("unknownOption", "--fail-on-survivors applies only to shards of synod mutants");
+    throw createOptionError("--fail-on-survivors applies only to shards of synod mutants");
   const shards = files.filter((each) => each.command !== "mutants");
   const { command, all, skips = [] } = first;
   // The models may not be available on this machine, so no pages are generated for merged results.

@@ -4,7 +4,7 @@
  */
 
 import { consultOtherConfigurationsSync } from "../check/other-configurations.ts";
-import { SynodError } from "../errors.ts";
+import { createUndecidedError } from "../errors.ts";
 import { listLabelledWarnings } from "../modelling/define/accepted-warnings.ts";
 import { filterProperties } from "../modelling/define/instances.ts";
 import { type Checkable, NO_PROPERTIES } from "../modelling/define/model.ts";
@@ -62,8 +62,8 @@ export function makePreliminaryRuns(
     if (result.verdict === "violated") return { advice: [], failure: result.failures[0]?.counterexample };
     const advice = requireNoDoubt(listLabelledWarnings(result), strict);
     if (result.asExpected && result.steps > 0) return { advice };
-    if (result.asExpected) throw new SynodError("undecided", `${model.name} never takes a step`);
-    throw new SynodError("undecided", `${model.name}: ${describeInconclusive(result)}`);
+    if (result.asExpected) throw createUndecidedError(`${model.name} never takes a step`);
+    throw createUndecidedError(`${model.name}: ${describeInconclusive(result)}`);
   } catch (thrown) {
     if (thrown instanceof ModelError) return { advice: [], failure: thrown };
     throw thrown;

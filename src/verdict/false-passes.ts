@@ -6,7 +6,7 @@
  */
 import { groupBy, sortByDescending } from "../base/lists.ts";
 import { createWarning } from "../base/warning.ts";
-import { createDefinitionError, SynodError } from "../errors.ts";
+import { createDefinitionError, createUndecidedError } from "../errors.ts";
 import type { JobPart } from "../modelling/define/job-part.ts";
 import { describeSkipReason } from "../modelling/define/unchecked.ts";
 import { type FalsePass, isExamined, type Ledger, type LedgerEntry, type SkipEntry, UNEXERCISED } from "./ledger.ts";
@@ -158,7 +158,7 @@ function createFalsePass({ ledger, record }: Omission, isCertain: boolean): Fals
   const falsePass = { ledger, warning: createWarning("unchecked-property", [name, SKIPPED_LABEL], sentence) };
   if (!isCertain || record.status !== "skipped") return falsePass;
   if (record.reason === "not-drawn")
-    return { ...falsePass, error: new SynodError("undecided", `nothing has checked ${name}`, { hint: `${why}.` }) };
+    return { ...falsePass, error: createUndecidedError(`nothing has checked ${name}`, `${why}.`) };
   const hint = `It is skipped (${why}). ${suggestRemedy(record)}`;
   return {
     ...falsePass,

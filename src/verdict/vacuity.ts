@@ -11,7 +11,7 @@
 
 import { dedupe, exclude, listNames } from "../base/lists.ts";
 import { createWarning, parseWarning } from "../base/warning.ts";
-import { SynodError } from "../errors.ts";
+import { createUndecidedError } from "../errors.ts";
 import { isAccepted, type WarningAcceptances } from "../modelling/define/accepted-warnings.ts";
 import type { JobPart } from "../modelling/define/job-part.ts";
 import {
@@ -160,9 +160,7 @@ function createFalsePass(ledger: Ledger, { name, isFatal }: TentativeWarning, te
   const hint =
     "Correct the property, or add or select a configuration that exercises it; the option `where` can limit it to those. " +
     "One that is marked `full` counts only with --full.";
-  const error = new SynodError("undecided", `in every configuration that was checked, ${parseWarning(text).message}`, {
-    hint,
-  });
+  const error = createUndecidedError(`in every configuration that was checked, ${parseWarning(text).message}`, hint);
   return { ledger, warning: text, vacuous: name, error };
 }
 

@@ -6,7 +6,7 @@
 
 import { listNames } from "../../base/lists.ts";
 import { createWarning } from "../../base/warning.ts";
-import { SynodError } from "../../errors.ts";
+import { createOptionError } from "../../errors.ts";
 import { hasRuns } from "../../job/job-item.ts";
 import { requireNoDoubt } from "../../verdict/doubts.ts";
 import { type Invocation, isContinued } from "../shared/cli/terminal.ts";
@@ -44,9 +44,7 @@ export function checkCommand(invocation: Invocation): Promise<number> {
 function warnAboutRunOptions(invocation: Invocation): void {
   const { limits, shrinkTime, strict } = invocation.options;
   if (limits.depth !== undefined)
-    throw new SynodError("unknownOption", "synod check has no option --depth unless it makes random runs", {
-      hint: "Did you mean --max-depth?",
-    });
+    throw createOptionError("synod check has no option --depth unless it makes random runs", "Did you mean --max-depth?");
   const values = { "--runs": limits.runs, "--seed": limits.seed, "--shrink-time": shrinkTime };
   const ignoredFlags = Object.entries(values).flatMap(([flag, value]) => (value === undefined ? [] : [flag]));
   if (ignoredFlags.length === 0) return;

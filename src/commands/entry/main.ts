@@ -3,7 +3,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { escapeWorkflowCommands } from "../../base/printable.ts";
 import { recordCurrentModel, setMemoryLimit } from "../../base/thread-status.ts";
-import { SynodError } from "../../errors.ts";
+import { SynodError, createOptionError } from "../../errors.ts";
 import { forgetWarnings } from "../../modelling/define/fields.ts";
 import { ModelError } from "../../modelling/trace/exception.ts";
 import { formatJsonDocument } from "../../report/json.ts";
@@ -67,9 +67,7 @@ async function runCommandLine(args: readonly string[], terminal: Terminal): Prom
     return first === "" ? EXIT.error : EXIT.held;
   }
   if (first.startsWith("-"))
-    throw new SynodError("unknownOption", "the command must come before its options", {
-      hint: "Example: synod check paxos --set clients=2",
-    });
+    throw createOptionError("the command must come before its options", "Example: synod check paxos --set clients=2");
   const command = getCommand(first);
   // Some warnings are emitted only once. Reset them, in case this thread has already run a command.
   forgetWarnings();

@@ -9,7 +9,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { clearInterval, setInterval } from "node:timers";
 import { recordCurrentModel } from "../../base/thread-status.ts";
-import { SynodError } from "../../errors.ts";
+import { createOptionError } from "../../errors.ts";
 import type { JobItem } from "../../job/job-item.ts";
 import { pickParameterFields, requireFixed } from "../../modelling/define/instances.ts";
 import { readLatestFailure } from "../../modelling/trace/latest-failure.ts";
@@ -62,9 +62,7 @@ async function loadExploredModel(invocation: Invocation) {
   const { folder, options } = invocation;
   const [word, file, ...rest] = options.words;
   if (word === undefined || rest.length > 0 || (file !== undefined && !word.endsWith(".json")))
-    throw new SynodError("unknownOption", "explore takes one model name, model file or trace", {
-      hint: "Example: synod explore primary-backup",
-    });
+    throw createOptionError("explore takes one model name, model file or trace", "Example: synod explore primary-backup");
   if (word.endsWith(".json") && existsSync(resolve(folder, word))) {
     const { whole, trace } = await loadTraceWithModel("explore", invocation);
     return { model: whole, about: "", trace, file };

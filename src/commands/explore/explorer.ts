@@ -7,7 +7,7 @@
 
 import { dedupeWith, findByName } from "../../base/lists.ts";
 import { filterKeys, hasKeys } from "../../base/records.ts";
-import { SynodError, summariseError } from "../../errors.ts";
+import { SynodError, summariseError, createUnknownPropertyError } from "../../errors.ts";
 import { stripConfiguration } from "../../modelling/define/configuration.ts";
 import { toDisplayedEvent } from "../../modelling/define/display.ts";
 import { isSameEvent } from "../../modelling/define/event.ts";
@@ -175,7 +175,7 @@ export class Explorer<State> {
   /** Generates the source code of a property from a condition. Throws SYN002 or SYN030. */
   async generateProperty(text: string, path: ExplorerPath, signal: AbortSignal): Promise<string> {
     const condition = await readCondition(this.model.system, text, this.listStates(path), signal);
-    if (condition === undefined) throw new SynodError("unknownProperty", `${text} is not a condition on a field`);
+    if (condition === undefined) throw createUnknownPropertyError(`${text} is not a condition on a field`);
     return generatePropertySource(this.model.system, text, condition);
   }
 

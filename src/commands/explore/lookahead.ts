@@ -11,7 +11,7 @@ import { setImmediate } from "node:timers/promises";
 import { exclude, findByName, includesName, listNames } from "../../base/lists.ts";
 import { pluralise } from "../../base/numbers.ts";
 import { checkWithin } from "../../check/check.ts";
-import { SynodError, summariseError } from "../../errors.ts";
+import { SynodError, summariseError, createUnknownPropertyError } from "../../errors.ts";
 import { includeInSearch, skipSimulateOnly } from "../../modelling/define/applicability.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { suggestName } from "../../modelling/define/names.ts";
@@ -161,7 +161,7 @@ interface LookaheadTarget<State> {
 function createPropertyTarget<State>(system: System<State>, property: Property<State>): LookaheadTarget<unknown> {
   const { name } = property;
   if (!isEvaluable(property))
-    throw new SynodError("unknownProperty", `${name} is a property of whole runs, so no state violates it`);
+    throw createUnknownPropertyError(`${name} is a property of whole runs, so no state violates it`);
   const verb = property.kind === "sometimes" ? "reaches" : "violates";
   // A search looks for violations, so a witness becomes the invariant that it is never reached.
   const wanted = property.kind === "sometimes" ? negateWitness(property) : property;
@@ -206,5 +206,5 @@ async function createConditionTarget<State>(
   if (condition !== undefined)
     return { system: condition.rawSystem, properties: condition.properties, description: `satisfies ${text}` };
   const problem = `${text} is neither a property nor a condition on a field`;
-  throw new SynodError("unknownProperty", problem, { hint: suggestName(text, listNames(properties)) });
+  throw createUnknownPropertyError(problem, suggestName(text, listNames(properties)));
 }

@@ -7,7 +7,7 @@ import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import consumers from "node:stream/consumers";
 import { FILE_TOO_LONG, MAX_FILE_LENGTH } from "../../base/limits.ts";
-import { SynodError } from "../../errors.ts";
+import { SynodError, createParameterError } from "../../errors.ts";
 import { serialiseTrace, toSafeFileName } from "../../modelling/trace/trace-file.ts";
 import { describeProblem } from "../../report/page/exploring.ts";
 import { renderExplorePage } from "../../report/page/page.ts";
@@ -98,7 +98,7 @@ async function handleRequest<State>(request: IncomingMessage, explorer: Explorer
 /** Parses a path from a URL, such as `0.3.1`. */
 function parsePath(text: string): ExplorerPath {
   if (/^\d{1,6}(\.\d{1,6})*$/.test(text)) return text.split(".").map(Number);
-  throw new SynodError("badParameter", "a path must be a sequence of numbers, such as 0.3.1");
+  throw createParameterError("a path must be a sequence of numbers, such as 0.3.1");
 }
 
 /** Converts an error to a response. Errors in the user's input get status 200, because the page displays them. */

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { PACKAGE_ROOT } from "../../base/site.ts";
-import { SynodError } from "../../errors.ts";
+import { createOptionError } from "../../errors.ts";
 import type { CommandOptions } from "../shared/cli/options.ts";
 
 export interface Starter {
@@ -150,7 +150,7 @@ const RAFT: Starter = {
 
 export function selectStarter({ services, replication, paxos, raft }: CommandOptions): Starter {
   if ([services, replication, paxos, raft].filter(Boolean).length > 1)
-    throw new SynodError("unknownOption", "init creates one starter at a time", { hint: "Run it once for each." });
+    throw createOptionError("init creates one starter at a time", "Run it once for each.");
   if (paxos) return PAXOS;
   if (raft) return RAFT;
   if (replication) return REPLICATION;

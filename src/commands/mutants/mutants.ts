@@ -4,7 +4,7 @@
  * changes to the model's source, called source mutants, and reports those that survive the check (source.ts).
  */
 
-import { SynodError } from "../../errors.ts";
+import { SynodError, createOptionError, createNoModelsError } from "../../errors.ts";
 import type { ModelEntry } from "../../job/job-item.ts";
 import type { MutantsRun } from "../../tools/mutants/report/run.ts";
 import type { Invocation } from "../shared/cli/terminal.ts";
@@ -21,10 +21,10 @@ export async function mutantsCommand(invocation: Invocation): Promise<number> {
   const isOnlySource = only === "source" || mutate.length > 0 || mutant !== undefined;
   const isSourceRequested = isOnlySource || failOnSurvivors;
   if (mutant !== undefined && (mutate.length > 0 || shard !== undefined))
-    throw new SynodError("unknownOption", "--mutant cannot be combined with --mutate or --shard");
+    throw createOptionError("--mutant cannot be combined with --mutate or --shard");
   // `--only seeded` selects the planted bugs.
   if (isSourceRequested && only === "seeded")
-    throw new SynodError("unknownOption", "--mutate, --mutant and --fail-on-survivors do not apply to planted bugs");
+    throw createOptionError("--mutate, --mutant and --fail-on-survivors do not apply to planted bugs");
   const bugs = isOnlySource ? [] : selectMutants(entries, options);
   // Source mutants are checked by default if a configuration without a bug is selected. The exception is the selection
   // of all bundled models, which would take hours.
@@ -32,9 +32,7 @@ export async function mutantsCommand(invocation: Invocation): Promise<number> {
   // `--with` turns that default off. It asks what the added properties catch, and planted bugs show that much sooner.
   const checksSource = isSourceRequested || (only === undefined && isSourceImplied && options.with.length === 0);
   if (bugs.length === 0 && !checksSource)
-    throw new SynodError("noModels", `there are no planted bugs${words.length > 0 ? ` in ${words.join(", ")}` : ""}`, {
-      hint: "A planted bug is a configuration that expects a violation; `synod list <model>` lists them all.",
-    });
+    throw createNoModelsError(`there are no planted bugs${words.length > 0 ? ` in ${words.join(", ")}` : ""}`, "A planted bug is a configuration that expects a violation; `synod list <model>` lists them all.");
   removeStaleReports(invocation, checksSource);
 
   const plantedResults = await checkPlantedBugs(invocation, bugs, listShardIndices(bugs.length, shard), until);

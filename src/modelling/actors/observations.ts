@@ -8,7 +8,7 @@
 
 import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import { createHandlerWarning } from "../../base/warning.ts";
-import { SynodError } from "../../errors.ts";
+import { createReturnError } from "../../errors.ts";
 import type { Address, Message } from "../define/event.ts";
 import type { InboxEnvelope } from "../define/network.ts";
 import type { Component, Effect, Update } from "../define/system.ts";
@@ -80,9 +80,7 @@ export function wrapMeasure(name: string, observer: AnyObserver): NonNullable<Co
     const readings = callUserCode(what, () => requireFinished(what, observer.measure?.(watchBytes(event))));
     if (readings === undefined || (isKind(readings, "an object") && Object.values(readings).every(isReading)))
       return readings;
-    throw new SynodError("badReturn", `${what} must return an object of finite numbers and strings, or undefined`, {
-      hint: 'Write it as in: measure: (event) => ({ "highest term": event.term })',
-    });
+    throw createReturnError(`${what} must return an object of finite numbers and strings, or undefined`, 'Write it as in: measure: (event) => ({ "highest term": event.term })');
   };
 }
 

@@ -7,7 +7,7 @@
  */
 
 import { getSharedState } from "../../base/shared-state.ts";
-import { SynodError } from "../../errors.ts";
+import { SynodError, createUndecidedError } from "../../errors.ts";
 import type { Value } from "../values/value.ts";
 import type { Event } from "./event.ts";
 import type { Finding } from "./evidence.ts";
@@ -87,7 +87,7 @@ export function requireNoCutOff(property: string, { undecided }: FaultFreeTally)
 }
 
 export const createCutOffError = (property: string, cutOff: string): SynodError =>
-  Object.assign(new SynodError("undecided", `${property} is undecided: ${cutOff}`), { cutOff });
+  Object.assign(createUndecidedError(`${property} is undecided: ${cutOff}`), { cutOff });
 
 /** Returns the reason in an error from `createCutOffError`, or undefined for any other error. */
 export const getCutOffReason = (error: SynodError): string | undefined => Reflect.get(error, "cutOff");

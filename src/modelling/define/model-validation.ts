@@ -3,7 +3,7 @@
 import { listNames, includesName } from "../../base/lists.ts";
 import { formatCount } from "../../base/numbers.ts";
 import { createWarning } from "../../base/warning.ts";
-import { createDefinitionError, SynodError } from "../../errors.ts";
+import { createDefinitionError, createParameterError } from "../../errors.ts";
 import { requireKind } from "../values/value.ts";
 import { type Configuration, type Expectation, formatConfigurationName } from "./configuration.ts";
 import { type ModelDraws, resolveDrawValues } from "./draws.ts";
@@ -263,7 +263,5 @@ export function requireRunsAndDepth(label: string, given: Record<keyof typeof LI
 /** Throws SYN004 if the depth is invalid. */
 export function requireDepth(depth: number): void {
   if (Number.isInteger(depth) && depth > 0 && depth <= MAX_RUN_STEPS) return;
-  throw new SynodError("badParameter", `the depth of a run cannot be ${depth}`, {
-    hint: "It must be an integer from 1 to 100,000.",
-  });
+  throw createParameterError(`the depth of a run cannot be ${depth}`, "It must be an integer from 1 to 100,000.");
 }

@@ -2,7 +2,7 @@
 
 import { filterKeys } from "../../base/records.ts";
 import { createWarning } from "../../base/warning.ts";
-import { SynodError } from "../../errors.ts";
+import { SynodError, createParameterError, createOptionError } from "../../errors.ts";
 import { requireKind } from "../values/value.ts";
 import { findNearestName, formatDidYouMean } from "./names.ts";
 
@@ -62,9 +62,7 @@ export function resolveParameters<P extends Parameters>(
     const isDefault = String(value) === String(parameter.default);
     const accepted = isDefault ? parameter.default : parameter.parse(String(value));
     if (accepted !== undefined) return [name, value === undefined ? parameter.default : accepted];
-    throw new SynodError("badParameter", `${model}: ${name} cannot be ${JSON.stringify(value)}`, {
-      hint: `${name} accepts ${parameter.accepts}. ${advice ?? suggestDraw(name, value)}`.trim(),
-    });
+    throw createParameterError(`${model}: ${name} cannot be ${JSON.stringify(value)}`, `${name} accepts ${parameter.accepts}. ${advice ?? suggestDraw(name, value)}`.trim());
   });
   return Object.fromEntries([...defaults, ...values]) as Values<P>;
 }
@@ -111,5 +109,5 @@ function createUnknownParameterError(model: string, name: string, known: readonl
     intended === undefined
       ? `${model} has no parameters.`
       : `Did you mean ${intended}? ${model} has ${known.join(", ")}.`;
-  return new SynodError("unknownOption", `${model} has no parameter ${name}`, { hint });
+  return createOptionError(`${model} has no parameter ${name}`, hint);
 }

@@ -10,7 +10,7 @@
 import { dedupe, listNames, compareSortKeys } from "../../base/lists.ts";
 import { captureCallers } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
-import { createDefinitionError, SynodError } from "../../errors.ts";
+import { createDefinitionError, SynodError, createReturnError } from "../../errors.ts";
 import { DeferredWork } from "../values/deferred/deferred-work.ts";
 import type { AuditMode } from "../values/purity/audit.ts";
 import { callUserCode } from "../values/purity/call.ts";
@@ -319,9 +319,7 @@ function collectWrittenValues({ writes, updates }: Effect, components: readonly 
 /** Throws SYN017 if a result is not a change. A Set of changes, for example, would silently act as a no-op step. */
 function requireChange(title: string, change: unknown): void {
   if (isKind(change, "an object") && !(Symbol.iterator in (change as object))) return;
-  throw new SynodError("badReturn", `${title} returns ${describeKind(change)}, which is not a change`, {
-    hint: "Return an object with the components that change, an array of such objects, or nothing.",
-  });
+  throw createReturnError(`${title} returns ${describeKind(change)}, which is not a change`, "Return an object with the components that change, an array of such objects, or nothing.");
 }
 
 /**

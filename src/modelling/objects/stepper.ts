@@ -6,7 +6,7 @@
  * choices, as when an object is built again from its inputs.
  */
 
-import { createDefinitionError, SynodError } from "../../errors.ts";
+import { createDefinitionError, createReturnError } from "../../errors.ts";
 import { requireRole } from "../define/arguments.ts";
 import type { Address, Message } from "../define/event.ts";
 import type { EngineHost } from "../define/host.ts";
@@ -267,7 +267,7 @@ export class ObjectStepper {
     const what = `${this.identity.self}: ${name}`;
     requireFinished(what, returned);
     if (typeof returned === "object" && returned !== null) return returned;
-    throw new SynodError("badReturn", `${what} returns ${describeKind(returned)}, not an object`);
+    throw createReturnError(`${what} returns ${describeKind(returned)}, not an object`);
   }
 
   /**
@@ -283,12 +283,8 @@ export class ObjectStepper {
     if (immutable && mayReplace) return returned;
     if (!immutable && !mayReplace) return object;
     if (immutable)
-      throw new SynodError("badReturn", `${what} returns something other than a new version of its object`, {
-        hint: "Return either nothing, or an object of the same class with all of its fields.",
-      });
-    throw new SynodError("badReturn", `${what} returns another object, but its node is not \`immutable\``, {
-      hint: "If the old object stays valid, declare `immutable: true`. Otherwise keep the current one in a field, as in `self.doc = change(self.doc)`, and return nothing. An arrow function needs braces for that.",
-    });
+      throw createReturnError(`${what} returns something other than a new version of its object`, "Return either nothing, or an object of the same class with all of its fields.");
+    throw createReturnError(`${what} returns another object, but its node is not \`immutable\``, "If the old object stays valid, declare `immutable: true`. Otherwise keep the current one in a field, as in `self.doc = change(self.doc)`, and return nothing. An arrow function needs braces for that.");
   }
 
   /** Returns the node's state, which shares nothing with the object. */
@@ -298,10 +294,7 @@ export class ObjectStepper {
     );
     const clashingField = Object.keys(live.fakes).find((field) => field in view);
     if (clashingField === undefined) return createSnapshot(view, live.fakes);
-    throw new SynodError(
-      "badReturn",
-      `${this.identity.self}: view has a field called ${clashingField}, which is for \`fake\``,
-    );
+    throw createReturnError(`${this.identity.self}: view has a field called ${clashingField}, which is for \`fake\``);
   }
 
   /** Returns the view, together with the result of `save`. */
@@ -313,16 +306,11 @@ export class ObjectStepper {
     const what = `${self}: view`;
     const view = requireFinished(what, readObject(definition, "view", object));
     if (!isRecord(view))
-      throw new SynodError("badReturn", `${what} returns ${describeKind(view)}, not a plain object`, {
-        hint: "Write it as in: view: (doc) => ({ text: doc.toString() })",
-      });
+      throw createReturnError(`${what} returns ${describeKind(view)}, not a plain object`, "Write it as in: view: (doc) => ({ text: doc.toString() })");
     requirePlainData(view, what);
     if (definition.save === undefined) return view;
     if (SAVED_FIELD in view)
-      throw new SynodError(
-        "badReturn",
-        `${what} has a field called ${SAVED_FIELD}, which is for the result of \`save\``,
-      );
+      throw createReturnError(`${what} has a field called ${SAVED_FIELD}, which is for the result of \`save\``);
     requirePlainData(saved, `${self}: save`);
     return { ...view, [SAVED_FIELD]: saved };
   }

@@ -5,7 +5,7 @@
  */
 
 import { pluralise } from "../../base/numbers.ts";
-import { SynodError } from "../../errors.ts";
+import { createUndecidedError } from "../../errors.ts";
 import type { Evidence } from "../define/evidence.ts";
 import { createFaultFreeTally, requireNoCutOff, runWithTally } from "../define/fault-free-tally.ts";
 import { isEvaluable, type Property } from "../define/property.ts";
@@ -127,12 +127,6 @@ function* listMatchingRuns(
     runs = [...next.values()];
     extraStates += Math.max(0, runs.length - 1);
     if (extraStates > MAX_EXTRA_STATES)
-      throw new SynodError(
-        "undecided",
-        `its events match too many runs (over ${pluralise(MAX_EXTRA_STATES, "state")})`,
-        {
-          hint: "`synod check` explores all runs.",
-        },
-      );
+      throw createUndecidedError(`its events match too many runs (over ${pluralise(MAX_EXTRA_STATES, "state")})`, "`synod check` explores all runs.");
   }
 }

@@ -7,7 +7,7 @@
  */
 
 import { pluralise } from "../../base/numbers.ts";
-import { SynodError } from "../../errors.ts";
+import { createUndecidedError } from "../../errors.ts";
 import { toDisplayedEvent } from "../define/display.ts";
 import { explainMissingGoal, isExempt, isGoal, isTriggered } from "../define/evaluate.ts";
 import { type Event, stripOutcome } from "../define/event.ts";
@@ -43,9 +43,7 @@ export function checkGoalReachable<State>(
     const state = createStateView(system, values);
     if (isGoal(property, state) || isExempt(property, state)) return undefined;
     if (seen.size > maxStates)
-      throw new SynodError("undecided", `no goal was found in ${pluralise(maxStates, "state")}, and there are more`, {
-        hint: "Search further with --max-states.",
-      });
+      throw createUndecidedError(`no goal was found in ${pluralise(maxStates, "state")}, and there are more`, "Search further with --max-states.");
     for (const { after } of listEnabledSteps(trusting, values)) seen.set(canonicalText(after), after);
     for (const { bound } of listCutOffs(trusting, values)) bounds.add(bound);
   }

@@ -5,7 +5,7 @@
  */
 
 import { formatCount } from "../../base/numbers.ts";
-import { createDefinitionError, SynodError } from "../../errors.ts";
+import { createDefinitionError, createReturnError } from "../../errors.ts";
 import { type Address, parseNodeIndex, roleOf } from "../../modelling/define/event.ts";
 import { requireKnown } from "../../modelling/define/names.ts";
 import { type RecoveryDefinition, violation } from "../../modelling/define/property.ts";
@@ -185,5 +185,5 @@ export function addRecoveryToGoal<State>(
 
 function requireBoolean(what: string, result: unknown): boolean {
   if (typeof result === "boolean") return result;
-  throw new SynodError("badReturn", `${what} returns ${describeKind(result)}, not true or false`);
+  throw createReturnError(`${what} returns ${describeKind(result)}, not true or false`);
 }

@@ -3,7 +3,7 @@
  * initial states, which must not be what makes it true.
  */
 
-import { SynodError } from "../../errors.ts";
+import { createReturnError } from "../../errors.ts";
 import type { Address } from "../../modelling/define/event.ts";
 import type { RecoveryDefinition } from "../../modelling/define/property.ts";
 import { requireFinished } from "../../modelling/values/purity/call.ts";
@@ -43,7 +43,5 @@ export function createRecoveryGoal<State>(
 export function validateGoalResult(name: string, result: unknown): boolean {
   if (!result || result === true) return result === true;
   requireFinished(`the goal of ${name}`, result);
-  throw new SynodError("badReturn", `the goal of ${name} returns ${describeKind(result)}, not true or false`, {
-    hint: "To explain why the goal is not reached, use the option `missing`.",
-  });
+  throw createReturnError(`the goal of ${name} returns ${describeKind(result)}, not true or false`, "To explain why the goal is not reached, use the option `missing`.");
 }

@@ -4,7 +4,7 @@
  */
 import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
 import { mixHash } from "../../base/hash.ts";
-import { SynodError } from "../../errors.ts";
+import { createParameterError } from "../../errors.ts";
 
 /** The exclusive upper bound for seeds, which are non-negative integers. */
 export const SEED_LIMIT = 2 ** 32;
@@ -12,9 +12,7 @@ export const SEED_LIMIT = 2 ** 32;
 /** Throws SYN004 if the seed is invalid. */
 export function requireSeed(seed: number): void {
   if (Number.isInteger(seed) && seed >= 0 && seed < SEED_LIMIT) return;
-  throw new SynodError("badParameter", `a seed cannot be ${seed}`, {
-    hint: "It must be a non-negative integer below 2^32.",
-  });
+  throw createParameterError(`a seed cannot be ${seed}`, "It must be a non-negative integer below 2^32.");
 }
 
 /** The first outputs are discarded because they are correlated for adjacent seeds. */

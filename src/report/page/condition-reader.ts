@@ -6,7 +6,7 @@
  * caller first shows the reader some states, and the reader rejects what has appeared in none of them.
  */
 
-import { SynodError } from "../../errors.ts";
+import { createUnknownPropertyError } from "../../errors.ts";
 import { roleOf } from "../../modelling/define/event.ts";
 import { findNearestName, suggestName } from "../../modelling/define/names.ts";
 import {
@@ -96,13 +96,11 @@ export class ConditionReader {
     if (values.size === 0) {
       const known = [...(names.at(-1) ?? [])];
       const hint = known.length === 0 ? undefined : suggestName(place.fields[names.length - 1] ?? "", known);
-      throw new SynodError("unknownProperty", `${place.text} has not appeared in ${scope}`, { hint });
+      throw createUnknownPropertyError(`${place.text} has not appeared in ${scope}`, hint);
     }
     const nearest = findNearestName(literal, [...values], literal.length / 3);
     const listed = [...values].slice(0, MAX_LISTED_VALUES).join(", ") + (values.size > MAX_LISTED_VALUES ? ", …" : "");
-    throw new SynodError("unknownProperty", `${place.text} has not been ${literal} in ${scope}`, {
-      hint: nearest === undefined ? `It has been ${listed}.` : `Did you mean ${nearest}?`,
-    });
+    throw createUnknownPropertyError(`${place.text} has not been ${literal} in ${scope}`, nearest === undefined ? `It has been ${listed}.` : `Did you mean ${nearest}?`);
   }
 
   /** Returns whether a part's value contains a term. If not, notes what it has instead. */

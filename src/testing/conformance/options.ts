@@ -1,6 +1,6 @@
 /** Validates the arguments of `conforms`. A test runs without type checking, so a misspelt option would weaken it. */
 
-import { createDefinitionError, SynodError } from "../../errors.ts";
+import { createDefinitionError, createParameterError } from "../../errors.ts";
 import { requireFixed } from "../../modelling/define/instances.ts";
 import { type Checkable, isModel, isSystem, requireCheckable } from "../../modelling/define/model.ts";
 import { requireKind } from "../../modelling/values/value.ts";
@@ -53,10 +53,10 @@ export function requireOptions(options: ConformanceOptions): void {
   requireFields(label, options, OPTIONS);
   const { runs = 1, seed = 1, time = 1, stepTimeout = 1 } = options;
   requireSeed(seed);
-  if (!Number.isInteger(runs) || runs < 1) throw new SynodError("badParameter", "`runs` must be a positive integer");
+  if (!Number.isInteger(runs) || runs < 1) throw createParameterError("`runs` must be a positive integer");
   if (!(time > 0 && Number.isFinite(time) && stepTimeout > 0))
-    throw new SynodError("badParameter", "`time` and `stepTimeout` must be positive numbers of seconds");
+    throw createParameterError("`time` and `stepTimeout` must be positive numbers of seconds");
   const runOption = (["runs", "seed", "depth", "time"] as const).find((name) => options[name] !== undefined);
   if (options.trace !== undefined && runOption !== undefined)
-    throw new SynodError("badParameter", `\`trace\` is the only run, so \`${runOption}\` cannot be given with it`);
+    throw createParameterError(`\`trace\` is the only run, so \`${runOption}\` cannot be given with it`);
 }

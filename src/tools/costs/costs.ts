@@ -4,7 +4,7 @@
  */
 
 import { findByName, listNames } from "../../base/lists.ts";
-import { createDefinitionError, SynodError } from "../../errors.ts";
+import { createDefinitionError, createUnknownPropertyError } from "../../errors.ts";
 import type { InFlight } from "../../modelling/actors/actors.ts";
 import type { CostRun, CostTable } from "../../modelling/define/costs.ts";
 import { isReached } from "../../modelling/define/evaluate.ts";
@@ -118,7 +118,5 @@ function requireWitness<State>(model: Checkable<State>, wanted: string): Sometim
   const witnesses = listWitnesses(model);
   const found = findByName(witnesses, wanted);
   if (found !== undefined) return found;
-  throw new SynodError("unknownProperty", `${model.name} has no witness ${wanted}`, {
-    hint: suggestName(wanted, listNames(witnesses)),
-  });
+  throw createUnknownPropertyError(`${model.name} has no witness ${wanted}`, suggestName(wanted, listNames(witnesses)));
 }

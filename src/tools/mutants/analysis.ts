@@ -9,7 +9,7 @@ import { relative, sep } from "node:path";
 import { dedupe, listNames, sortBy } from "../../base/lists.ts";
 import { sum } from "../../base/numbers.ts";
 import { hasKeys } from "../../base/records.ts";
-import { SynodError } from "../../errors.ts";
+import { createParameterError, createNoModelsError } from "../../errors.ts";
 import { sha256 } from "../../modelling/trace/encoding.ts";
 import { isPartial } from "../../search/analysis/conclusion.ts";
 import { SECOND } from "../../search/engine/costs.ts";
@@ -367,9 +367,7 @@ function selectEdits(
       fileEdits.map((edit) => ({ source, edit, number: getEditNumber(edit, original.edits.get(source) ?? []) })),
     );
   if (all.length === 0)
-    throw new SynodError("noModels", "found no handler code to mutate", {
-      hint: "Code in node_modules is not mutated. Pass the source file that defines the model.",
-    });
+    throw createNoModelsError("found no handler code to mutate", "Code in node_modules is not mutated. Pass the source file that defines the model.");
   const isOnLines = ({ source, edit }: NumberedEdit, { path, from, to }: MutantSelection) =>
     (source.path === path || source.path.startsWith(path + sep)) && edit.syntax.line >= from && edit.syntax.line <= to;
   const isAt = (change: NumberedEdit, place: MutantSelection) =>
@@ -378,13 +376,9 @@ function selectEdits(
   if (unused !== undefined) {
     const others = all.filter((change) => isOnLines(change, unused)).map((change) => formatMutantName(change, folder));
     if (others.length > 0)
-      throw new SynodError("badParameter", `line ${unused.from} has no mutant #${unused.number}`, {
-        hint: `It has ${others.join(", ")}.`,
-      });
+      throw createParameterError(`line ${unused.from} has no mutant #${unused.number}`, `It has ${others.join(", ")}.`);
     const lines = Number.isFinite(unused.to) ? " on those lines" : "";
-    throw new SynodError("badParameter", `${relative(folder, unused.path)} has no handler code to mutate${lines}`, {
-      hint: `Handler code is in ${dedupe(all.map(({ source }) => toRelativePath(source, folder))).join(", ")}.`,
-    });
+    throw createParameterError(`${relative(folder, unused.path)} has no handler code to mutate${lines}`, `Handler code is in ${dedupe(all.map(({ source }) => toRelativePath(source, folder))).join(", ")}.`);
   }
   return all.filter((change) => places.length === 0 || places.some((place) => isAt(change, place)));
 }

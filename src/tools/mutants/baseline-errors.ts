@@ -3,7 +3,7 @@
  * every mutant would seem caught.
  */
 
-import { isErrorOfKind, SynodError, summariseError } from "../../errors.ts";
+import { isErrorOfKind, SynodError, summariseError, createUndecidedError } from "../../errors.ts";
 import type { CommonResult } from "../../verdict/result.ts";
 import { type CommandLimits, isOver } from "./budget.ts";
 import { formatTargetName, type MutationTarget } from "./original.ts";
@@ -12,9 +12,7 @@ export function createBaselineError(target: MutationTarget, how: string): SynodE
   const name = formatTargetName(target);
   const selector = target.file === undefined ? name : `${target.file}/${name}`;
   const command = "runs" in target ? `simulate ${selector} --seed 1 --runs ${target.runs}` : "check";
-  return new SynodError("undecided", `${name} ${how} without any change, so it cannot assess mutants`, {
-    hint: `Make \`synod ${command}\` pass first.`,
-  });
+  return createUndecidedError(`${name} ${how} without any change, so it cannot assess mutants`, `Make \`synod ${command}\` pass first.`);
 }
 
 /** Returns a handler for an exception of the unchanged model. */
@@ -28,9 +26,7 @@ export function createBaselineRejecter(target: MutationTarget): (thrown: unknown
 export function createBaselineLimitError(target: MutationTarget, limits: CommandLimits): SynodError {
   const [limit, option] = isOver(limits) ? ["time", "--time"] : ["memory", "--max-memory"];
   const message = `the check of ${formatTargetName(target)} reached the ${limit} limit without any change`;
-  return new SynodError("undecided", message, {
-    hint: `Bound the model, name a smaller configuration, or raise ${option}.`,
-  });
+  return createUndecidedError(message, `Bound the model, name a smaller configuration, or raise ${option}.`);
 }
 
 export function requirePass(target: MutationTarget, result: CommonResult, limits: CommandLimits): void {

@@ -4,7 +4,7 @@
  * a mutant can be compared with them.
  */
 
-import { SynodError } from "../../errors.ts";
+import { createNoModelsError } from "../../errors.ts";
 import { formatConfigurationName } from "../../modelling/define/configuration.ts";
 import type { Checkable, Model } from "../../modelling/define/model.ts";
 import type { ParameterValues } from "../../modelling/define/parameters.ts";
@@ -39,7 +39,7 @@ export function getTargetModel(
   { entry, model }: Pick<MutationTarget, "entry" | "model">,
 ): Model {
   const found = models[entry]?.find(({ modelName }) => modelName === model);
-  if (found === undefined) throw new SynodError("noModels", `the source does not export the model ${model}`);
+  if (found === undefined) throw createNoModelsError(`the source does not export the model ${model}`);
   return found;
 }
 

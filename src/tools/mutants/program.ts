@@ -12,7 +12,7 @@ import { bundle } from "../../base/rewrite/bundler.ts";
 import { createImportMeta, getCompilerOptions } from "../../base/rewrite/compiler.ts";
 import { findSourceFile, needsCompiler } from "../../base/rewrite/resolution.ts";
 import { loadEsbuild } from "../../base/rewrite/tools.ts";
-import { SynodError } from "../../errors.ts";
+import { createNoModelsError } from "../../errors.ts";
 import { isModel, type Model } from "../../modelling/define/model.ts";
 import { isObject } from "../../modelling/values/value.ts";
 import { PROBES_VARIABLE } from "./source/instrument.ts";
@@ -74,7 +74,7 @@ export class ModelProgram {
         // Each file has been compiled with its own tsconfig already.
         tsconfigRaw: { compilerOptions: { verbatimModuleSyntax: true } },
       },
-      ({ text }) => new SynodError("noModels", `cannot compile the model's source: ${text}`),
+      ({ text }) => createNoModelsError(`cannot compile the model's source: ${text}`),
     );
     const run = new AsyncFunction(
       PROBES_VARIABLE,

@@ -1,6 +1,6 @@
 /** Parses the values of `--set` and `--draw`. The model validates the names and values later. */
 
-import { SynodError } from "../../../errors.ts";
+import { createParameterError } from "../../../errors.ts";
 import { type Draw, expandDrawValues, HOW_TO_DRAW } from "../../../modelling/define/draws.ts";
 import { findDuplicateName } from "../../../modelling/define/names.ts";
 import type { ParameterValues } from "../../../modelling/define/parameters.ts";
@@ -17,7 +17,7 @@ export function parseDrawOption(given: readonly string[]): Draw {
     .flatMap((text) => text.trim().split(/\s+(?=[\w-]+=)/))
     .map((text) => parseAssignment("--draw", text));
   const repeated = findDuplicateName(all.map(([name]) => name));
-  if (repeated !== undefined) throw new SynodError("badParameter", `--draw is given twice for ${repeated}`);
+  if (repeated !== undefined) throw createParameterError(`--draw is given twice for ${repeated}`);
   return Object.fromEntries(all.map(([name, values]) => [name, parseDrawValues(name, values)]));
 }
 
@@ -36,7 +36,5 @@ function parseRange(text: string) {
 function parseAssignment(flag: "--set" | "--draw", text: string): [string, string] {
   const at = text.indexOf("=");
   if (at > 0) return [text.slice(0, at).trim(), text.slice(at + 1).trim()];
-  throw new SynodError("badParameter", `${flag} takes name=value, not ${JSON.stringify(text)}`, {
-    hint: flag === "--draw" ? HOW_TO_DRAW : undefined,
-  });
+  throw createParameterError(`${flag} takes name=value, not ${JSON.stringify(text)}`, flag === "--draw" ? HOW_TO_DRAW : undefined);
 }

@@ -2,7 +2,7 @@
  * Parses quantities such as `1,5`, `1.000.000`, `200k` and `2 GB`. A comma is the thousands separator in some locales
  * and the decimal separator in others. Ambiguous numbers follow the English convention.
  */
-import { SynodError } from "../../../errors.ts";
+import { createParameterError } from "../../../errors.ts";
 
 /** Returns a parser for the last value given for an option. The parser throws SYN004 if `parse` returns undefined. */
 export function createValueReader<Value>(expected: string, parse: (text: string) => Value | undefined) {
@@ -12,7 +12,7 @@ export function createValueReader<Value>(expected: string, parse: (text: string)
     const value = parse(text);
     if (value !== undefined) return value;
     const hint = `Expected ${expected}.`;
-    throw new SynodError("badParameter", `--${name} cannot be ${JSON.stringify(text)}`, { hint });
+    throw createParameterError(`--${name} cannot be ${JSON.stringify(text)}`, hint);
   };
 }
 

@@ -12,7 +12,7 @@ import { LaterUseAnalyser } from "../../../base/rewrite/later-uses.ts";
 import { loadSyntaxTree } from "../../../base/rewrite/source-files.ts";
 import { listDefiningSites } from "../../../base/site.ts";
 import { createWarning } from "../../../base/warning.ts";
-import { SynodError } from "../../../errors.ts";
+import { SynodError, createNoModelsError } from "../../../errors.ts";
 import { resolveModelParameters } from "../../../job/saved/parameters.ts";
 import type { Addition } from "../../../modelling/define/added-properties.ts";
 import {
@@ -126,7 +126,7 @@ function collectFactoryProperties(
 }
 
 export const createNothingAddedError = (hint?: string): SynodError =>
-  new SynodError("noModels", "--with adds no property to the selected configurations", { hint });
+  createNoModelsError("--with adds no property to the selected configurations", hint);
 
 const FACTORY_RULE = "only the default export may be a function that returns properties";
 
@@ -152,9 +152,7 @@ function collectExportedAdditions({ file, path, exports }: AdditionsModule): Omi
   const problem = names && `--with ignores ${names} in ${file}: ${FACTORY_RULE}`;
   if (additions.length > 0)
     return { additions, warnings: problem ? [createWarning("unchecked-property", [names], problem)] : [] };
-  throw new SynodError("noModels", `${file} exports no properties`, {
-    hint: problem || 'Export each one, as in: export const mine = always("mine", …).',
-  });
+  throw createNoModelsError(`${file} exports no properties`, problem || 'Export each one, as in: export const mine = always("mine", …).');
 }
 
 /** Returns whether a file uses one of its own exports. */

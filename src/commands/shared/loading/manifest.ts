@@ -8,7 +8,7 @@ import { dirname, join, resolve } from "node:path";
 import { findFilesAbove } from "../../../base/files-above.ts";
 import { readJsonFile } from "../../../base/read-text.ts";
 import { PACKAGE_ROOT } from "../../../base/site.ts";
-import { SynodError, summariseError } from "../../../errors.ts";
+import { summariseError, createNoModelsError } from "../../../errors.ts";
 import { findNearestName } from "../../../modelling/define/names.ts";
 import { isObject } from "../../../modelling/values/value.ts";
 import { isFileArgument } from "../cli/model-argument.ts";
@@ -50,7 +50,7 @@ function readListedModels(path: string): readonly string[] | undefined {
   const manifest = readJsonFile(path);
   if (!isObject(manifest)) return undefined;
   const createMalformedError = (problem: string) =>
-    new SynodError("noModels", problem, { hint: 'Write "synod": { "models": "./models/index.ts" }, with your path.' });
+    createNoModelsError(problem, 'Write "synod": { "models": "./models/index.ts" }, with your path.');
   const { synod } = manifest;
   if (synod === undefined) {
     const isMisspelled = ([key, value]: [string, unknown]) =>
@@ -65,9 +65,7 @@ function readListedModels(path: string): readonly string[] | undefined {
   const listed = [models].flat();
   if (listed.length > 0 && listed.every((each) => typeof each === "string")) return listed;
   if (models !== undefined)
-    throw new SynodError("noModels", `"synod": { "models": … } in ${path} does not name files`, {
-      hint: 'It must be a path, such as "./models/index.ts", or an array of paths.',
-    });
+    throw createNoModelsError(`"synod": { "models": … } in ${path} does not name files`, 'It must be a path, such as "./models/index.ts", or an array of paths.');
   const [other] = Object.keys(synod);
   if (other !== undefined)
     throw createMalformedError(`"synod" in ${path} has ${JSON.stringify(other)} but no "models"`);
@@ -81,6 +79,6 @@ export function resolveListedFile({ path }: ModelManifest, listed: string): stri
   try {
     return createRequire(path).resolve(listed);
   } catch (failure) {
-    throw new SynodError("noModels", `cannot find ${listed}, named by ${path}: ${summariseError(failure)}`);
+    throw createNoModelsError(`cannot find ${listed}, named by ${path}: ${summariseError(failure)}`);
   }
 }

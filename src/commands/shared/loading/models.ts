@@ -5,7 +5,7 @@ import { resolve } from "node:path";
 import { dedupe } from "../../../base/lists.ts";
 import { toProjectPath } from "../../../base/paths.ts";
 import { findBundledModelFile } from "../../../base/site.ts";
-import { createDefinitionError, SynodError } from "../../../errors.ts";
+import { createDefinitionError, SynodError, createNoModelsError } from "../../../errors.ts";
 import type { ModelEntry } from "../../../job/job-item.ts";
 import { findModelFiles, isOfOtherFile } from "../../../job/saved/origin.ts";
 import { stripConfiguration } from "../../../modelling/define/configuration.ts";
@@ -82,12 +82,10 @@ export async function findExportingFile(folder: string, { file, name = "" }: Mod
  */
 async function loadExportedModels(path: string, subject: string, origin: string): Promise<Model[]> {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory())
-    throw new SynodError("noModels", `${path} is a folder${origin}`, {
-      hint: "Pass the file that exports the models.",
-    });
+    throw createNoModelsError(`${path} is a folder${origin}`, "Pass the file that exports the models.");
   const models = dedupe((await loadExportedValues(path, path, origin)).flat().filter(isModel));
   if (models.length === 0)
-    throw new SynodError("noModels", `${subject} exports no models`, { hint: "Export the result of defineModel." });
+    throw createNoModelsError(`${subject} exports no models`, "Export the result of defineModel.");
   return requireDistinctModelNames(models, `${path} exports`);
 }
 

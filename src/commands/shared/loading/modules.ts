@@ -6,7 +6,7 @@ import { isEsModule } from "../../../base/rewrite/compiler.ts";
 import { needsCompiler } from "../../../base/rewrite/resolution.ts";
 import { isUserCode } from "../../../base/site.ts";
 import { loadTracked } from "../../../base/thread-status.ts";
-import { SynodError, summariseError } from "../../../errors.ts";
+import { SynodError, summariseError, createNoModelsError } from "../../../errors.ts";
 import { isObject } from "../../../modelling/values/value.ts";
 import { installLoader } from "./typescript-loader.ts";
 
@@ -17,7 +17,7 @@ export async function loadExportedValues(path: string, name: string, origin = ""
 
 /** Like `loadExportedValues`, but keeps the names of the exports. */
 export async function loadNamedExports(path: string, name: string, origin: string): Promise<Record<string, unknown>> {
-  if (!existsSync(path)) throw new SynodError("noModels", `there is no file ${path}${origin}`);
+  if (!existsSync(path)) throw createNoModelsError(`there is no file ${path}${origin}`);
   return await loadModule(path).catch((failure: unknown) => {
     if (failure instanceof SynodError) throw failure;
     throw new SynodError("noModels", `cannot load ${name}: ${summariseError(failure)}`, { cause: failure });

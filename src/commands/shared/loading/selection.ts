@@ -12,7 +12,7 @@ import { dedupe, dedupeWith, listNames } from "../../../base/lists.ts";
 import { toProjectPath } from "../../../base/paths.ts";
 import { filterKeys, mapValues, hasKeys } from "../../../base/records.ts";
 import { formatWithOptions } from "../../../base/shell.ts";
-import { SynodError } from "../../../errors.ts";
+import { SynodError, createParameterError, createNoModelsError } from "../../../errors.ts";
 import { asksForSearch, hasSettings, type JobPurpose, planJob } from "../../../job/job.ts";
 import {
   createJobItem,
@@ -52,9 +52,7 @@ export async function loadEntries(
   const entries = await resolveArguments(folder, options.words);
   if (options.with.length === 0) return entries;
   if (options.words.length === 0 && entries.length > 1)
-    throw new SynodError("badParameter", "--with needs the name of a model, because each model has its own view", {
-      hint: `Example: synod check ${entries[0]?.model.modelName}${formatWithOptions(options.with)}`,
-    });
+    throw createParameterError("--with needs the name of a model, because each model has its own view", `Example: synod check ${entries[0]?.model.modelName}${formatWithOptions(options.with)}`);
   const additions = await loadAdditions(folder, options.with);
   // Entries are compared by the identity of their models, so those of one model must share one extended model.
   const extended = new Map(entries.map(({ model }) => [model, applyAdditions(model, additions)]));
@@ -124,9 +122,7 @@ export async function selectJob(folder: string, options: CommandOptions, purpose
     return { items: await selectNearItems(folder, options, options.near), skipped: [], models: [] };
   // A pass of the bundled models would say nothing about the project.
   if (words.length === 0 && !hasModels(folder))
-    throw new SynodError("noModels", "this project has no models", {
-      hint: "Run `npx synod init` to create one, or name a file or a bundled model; `synod list` lists those.",
-    });
+    throw createNoModelsError("this project has no models", "Run `npx synod init` to create one, or name a file or a bundled model; `synod list` lists those.");
   const named = await loadEntries(folder, options);
   // The settings are `--set` and `--draw`.
   if (words.length === 0 && hasSettings(options) && named.length > 1) throw createModelNeededError(options, named);
@@ -144,9 +140,7 @@ function createNothingSelectedError(options: CommandOptions, purpose: JobPurpose
       ? "there is nothing to check: all configurations need --full or are for simulation only"
       : "there is nothing to simulate: all configurations need --full or have a planted bug";
   const onRuns = asksForSearch(options) ? " With --engine, random runs are left out." : "";
-  return new SynodError("noModels", problem, {
-    hint: `Name a configuration; \`synod list <model>\` lists them all.${onRuns}`,
-  });
+  return createNoModelsError(problem, `Name a configuration; \`synod list <model>\` lists them all.${onRuns}`);
 }
 
 /**
@@ -222,9 +216,7 @@ function createModelNeededError({ set, draw }: CommandOptions, entries: readonly
   );
   const [flag, command] = hasKeys(draw) ? ["--draw", "simulate"] : ["--set", "check"];
   const modelName = fitting?.model.modelName ?? "<model>";
-  return new SynodError("badParameter", `${flag} needs the name of a model, because there are several`, {
-    hint: `Example: synod ${command} ${modelName}${formatSetFlags(set)}${formatDrawFlags(draw)}`,
-  });
+  return createParameterError(`${flag} needs the name of a model, because there are several`, `Example: synod ${command} ${modelName}${formatSetFlags(set)}${formatDrawFlags(draw)}`);
 }
 
 /**

@@ -7,7 +7,7 @@
 import { existsSync, rmSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
-import { SynodError, summariseError } from "../../../errors.ts";
+import { SynodError, summariseError, createOptionError } from "../../../errors.ts";
 import { SAVED_FOLDER } from "../../../job/saved/folders.ts";
 import { suggestName } from "../../../modelling/define/names.ts";
 import { appendAtomically, writeAtomically } from "../../../modelling/trace/trace-file.ts";
@@ -98,7 +98,7 @@ export function requireSupportedReporters(command: string, { reporters }: Comman
     ? `${command} has no reporter ${unknown}`
     : `unknown reporter ${JSON.stringify(unknown)}`;
   const hint = (command === "simulate" && SIMULATE_HINTS.get(unknown)) || suggestName(unknown, names);
-  throw new SynodError("unknownOption", problem, { hint });
+  throw createOptionError(problem, hint);
 }
 
 async function loadCustomReporter(folder: string, name: string): Promise<Reporter<CommandRun>> {

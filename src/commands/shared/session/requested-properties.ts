@@ -4,7 +4,7 @@
  */
 
 import { exclude, includesName } from "../../../base/lists.ts";
-import { SynodError } from "../../../errors.ts";
+import { createUndecidedError } from "../../../errors.ts";
 import { hasRuns, type JobItem } from "../../../job/job-item.ts";
 import { needsSearch } from "../../../random/simulate/results/inventory.ts";
 import { isUndecidable } from "../../../random/simulate/simulate.ts";
@@ -32,9 +32,7 @@ function requireCovered(requested: readonly string[], random: readonly JobItem[]
     const skipped = listRequiredProperties(item).find((each) => open.includes(each.name) && needsSearch(each));
     // Runs with nothing else to check report an error of their own.
     if (skipped !== undefined && !isUndecidable(item.build()))
-      throw new SynodError("undecided", `the random runs of ${item.name} cannot check ${skipped.name}`, {
-        hint: "A `possible` property needs a search. Use `synod check` with a configuration that has no `runs`.",
-      });
+      throw createUndecidedError(`the random runs of ${item.name} cannot check ${skipped.name}`, "A `possible` property needs a search. Use `synod check` with a configuration that has no `runs`.");
   }
 }
 
