@@ -42,11 +42,11 @@ export interface ApplicabilityContext extends BoundRestrictions {
  * Returns the model with its inapplicable properties moved to `skipped`. The remaining properties lose their `where`,
  * so that it is evaluated only once: a model that wraps this one may have other parameters.
  */
-export function skipInapplicable<State, Model extends PropertyLists<State>>(
-  model: Model & PropertyLists<State>,
+export function skipInapplicable<Model extends PropertyLists>(
+  model: Model,
   context: ApplicabilityContext,
 ): Model {
-  const properties: Property<State>[] = [];
+  const properties: Property<never>[] = [];
   const skipped = [...(model.skipped ?? [])];
   const counts = new Map<string, number>();
   for (const original of new Set(model.properties)) {
@@ -76,11 +76,11 @@ export function skipInapplicable<State, Model extends PropertyLists<State>>(
  * Returns a property without its `where`. One that may be skipped, now or later, also gets its `origin`, which a skip
  * must report. Any other property is returned as the same object.
  */
-function stripWhere<State>(
-  property: Property<State>,
+function stripWhere(
+  property: Property<never>,
   isSkipped: boolean,
   { isFromDefinition }: ApplicabilityContext,
-): Property<State> {
+): Property<never> {
   const { where, origin = isFromDefinition ? "definition" : undefined, ...fields } = property;
   // A search will skip a `simulateOnly` property later, so it needs its origin unless it has it already.
   const needsCopy = isSkipped || where || (property.simulateOnly && origin !== property.origin);
@@ -149,8 +149,8 @@ export function warnAboutUnknownParts(
 }
 
 /** Moves the `simulateOnly` properties to `skipped`, since only random runs check them. */
-export function skipSimulateOnly<State, Model extends PropertyLists<State>>(
-  model: Model & PropertyLists<State>,
+export function skipSimulateOnly<Model extends PropertyLists>(
+  model: Model,
 ): Model {
   const skipped = model.properties.filter(({ simulateOnly }) => simulateOnly === true);
   if (skipped.length === 0) return model;
@@ -165,11 +165,11 @@ export function skipSimulateOnly<State, Model extends PropertyLists<State>>(
 }
 
 /** Makes a search check the named properties, even if they are `simulateOnly`. */
-export function includeInSearch<State, Model extends PropertyLists<State>>(
+export function includeInSearch<Model extends PropertyLists>(
   names: readonly string[],
-  model: Model & PropertyLists<State>,
+  model: Model,
 ): Model {
-  const isWanted = ({ name, simulateOnly }: Property<State>) => simulateOnly && names.includes(name);
+  const isWanted = ({ name, simulateOnly }: Property<never>) => simulateOnly && names.includes(name);
   if (!model.properties.some(isWanted)) return model;
   const properties = model.properties.map((each) => (isWanted(each) ? { ...each, simulateOnly: false } : each));
   return { ...model, properties };

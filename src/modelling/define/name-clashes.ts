@@ -20,9 +20,9 @@ export const toBundledName = (name: string): string => `${name} (bundled)`;
  * the name is reserved (a configuration refers to it), or if the user has written both and can rename either. It also
  * throws for a refinement and its companion properties, since their names, such as `<name>-advances`, must match.
  */
-export function resolveNameClashes<State, Model extends PropertyLists<State>>(
+export function resolveNameClashes<Model extends PropertyLists>(
   model: string,
-  built: Model & PropertyLists<State>,
+  built: Model,
   added: readonly PropertyMetadata[],
   isReserved: (added: PropertyMetadata) => boolean,
 ): Model {

@@ -12,6 +12,7 @@ import { type ApplicabilityContext, skipInapplicable } from "./applicability.ts"
 import type { Finding } from "./evidence.ts";
 import { createAllMembersCheck, isRecovery, isWitness, type Property } from "./property.ts";
 import type { System } from "./system.ts";
+import { type PropertyLists } from "./unchecked.ts";
 
 interface PropertyListSubject<State> extends Pick<ApplicabilityContext, "parameters"> {
   readonly system: System<State>;
@@ -27,13 +28,13 @@ export function finaliseProperties<State, Model extends PropertyListSubject<Stat
   given: Model & PropertyListSubject<State>,
   context: ApplicabilityContext = { parameters: given.parameters },
 ): Model {
-  const model = skipInapplicable<State, Model>(given, context);
+  const model = skipInapplicable(given, context);
   const refinements = listNames(model.properties.filter(isRefinement));
   if (refinements.length === 0) return makeNamesUnique(model);
   const properties = model.properties.filter(({ companionOf = "" }) => !refinements.includes(companionOf));
   // Companions are named after their refinement, so its name must be final first. Their names may then clash in turn.
-  const uniquelyNamed = makeNamesUnique<State, Model>({ ...model, properties });
-  return makeNamesUnique<State, Model>(addCompanions<State, Model>(uniquelyNamed));
+  const uniquelyNamed = makeNamesUnique({ ...model, properties });
+  return makeNamesUnique(addCompanions<State, Model>(uniquelyNamed));
 }
 
 export const isRefinement = <State>(property: Property<State>) => "companionsFor" in property;
@@ -75,9 +76,7 @@ function addCompanions<State, Model extends PropertyListSubject<State>>(
  * merged into their conjunction. Other properties are numbered instead, since two witnesses, for example, may be
  * reached in different states.
  */
-function makeNamesUnique<State, Model extends PropertyListSubject<State>>(
-  model: Model & PropertyListSubject<State>,
-): Model {
+function makeNamesUnique<Model extends PropertyLists>(model: Model): Model {
   const byName = groupBy(model.properties, ({ name }) => name);
   if (byName.length === model.properties.length) return model;
   return { ...model, properties: byName.flatMap((sameNamed) => numberNames(mergeSameNamed(dedupe(sameNamed)))) };
