@@ -53,7 +53,7 @@ export function applyLayer(
     const innerFilter =
       rename === undefined
         ? filter
-        : attachSelection(createEventFilter({ wants: isWanted, interrupts: filter?.within }), filter?.selection);
+        : attachSelection(createEventFilter(isWanted, filter?.within), filter?.selection);
     const renameEvent = (event: Event) => rename?.(event, read) ?? event;
     return { read, renameEvent, innerValues: values.slice(0, group.reads.length), innerFilter };
   };

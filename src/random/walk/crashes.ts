@@ -167,13 +167,10 @@ export class CrashSteps implements GroupSteps, ReadTreeSource<number> {
       event.kind === "timeout"
         ? cause!.event.kind === "timeout" && cause!.event.timer === event.timer
         : createMoveFilter(cause!, this.tables.moves)(event);
-    return createEventFilter({
-      wants: () => true,
-      interrupts: (interrupted) => {
+    return createEventFilter(() => true, (interrupted) => {
         if (cause === undefined) return interrupted === undefined;
         return interrupted !== undefined && isCause(interrupted);
-      },
-    });
+      });
   }
 }
 
