@@ -12,6 +12,7 @@ import type { Checkable, Model } from "../../modelling/define/model.ts";
 import { type ParameterValues, resolveParameters } from "../../modelling/define/parameters.ts";
 import { dedupeByValue, sameValue } from "../../modelling/values/value.ts";
 import { listAddresses } from "../walk/interned-event.ts";
+import { sortBy } from "../../base/lists.ts";
 
 export const countNodes = ({ system }: Checkable): number => listAddresses(system).length;
 
@@ -25,11 +26,11 @@ export function buildSmallerClusters(model: Model, original: Checkable, pinned: 
   const mayBecome = ([name, value]: [string, number]) =>
     value === original.parameters[name] || (value < Number(original.parameters[name]) && !pinned.includes(name));
   const lower = listPassingSizes(model).filter((sizes) => Object.entries(sizes).every(mayBecome));
-  return dedupeByValue(lower)
+  const clusters = dedupeByValue(lower)
     .filter((sizes) => Object.entries(sizes).some(([name, value]) => value !== original.parameters[name]))
     .flatMap((sizes) => tryBuildInstance(model, original, sizes) ?? [])
-    .filter((cluster) => countNodes(cluster) < countNodes(original) && !isPlantedBug(model, cluster))
-    .sort((a, b) => countNodes(a) - countNodes(b));
+    .filter((cluster) => countNodes(cluster) < countNodes(original) && !isPlantedBug(model, cluster));
+  return sortBy(clusters, countNodes);
 }
 
 /** Returns a parameter whose default removes nodes. Only the user knows whether the other values suit it. */

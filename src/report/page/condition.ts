@@ -14,7 +14,7 @@
 import { SynodError, createUnknownPropertyError } from "../../errors.ts";
 import { roleOf } from "../../modelling/define/event.ts";
 import { isLane, type StatePart } from "./run-page-data.ts";
-import { listNames } from "../../base/lists.ts";
+import { listNames, sortByDescending } from "../../base/lists.ts";
 
 /** A reference to a part of the state, or to a field within it. */
 export interface StateReference {
@@ -239,7 +239,7 @@ function parseReference(phrase: string, names: PartBinding): StateReference | un
   const text = phrase.replace(/^(?:"([^"]*)"|'([^']*)')/, "$1$2");
   const startsWithName = (name: string) => text.startsWith(name) && /^(?:$|[.\s[])/.test(text.slice(name.length));
   // The longest name wins.
-  const [name] = [...names.keys()].filter(startsWithName).sort((a, b) => b.length - a.length);
+  const [name] = sortByDescending([...names.keys()].filter(startsWithName), ({ length }) => length);
   if (name === undefined) return undefined;
   return { part: names.get(name) as number, fields: splitPath(text.slice(name.length)), name, text, isBefore: false };
 }

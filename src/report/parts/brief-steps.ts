@@ -28,6 +28,7 @@ import {
 } from "./layout.ts";
 import { measureShortSource } from "./source-lines.ts";
 import { GAP, type LabelledStep } from "./step-labels.ts";
+import { sortBy } from "../../base/lists.ts";
 
 /** The share of a line's room that a relevant effect may take from the event. */
 const EFFECT_SHARE = 0.4;
@@ -147,10 +148,7 @@ function fitEvent(
   const getRank = ([name, value]: [string, unknown]) =>
     (constantFields.includes(name) ? 0 : 2) + (isEmptyValue(value) ? 0 : 1);
   // The order in which fields are omitted. Among fields of one rank, the last goes first.
-  const order = listMessageFields(event)
-    .reverse()
-    .sort((a, b) => getRank(a) - getRank(b))
-    .map(([name]) => name);
+  const order = sortBy(listMessageFields(event).reverse(), getRank).map(([name]) => name);
   for (let omitted = 0; omitted <= order.length; omitted++) {
     const form = findFittingForm(formatEventWithout(event, order.slice(0, omitted)), fitsIn(room), strings);
     if (form !== undefined) return form;

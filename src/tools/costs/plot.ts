@@ -3,6 +3,7 @@
  * Synod's largest dependency.
  */
 import { escapeXml } from "../../report/parts/markup.ts";
+import { dedupe, compareSortKeys, listNames } from "../../base/lists.ts";
 
 export type PlotPanel = { readonly title: string; readonly series: readonly PlotSeries[] };
 
@@ -55,7 +56,7 @@ function createScale(ticks: readonly number[], from: number, to: number): (value
 
 export function renderPlotSvg(xTitle: string, panels: readonly PlotPanel[]): string {
   const width = WIDTH * panels.length;
-  const names = (panels[0]?.series ?? []).map(({ name }) => name);
+  const names = listNames(panels[0]?.series ?? []);
   // An entry of the legend has a sample of its line, and about 7 pixels for each character of its name.
   const entryWidth = Math.max(100, ...names.map((name) => 52 + 7 * name.length));
   const entriesPerRow = Math.max(1, Math.floor((width - LEFT) / entryWidth));
@@ -81,7 +82,7 @@ ${legend.join("\n")}
 function renderPanel({ title, series }: PlotPanel, xTitle: string, offset: number): string {
   const points = series.flatMap((each) => each.points);
   // The horizontal axis has a tick at each size of the model.
-  const sizes = [...new Set(points.map((point) => point.x))].sort((a, b) => a - b);
+  const sizes = dedupe(points.map((point) => point.x)).sort(compareSortKeys);
   const levels = computeLinearTicks(points.map((point) => point.y));
   const toX = createScale(sizes, LEFT, WIDTH - RIGHT);
   const toY = createScale(levels, HEIGHT - BOTTOM, TOP);

@@ -21,6 +21,7 @@ import type { MutationTarget, OriginalProgram, ProbedRun } from "./original.ts";
 import { type EngineOptions, HoleProver, type ProofCommand, runEngine } from "./proofs.ts";
 import type { HoleProof, UnconfirmedFailure } from "./result.ts";
 import { compareSteps, type MutantDifference } from "./routine-check.ts";
+import { sortByDescending } from "../../base/lists.ts";
 
 /** The efforts of successive rounds. Each round tries every candidate. */
 const ROUNDS = [
@@ -101,10 +102,8 @@ export class LargerConfigurations {
       if (budget.isSpent()) break;
       this.rounds[round] ??= await budget.runUncharged(() => this.runRound(effort));
       // Begin with the attempts in which the edited code differs most often for their cost.
-      const attempts = this.rounds[round]
-        .filter((attempt) => mutant.mayDifferIn(attempt.tallies))
-        .sort((a, b) => differencesPerSecond(b) - differencesPerSecond(a));
-      for (const attempt of attempts) {
+      const attempts = this.rounds[round].filter((attempt) => mutant.mayDifferIn(attempt.tallies));
+      for (const attempt of sortByDescending(attempts, differencesPerSecond)) {
         const { candidate, method, target } = attempt;
         if (candidate.fails || budget.isSpent()) continue;
         if (wantsLeads && !leads.has(target)) {

@@ -5,7 +5,7 @@
 
 import { join, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { dedupe, exclude, listNames, compareSortKeys } from "../../../base/lists.ts";
+import { dedupe, exclude, listNames, compareSortKeys, sortByDescending } from "../../../base/lists.ts";
 import { pluralise } from "../../../base/numbers.ts";
 import { readJsonFile } from "../../../base/read-text.ts";
 import { SynodError } from "../../../errors.ts";
@@ -91,7 +91,7 @@ export function assignToShard(names: readonly string[], weights: ShardWeights, {
   const median = known[known.length >> 1] ?? 1;
   const weighted = names.map((name, at) => ({ at, weight: weights.get(name) ?? median }));
   const loads = Array.from({ length: of }, () => ({ weight: 0, share: [] as number[] }));
-  for (const { at, weight } of weighted.sort((a, b) => b.weight - a.weight || a.at - b.at)) {
+  for (const { at, weight } of sortByDescending(weighted, ({ weight }) => weight)) {
     // Break ties by count, so that zero-weight configurations are spread evenly.
     const [least] = loads.toSorted((a, b) => a.weight - b.weight || a.share.length - b.share.length) as [
       (typeof loads)[0],
