@@ -7,7 +7,10 @@ import { FILE_TOO_LONG, MAX_FILE_LENGTH } from "./limits.ts";
  * Returns the contents of a text file. Throws SYN024 if it cannot be read or decoded. If it is too long for a string,
  * throws the error that `createError` creates, without loading the file.
  */
-export function readTextFile(path: string, createError = (problem: string): Error => createFileError(path, problem)): string {
+export function readTextFile(
+  path: string,
+  createError = (problem: string): Error => createFileError(path, problem),
+): string {
   try {
     const { size } = statSync(path);
     if (size <= MAX_FILE_LENGTH) {
@@ -56,7 +59,8 @@ export function readJsonFile(path: string, text = readTextFile(path)): unknown {
 /** Converts a failure to read or decode a file into a SynodError. */
 export function createReadError(path: string, failure: unknown): SynodError {
   const { code } = failure as NodeJS.ErrnoException;
-  if (code === "ERR_ENCODING_INVALID_ENCODED_DATA") return createFileError(path, "it is not UTF-8", "Save it again as UTF-8.");
+  if (code === "ERR_ENCODING_INVALID_ENCODED_DATA")
+    return createFileError(path, "it is not UTF-8", "Save it again as UTF-8.");
   if (code === "EISDIR") return createFileError(path, "it is a folder");
   return createFileError(path, code === "ENOENT" ? "there is no such file" : summariseError(failure));
 }

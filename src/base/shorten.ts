@@ -6,8 +6,9 @@
  * Each such part has ever shorter versions, such as `[10, 20, 30, 40, 50]`, `[10, 20, … 3 more]` and `[5 items]`. The
  * longest part is shortened first, until the whole text fits.
  */
+
+import { dedupe, sortBy, sortByDescending } from "./lists.ts";
 import { formatCount, pluralise } from "./numbers.ts";
-import { sortBy, sortByDescending, dedupe } from "./lists.ts";
 
 /** A pair of brackets, with the comma-separated items between them. */
 interface BracketGroup {
@@ -84,7 +85,10 @@ export function* generateShorterForms(text: string, strings: readonly StringInTe
   for (;;) {
     // A part's current form is its first. Replacing from the right keeps the offsets of the earlier parts valid.
     yield parts.reduceRight((rest, { start, end, forms }) => rest.slice(0, start) + forms[0] + rest.slice(end), text);
-    const [longest] = sortByDescending(parts.filter(({ forms }) => forms.length > 1), getFormLength);
+    const [longest] = sortByDescending(
+      parts.filter(({ forms }) => forms.length > 1),
+      getFormLength,
+    );
     if (longest === undefined) return;
     longest.forms.shift();
   }

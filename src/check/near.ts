@@ -8,7 +8,7 @@ import { resolve } from "node:path";
 import { findByName } from "../base/lists.ts";
 import { omitUndefined } from "../base/records.ts";
 import { formatWithOptions } from "../base/shell.ts";
-import { createDefinitionError, SynodError, createUndecidedError, createUnknownPropertyError } from "../errors.ts";
+import { createDefinitionError, createUndecidedError, createUnknownPropertyError, type SynodError } from "../errors.ts";
 import { findMissingInSystem } from "../job/saved/renamed.ts";
 import { findRemainingViolation, replayFailure } from "../job/saved/replay.ts";
 import { addToRuns } from "../job/saved/results.ts";
@@ -108,7 +108,10 @@ export async function confirmFix(
 
   if (lacksProperty) throw createMissingPropertyError(model, trace);
   if (property !== undefined && needsSearch(property))
-    throw createUndecidedError(`random runs near the trace cannot check ${name}`, "A `possible` property needs a search, so check the model without the trace.");
+    throw createUndecidedError(
+      `random runs near the trace cannot check ${name}`,
+      "A `possible` property needs a search, so check the model without the trace.",
+    );
   const result = await runNearTrace(subject, trace, options);
   // A few runs may miss a rare witness, which is no reason to doubt the fix.
   const mayNeedMoreRuns = result.inconclusive?.kind === "vacuous" && result.near?.missing === undefined;
@@ -175,5 +178,8 @@ function withdrawIfMissing(result: SimulationResult): SimulationResult {
 function createMissingPropertyError({ name }: Checkable, { model, property, with: added }: NearTrace): SynodError {
   const origin = model === undefined ? "" : `The trace was found in ${model}. `;
   const remedy = `${origin}Check that property too or, if it was renamed, set "property" in the trace to its new name.`;
-  return createUnknownPropertyError(`${name} has no property ${property}, which the trace violates`, added === undefined ? remedy : `The trace was saved with more properties. Add${formatWithOptions(added)}`);
+  return createUnknownPropertyError(
+    `${name} has no property ${property}, which the trace violates`,
+    added === undefined ? remedy : `The trace was saved with more properties. Add${formatWithOptions(added)}`,
+  );
 }

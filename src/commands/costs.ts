@@ -6,7 +6,7 @@
 
 import { join, resolve } from "node:path";
 import { listNames } from "../base/lists.ts";
-import { createParameterError, createNoModelsError, createUnknownPropertyError } from "../errors.ts";
+import { createNoModelsError, createParameterError, createUnknownPropertyError } from "../errors.ts";
 import { buildEntry, type ModelEntry } from "../job/job-item.ts";
 import { MAX_SIZES } from "../modelling/define/costs.ts";
 import { requireFixed } from "../modelling/define/instances.ts";
@@ -65,10 +65,16 @@ async function* generateSheets(folder: string, options: CommandOptions): AsyncGe
   if (isSingleModel && (isCustom || entry.configuration !== undefined || entry.model.costs.length === 0))
     return yield buildCustomSheet(entry, options);
   if (isCustom)
-    throw createParameterError("--set, --from and --to require exactly one model", "Example: synod costs paxos --set servers=3,5,7");
+    throw createParameterError(
+      "--set, --from and --to require exactly one model",
+      "Example: synod costs paxos --set servers=3,5,7",
+    );
   const modelsWithCosts = models.filter(({ costs }) => costs.length > 0);
   if (modelsWithCosts.length === 0)
-    throw createNoModelsError("none of these models defines `costs`", "Name a single model to measure the cost of reaching each of its witnesses.");
+    throw createNoModelsError(
+      "none of these models defines `costs`",
+      "Name a single model to measure the cost of reaching each of its witnesses.",
+    );
   for (const each of modelsWithCosts) yield* computeCostSheets(each);
 }
 
@@ -81,7 +87,10 @@ function buildCustomSheet(entry: ModelEntry, { set, from, to }: CommandOptions):
   const wanted = to.length > 0 ? to : built.flatMap((each) => listNames(listWitnesses(each)));
   const [witness = "", ...witnesses] = new Set(wanted);
   if (witness === "")
-    throw createUnknownPropertyError(`${entry.model.modelName} has no witness to measure`, "Define one with sometimes(name, check).");
+    throw createUnknownPropertyError(
+      `${entry.model.modelName} has no witness to measure`,
+      "Define one with sometimes(name, check).",
+    );
   // The model's first table says which nodes share a machine, and whose messages are not counted.
   const [placement] = entry.model.costs;
   const span = { to: [witness, ...witnesses] as const, ...(from !== undefined && { from }) };

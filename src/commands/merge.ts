@@ -8,8 +8,9 @@
  * list saved failures that were replayed.
  */
 
+import { sortBy } from "../base/lists.ts";
 import { sum } from "../base/numbers.ts";
-import { restoreError, SynodError, createOptionError } from "../errors.ts";
+import { createOptionError, restoreError, SynodError } from "../errors.ts";
 import type { JobItem } from "../job/job-item.ts";
 import type { EngineOutcome } from "../job/result/outcome.ts";
 import type { ReplayOutcome } from "../job/saved/outcome.ts";
@@ -21,7 +22,6 @@ import type { Invocation } from "./shared/cli/terminal.ts";
 import { runSession } from "./shared/session/session.ts";
 import { countsAsFailure, readShard, restoreThrownError, type ShardOutcome } from "./shared/session/shard-file.ts";
 import { type LoadedShard, listMissingShards, requireSameJob, requireSameModel } from "./shared/session/shards.ts";
-import { sortBy } from "../base/lists.ts";
 
 export async function mergeCommand(invocation: Invocation): Promise<number> {
   const { folder, options } = invocation;
@@ -45,8 +45,7 @@ export async function mergeCommand(invocation: Invocation): Promise<number> {
     const shards = files.filter((each) => each.command === "mutants");
     return (await import("./mutants/report-results.ts")).mergeMutants(invocation, shards);
   }
-  if (options.failOnSurvivors)
-    throw createOptionError("--fail-on-survivors applies only to shards of synod mutants");
+  if (options.failOnSurvivors) throw createOptionError("--fail-on-survivors applies only to shards of synod mutants");
   const shards = files.filter((each) => each.command !== "mutants");
   const { command, all, skips = [] } = first;
   // The models may not be available on this machine, so no pages are generated for merged results.
@@ -54,7 +53,10 @@ export async function mergeCommand(invocation: Invocation): Promise<number> {
     throw new Error("a merged result needs no model");
   };
 
-  const stopped = sortBy(shards.filter(({ interrupted }) => interrupted), ({ part }) => part);
+  const stopped = sortBy(
+    shards.filter(({ interrupted }) => interrupted),
+    ({ part }) => part,
+  );
   const isPartial = options.partial && missing.length + stopped.length > 0;
   if (isPartial) invocation.stderr.write(`warning: ${describeUnfinishedShards(stopped, missing)}\n`);
   // A shard that was not stopped leaves out configurations only because of `--bail`.
@@ -138,7 +140,10 @@ function findOwningShards(shards: readonly LoadedShard[], at: number): readonly 
 /** Merges the outcomes of one configuration. Throws the error that an unsharded run would have hit first. */
 function mergeOutcomes(outcomes: readonly ShardOutcome[]): EngineOutcome {
   const getRunNumber = (outcome: ShardOutcome) => ("run" in outcome ? (outcome.run?.random?.run ?? 0) : 0);
-  const [error] = sortBy(outcomes.filter((each) => "error" in each), getRunNumber);
+  const [error] = sortBy(
+    outcomes.filter((each) => "error" in each),
+    getRunNumber,
+  );
   if (error !== undefined) throw restoreThrownError(error);
   const [first] = outcomes as [EngineOutcome];
   if ("gone" in first || outcomes.length === 1) return first;

@@ -8,7 +8,7 @@
 import { join, resolve } from "node:path";
 import { findByName, includesName } from "../base/lists.ts";
 import { formatWithOptions } from "../base/shell.ts";
-import { isErrorOfKind, SynodError, summariseError, createOptionError, createUnknownPropertyError } from "../errors.ts";
+import { createOptionError, createUnknownPropertyError, isErrorOfKind, SynodError, summariseError } from "../errors.ts";
 import { formatSetFlags } from "../job/job-item.ts";
 import { SAVED_FOLDER } from "../job/saved/folders.ts";
 import { isDeparture } from "../job/saved/load.ts";
@@ -337,15 +337,24 @@ export function readNamedTrace(command: string, { folder, options }: Invocation)
   const isJson = (word = "") => word.endsWith(".json");
   const traces = options.words.filter(isJson);
   if (traces.length > 1)
-    throw createOptionError(`${command} takes one trace, but was given ${traces.length}`, `Run it once for each. \`synod check\` replays all the traces in ${SAVED_FOLDER}/.`);
+    throw createOptionError(
+      `${command} takes one trace, but was given ${traces.length}`,
+      `Run it once for each. \`synod check\` replays all the traces in ${SAVED_FOLDER}/.`,
+    );
   const [first, second] = options.words;
   const words = isJson(second) && !isJson(first) ? options.words.toReversed() : options.words;
   const [path, file, ...rest] = words;
   if (path === undefined || rest.length > 0)
-    throw createOptionError(`${command} takes one trace, and its model file if package.json names none`, `Example: synod ${command} reports/traces/primary-backup.agreement.json`);
+    throw createOptionError(
+      `${command} takes one trace, and its model file if package.json names none`,
+      `Example: synod ${command} reports/traces/primary-backup.agreement.json`,
+    );
   const trace = readTrace(resolve(folder, path));
   if (isDeparture(trace))
-    throw createUnknownPropertyError(`${path} is a run of an implementation, which no command can drive`, "Pass it to `conforms` as the option `trace`. Its HTML report was saved next to it.");
+    throw createUnknownPropertyError(
+      `${path} is a run of an implementation, which no command can drive`,
+      "Pass it to `conforms` as the option `trace`. Its HTML report was saved next to it.",
+    );
   return { path, file, trace };
 }
 
@@ -358,7 +367,10 @@ export function printRemark({ remark }: Pick<TraceWithModel, "remark">, { stderr
 function requireAddedProperty({ name, properties }: Checkable, trace: Trace, options: CommandOptions): void {
   const isMissing = trace.verdict !== "step threw" && !includesName(properties, trace.property);
   if (isMissing && options.with.length === 0 && trace.with !== undefined)
-    throw createUnknownPropertyError(`${name} has no property ${trace.property}`, `The trace was saved with more properties. Add${formatWithOptions(trace.with)}`);
+    throw createUnknownPropertyError(
+      `${name} has no property ${trace.property}`,
+      `The trace was saved with more properties. Add${formatWithOptions(trace.with)}`,
+    );
 }
 
 /**
@@ -370,7 +382,9 @@ export function defaultToLatestFailure(invocation: Invocation): Invocation {
   if (options.words.length > 0) return invocation;
   const latest = readLatestFailure(folder, options.out);
   if (latest === undefined)
-    throw createOptionError(`there is no latest failure in ${join(options.out, "/")}, so name a trace or run \`synod check\` first`);
+    throw createOptionError(
+      `there is no latest failure in ${join(options.out, "/")}, so name a trace or run \`synod check\` first`,
+    );
   const { trace, file } = latest;
   const added = options.with.length > 0 ? options.with : [...(latest.with ?? [])];
   stderr.write(`${toPrintable(formatReplayCommand("latest failure:", trace, { file, with: added }), 1000)}\n`);

@@ -37,9 +37,12 @@ export function narrowJobItems(items: readonly JobItem[], names: readonly string
   const known = dedupe(namesByItem.flat());
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined)
-    throw createUnknownPropertyError(`the selected models have no property ${unknown}`, findSettingHint(items, unknown) ??
+    throw createUnknownPropertyError(
+      `the selected models have no property ${unknown}`,
+      findSettingHint(items, unknown) ??
         findSkipHint(items, ({ name }) => name === unknown) ??
-        suggestName(unknown, known));
+        suggestName(unknown, known),
+    );
   const selected = items.filter((_, at) => namesByItem[at]?.some((name) => names.includes(name)));
   // `whole` builds the model with all properties, for the replays, whose traces may violate any of them.
   return selected.map((each) => ({ ...each, build: () => narrowModel(each.build(), names), whole: each.build }));

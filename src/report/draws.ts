@@ -3,7 +3,7 @@
  * with other values under which it has no effect.
  */
 
-import { includesName, compareSortKeys } from "../base/lists.ts";
+import { compareSortKeys, includesName } from "../base/lists.ts";
 import { pluralise } from "../base/numbers.ts";
 import type { DrawsResult } from "../modelling/define/draws.ts";
 import type { ParameterValue } from "../modelling/define/parameters.ts";

@@ -4,7 +4,7 @@
  * similar way. `printed` names a configuration whose failures have been printed already, and so are not repeated.
  */
 
-import { listNames, groupBy } from "../base/lists.ts";
+import { groupBy, listNames } from "../base/lists.ts";
 import { formatCount, pluralise } from "../base/numbers.ts";
 import { compareByInterest, listFailures } from "../job/result/failures.ts";
 import type { CompletedOutcome, ErrorOutcome } from "../job/result/outcome.ts";

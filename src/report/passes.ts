@@ -4,7 +4,7 @@
  * a search or by random runs, that found no violation.
  */
 
-import { dedupe, exclude, includesName, listNames, groupBy } from "../base/lists.ts";
+import { dedupe, exclude, groupBy, includesName, listNames } from "../base/lists.ts";
 import type { ConfigurationResult } from "../job/result/outcome.ts";
 import type { CheckResult } from "../search/analysis/result.ts";
 import { createLedger, isExamined } from "../verdict/ledger.ts";

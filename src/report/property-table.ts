@@ -6,7 +6,7 @@
  * invariants, which come last and may share a row. The data comes from each result's ledger.
  */
 
-import { dedupeBy, listNames, groupBy } from "../base/lists.ts";
+import { dedupeBy, groupBy, listNames } from "../base/lists.ts";
 import { formatCount } from "../base/numbers.ts";
 import type { ConfigurationResult } from "../job/result/outcome.ts";
 import { createLedger, isExamined, type LedgerEntry } from "../verdict/ledger.ts";

@@ -10,7 +10,17 @@ import { relative, resolve } from "node:path";
 import { findByName } from "../base/lists.ts";
 import { detectPackageManager } from "../base/package-manager.ts";
 import { quoteForShell } from "../base/shell.ts";
-import { findBundledModelFile, isProjectFile, isSynodDefinition, isUserCode, type LazyCallStack, listDefiningSites, PACKAGE_ROOT, type Site, isInstalled } from "../base/site.ts";
+import {
+  findBundledModelFile,
+  isInstalled,
+  isProjectFile,
+  isSynodDefinition,
+  isUserCode,
+  type LazyCallStack,
+  listDefiningSites,
+  PACKAGE_ROOT,
+  type Site,
+} from "../base/site.ts";
 import { summariseError } from "../errors.ts";
 import { findDefiningFile } from "../job/saved/origin.ts";
 import { stripConfiguration } from "../modelling/define/configuration.ts";

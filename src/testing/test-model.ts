@@ -7,9 +7,9 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import * as vitest from "vitest";
 import { escapeWorkflowCommands, toPrintable } from "../base/printable.ts";
-import { omitUndefined, hasKeys } from "../base/records.ts";
+import { hasKeys, omitUndefined } from "../base/records.ts";
 import { parseSites } from "../base/site.ts";
-import { createDefinitionError, createParameterError, createNoModelsError } from "../errors.ts";
+import { createDefinitionError, createNoModelsError, createParameterError } from "../errors.ts";
 import {
   listConfiguredParameters,
   type ModelJob,
@@ -163,10 +163,16 @@ function createTestJob(model: Model, options: JobOptions, folder: string): Model
   if (job.skipped.some(({ reason }) => reason === "settings")) {
     const [name] = listConfiguredParameters(options.set, model);
     const why = `a configuration sets or draws ${name}`;
-    throw createParameterError(`testModel cannot apply \`set\` to ${modelName}, because ${why}`, "Add a configuration with these values.");
+    throw createParameterError(
+      `testModel cannot apply \`set\` to ${modelName}, because ${why}`,
+      "Add a configuration with these values.",
+    );
   }
   if (job.items.length === 0)
-    throw createNoModelsError(`${modelName} has no configuration to check`, "Pass { full: true }, or declare `runs` in a configuration that is only for simulation.");
+    throw createNoModelsError(
+      `${modelName} has no configuration to check`,
+      "Pass { full: true }, or declare `runs` in a configuration that is only for simulation.",
+    );
   const [runOption] = Object.keys(options.limits);
   if (runOption !== undefined && !job.items.some(hasRuns))
     throw createParameterError(`testModel cannot use \`${runOption}\`, because ${modelName} declares no runs`);

@@ -4,13 +4,13 @@ import type { LimitKind } from "../base/long-work.ts";
 import type { Site } from "../base/site.ts";
 import type { ResultWarnings, WarningAcceptances } from "../modelling/define/accepted-warnings.ts";
 import type { Evidence, PropertyRole } from "../modelling/define/evidence.ts";
+import type { ObjectAssumptions } from "../modelling/define/host.ts";
 import type { JobPart } from "../modelling/define/job-part.ts";
 import type { ParameterAssignment } from "../modelling/define/parameters.ts";
 import type { StoppedTimer } from "../modelling/define/system.ts";
 import type { SeenFacts, TentativeWarning } from "../modelling/define/tentative-warnings.ts";
 import type { PropertySkip, UncheckedProperty } from "../modelling/define/unchecked.ts";
 import type { Replay } from "../modelling/trace/replay.ts";
-import { type ObjectAssumptions } from "../modelling/define/host.ts";
 
 /** The reason why a result is inconclusive. */
 export type Inconclusive =

@@ -4,7 +4,7 @@
  * model say what became of each trace in each configuration. The status "lost" means that it could not be replayed.
  */
 
-import { includesName, groupBy } from "../base/lists.ts";
+import { groupBy, includesName } from "../base/lists.ts";
 import { createWarning } from "../base/warning.ts";
 import type { FalsePass, Ledger, LedgerEntry, UnreplayedEntry } from "./ledger.ts";
 

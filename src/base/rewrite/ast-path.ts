@@ -91,5 +91,4 @@ export const formatChain = (expression: Node): string => listChainNames(expressi
 export const getLastName = (expression: Node): string => listChainNames(expression).at(-1) ?? "";
 
 /** Returns whether an expression is `null` or `undefined`. */
-export const isNullish = (node: Node): boolean =>
-  node.type === "NullLiteral" || formatChain(node) === "undefined";
+export const isNullish = (node: Node): boolean => node.type === "NullLiteral" || formatChain(node) === "undefined";

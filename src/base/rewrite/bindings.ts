@@ -4,7 +4,16 @@
  * twice has two definitions.
  */
 import type { Function as FunctionNode, Node, Statement } from "@babel/types";
-import { type AstPath, findAstPaths, isCall, isFunction, isMember, listChainNames, unwrapExpression, findIdentifiers } from "./ast-path.ts";
+import {
+  type AstPath,
+  findAstPaths,
+  findIdentifiers,
+  isCall,
+  isFunction,
+  isMember,
+  listChainNames,
+  unwrapExpression,
+} from "./ast-path.ts";
 import { loadSyntaxTree, resolveImport } from "./source-files.ts";
 import { readName } from "./tree.ts";
 

@@ -5,7 +5,18 @@
  */
 
 import type { Function as FunctionNode, Node, ReturnStatement, VariableDeclarator } from "@babel/types";
-import { type AstPath, type CallNode, findAstPaths, findNodes, isCall, isMember, listChainNames, unwrapExpression, getLastName, findOwnStatements } from "./ast-path.ts";
+import {
+  type AstPath,
+  type CallNode,
+  findAstPaths,
+  findNodes,
+  findOwnStatements,
+  getLastName,
+  isCall,
+  isMember,
+  listChainNames,
+  unwrapExpression,
+} from "./ast-path.ts";
 import type { Bindings } from "./bindings.ts";
 import { readName } from "./tree.ts";
 import { classifyUse } from "./value-flow.ts";

@@ -1,6 +1,6 @@
 /** Finds the code of a file that runs only on a violation or an exception, and so is not meant to run in a pass. */
 import type { Node } from "@babel/types";
-import { type AstPath, getFieldName, isCall, isFunction, formatChain, findOwnStatements } from "./ast-path.ts";
+import { type AstPath, findOwnStatements, formatChain, getFieldName, isCall, isFunction } from "./ast-path.ts";
 import { readName } from "./tree.ts";
 
 const FAILING_FUNCTION = /^((\w+\.)?violation|assert\.fail|assertNever|unreachable)$/;
@@ -48,7 +48,9 @@ function endsInFailure([node, parent]: AstPath, { nodes, functions }: FailureCod
   if ("alternate" in node && nodes.has(node.consequent) && nodes.has(node.alternate)) return true;
   // A statement just before a failure only prepares it, unless it can jump elsewhere.
   const siblings: Node[] = parent?.type === "BlockStatement" ? parent.body : [];
-  return nodes.has(siblings[siblings.indexOf(node) + 1]) && findOwnStatements(node, JUMP).every((jump) => nodes.has(jump));
+  return (
+    nodes.has(siblings[siblings.indexOf(node) + 1]) && findOwnStatements(node, JUMP).every((jump) => nodes.has(jump))
+  );
 }
 
 /** Returns the identifier of a function, which may be that of its variable. */

@@ -6,7 +6,18 @@
  */
 
 import type { Node, ObjectExpression } from "@babel/types";
-import { type AstPath, findAstPaths, getFieldName, isCall, isFunction, isMember, isNullish, unwrapExpression, getLastName, formatChain } from "./ast-path.ts";
+import {
+  type AstPath,
+  findAstPaths,
+  formatChain,
+  getFieldName,
+  getLastName,
+  isCall,
+  isFunction,
+  isMember,
+  isNullish,
+  unwrapExpression,
+} from "./ast-path.ts";
 import { hasUnknownImports, loadSyntaxTree, mentions, readSourceText } from "./source-files.ts";
 
 /** For each file and name, the nodes that have the name as their key or their text. */
@@ -184,7 +195,6 @@ function mayBelongToMessage([node, parent, ...ancestors]: AstPath, type: string)
   if (literalType !== undefined) return literalType === type || typeof literalType !== "string";
   // The object may be merged with a message, here or by a function that receives it.
   const isArgument =
-    isCall(ancestors[0]) &&
-    !/^(define|actorSystem|set$|push$|add$)/.test(getLastName(ancestors[0].callee));
+    isCall(ancestors[0]) && !/^(define|actorSystem|set$|push$|add$)/.test(getLastName(ancestors[0].callee));
   return hasDynamicKeys(parent) || isArgument || ancestors.some((each) => each.type === "SpreadElement");
 }

@@ -6,7 +6,16 @@
  */
 import type { Node } from "@babel/types";
 import type { Site } from "../site.ts";
-import { type AstPath, findAstPaths, isCall, isFunction, isMember, listChainNames, formatChain, findIdentifiers } from "./ast-path.ts";
+import {
+  type AstPath,
+  findAstPaths,
+  findIdentifiers,
+  formatChain,
+  isCall,
+  isFunction,
+  isMember,
+  listChainNames,
+} from "./ast-path.ts";
 import { isReference } from "./bindings.ts";
 import { loadSyntaxTree, mayHaveScript, mayUse } from "./source-files.ts";
 import { isDiscarded } from "./value-flow.ts";

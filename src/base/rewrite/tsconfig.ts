@@ -4,9 +4,9 @@ import { dirname, join, resolve } from "node:path";
 import type { TransformFailure } from "esbuild";
 import { getOrStore } from "../disk-cache.ts";
 import { findFilesAbove } from "../files-above.ts";
+import { isInstalled } from "../site.ts";
 import { tryOrUndefined } from "../try-or-undefined.ts";
 import { loadEsbuild, loadTsconfigReader } from "./tools.ts";
-import { isInstalled } from "../site.ts";
 
 function parseProject(path: string) {
   const { createFilesMatcher, createPathsMatcher, parseTsconfig } = loadTsconfigReader();

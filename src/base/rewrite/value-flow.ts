@@ -4,7 +4,7 @@
  */
 import type { Node } from "@babel/types";
 import { isUserCode, type Site } from "../site.ts";
-import { type AstPath, findAstPaths, isCall, isFunction, isMember, unwrapExpression, formatChain } from "./ast-path.ts";
+import { type AstPath, findAstPaths, formatChain, isCall, isFunction, isMember, unwrapExpression } from "./ast-path.ts";
 import { loadSyntaxTree } from "./source-files.ts";
 import { readName } from "./tree.ts";
 
@@ -43,8 +43,7 @@ export function isForMessage(stack: readonly Site[]): boolean {
 /** Returns whether a node uses its child as text: in a sentence, a variable like `reason`, or an assertion or log. */
 function holdsMessage(node: Node, child: Node | undefined): boolean {
   if (node.type === "TemplateLiteral") return node.quasis.some(({ value }) => /\p{L} | \p{L}/u.test(value.raw));
-  if (node.type === "VariableDeclarator")
-    return /message|msg|label|context|why|reason/i.test(formatChain(node.id));
+  if (node.type === "VariableDeclarator") return /message|msg|label|context|why|reason/i.test(formatChain(node.id));
   if (!isCall(node)) return false;
   const called = formatChain(node.callee);
   const position = (node.arguments as readonly unknown[]).indexOf(child);

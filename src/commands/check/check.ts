@@ -44,7 +44,10 @@ export function checkCommand(invocation: Invocation): Promise<number> {
 function warnAboutRunOptions(invocation: Invocation): void {
   const { limits, shrinkTime, strict } = invocation.options;
   if (limits.depth !== undefined)
-    throw createOptionError("synod check has no option --depth unless it makes random runs", "Did you mean --max-depth?");
+    throw createOptionError(
+      "synod check has no option --depth unless it makes random runs",
+      "Did you mean --max-depth?",
+    );
   const values = { "--runs": limits.runs, "--seed": limits.seed, "--shrink-time": shrinkTime };
   const ignoredFlags = Object.entries(values).flatMap(([flag, value]) => (value === undefined ? [] : [flag]));
   if (ignoredFlags.length === 0) return;

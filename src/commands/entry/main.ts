@@ -3,7 +3,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { escapeWorkflowCommands } from "../../base/printable.ts";
 import { recordCurrentModel, setMemoryLimit } from "../../base/thread-status.ts";
-import { SynodError, createOptionError } from "../../errors.ts";
+import { createOptionError, SynodError } from "../../errors.ts";
 import { forgetWarnings } from "../../modelling/define/fields.ts";
 import { ModelError } from "../../modelling/trace/exception.ts";
 import { formatJsonDocument } from "../../report/json.ts";

@@ -62,7 +62,10 @@ async function loadExploredModel(invocation: Invocation) {
   const { folder, options } = invocation;
   const [word, file, ...rest] = options.words;
   if (word === undefined || rest.length > 0 || (file !== undefined && !word.endsWith(".json")))
-    throw createOptionError("explore takes one model name, model file or trace", "Example: synod explore primary-backup");
+    throw createOptionError(
+      "explore takes one model name, model file or trace",
+      "Example: synod explore primary-backup",
+    );
   if (word.endsWith(".json") && existsSync(resolve(folder, word))) {
     const { whole, trace } = await loadTraceWithModel("explore", invocation);
     return { model: whole, about: "", trace, file };

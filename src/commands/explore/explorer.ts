@@ -7,7 +7,7 @@
 
 import { dedupeWith, findByName } from "../../base/lists.ts";
 import { filterKeys, hasKeys } from "../../base/records.ts";
-import { SynodError, summariseError, createUnknownPropertyError } from "../../errors.ts";
+import { createUnknownPropertyError, SynodError, summariseError } from "../../errors.ts";
 import { stripConfiguration } from "../../modelling/define/configuration.ts";
 import { toDisplayedEvent } from "../../modelling/define/display.ts";
 import { isSameEvent } from "../../modelling/define/event.ts";

@@ -11,7 +11,7 @@ import { setImmediate } from "node:timers/promises";
 import { exclude, findByName, includesName, listNames } from "../../base/lists.ts";
 import { pluralise } from "../../base/numbers.ts";
 import { checkWithin } from "../../check/check.ts";
-import { SynodError, summariseError, createUnknownPropertyError } from "../../errors.ts";
+import { createUnknownPropertyError, SynodError, summariseError } from "../../errors.ts";
 import { includeInSearch, skipSimulateOnly } from "../../modelling/define/applicability.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { suggestName } from "../../modelling/define/names.ts";

@@ -7,7 +7,7 @@ import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import consumers from "node:stream/consumers";
 import { FILE_TOO_LONG, MAX_FILE_LENGTH } from "../../base/limits.ts";
-import { SynodError, createParameterError } from "../../errors.ts";
+import { createParameterError, SynodError } from "../../errors.ts";
 import { serialiseTrace, toSafeFileName } from "../../modelling/trace/trace-file.ts";
 import { describeProblem } from "../../report/page/exploring.ts";
 import { renderExplorePage } from "../../report/page/page.ts";

@@ -11,7 +11,7 @@ import { basename, dirname, join } from "node:path";
 import { readTextIfExists } from "../../base/read-text.ts";
 import { quoteForShell } from "../../base/shell.ts";
 import { tryOrUndefined } from "../../base/try-or-undefined.ts";
-import { SynodError, summariseError, createOptionError } from "../../errors.ts";
+import { createOptionError, SynodError, summariseError } from "../../errors.ts";
 import { writeAtomically } from "../../modelling/trace/trace-file.ts";
 import { compact, toPrintable, wrapText } from "../../report/parts/layout.ts";
 import { EXIT } from "../shared/cli/exit.ts";
@@ -48,7 +48,10 @@ export async function initCommand(invocation: Invocation): Promise<number> {
   const { options } = invocation;
   const starter = selectStarter(options);
   if (options.words.length > 0)
-    throw createOptionError("init takes no arguments: it writes to the current folder", "Example: cd my-protocol && npx synod init");
+    throw createOptionError(
+      "init takes no arguments: it writes to the current folder",
+      "Example: cd my-protocol && npx synod init",
+    );
   const project = inspectProject(invocation);
   const { folder, text, isModule, manager, runner } = project;
   const placement = choosePlacement(starter, listTestExtensions(runner, isModule), project.tests, project.types);

@@ -4,7 +4,7 @@
  * changes to the model's source, called source mutants, and reports those that survive the check (source.ts).
  */
 
-import { SynodError, createOptionError, createNoModelsError } from "../../errors.ts";
+import { createNoModelsError, createOptionError, SynodError } from "../../errors.ts";
 import type { ModelEntry } from "../../job/job-item.ts";
 import type { MutantsRun } from "../../tools/mutants/report/run.ts";
 import type { Invocation } from "../shared/cli/terminal.ts";
@@ -32,7 +32,10 @@ export async function mutantsCommand(invocation: Invocation): Promise<number> {
   // `--with` turns that default off. It asks what the added properties catch, and planted bugs show that much sooner.
   const checksSource = isSourceRequested || (only === undefined && isSourceImplied && options.with.length === 0);
   if (bugs.length === 0 && !checksSource)
-    throw createNoModelsError(`there are no planted bugs${words.length > 0 ? ` in ${words.join(", ")}` : ""}`, "A planted bug is a configuration that expects a violation; `synod list <model>` lists them all.");
+    throw createNoModelsError(
+      `there are no planted bugs${words.length > 0 ? ` in ${words.join(", ")}` : ""}`,
+      "A planted bug is a configuration that expects a violation; `synod list <model>` lists them all.",
+    );
   removeStaleReports(invocation, checksSource);
 
   const plantedResults = await checkPlantedBugs(invocation, bugs, listShardIndices(bugs.length, shard), until);

@@ -8,8 +8,8 @@ import { basename, dirname, join, resolve } from "node:path";
 import { findFilesAbove } from "../../base/files-above.ts";
 import { isWithin, toProjectPath } from "../../base/paths.ts";
 import { readJsonFile } from "../../base/read-text.ts";
-import type { Trace } from "../../modelling/trace/trace-file.ts";
 import { isInstalled } from "../../base/site.ts";
+import type { Trace } from "../../modelling/trace/trace-file.ts";
 
 /** The name of the folder for failures that are kept as regression tests. */
 export const SAVED_FOLDER = "traces";

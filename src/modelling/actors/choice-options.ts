@@ -8,10 +8,10 @@
  * Throughout, `what` names the handler in error messages.
  */
 import { isDraft } from "immer";
+import { compareSortKeys } from "../../base/lists.ts";
 import { createDefinitionError, SynodError } from "../../errors.ts";
 import { detached } from "../values/purity/return-values.ts";
 import { canonicalText, createRootPath, describeKind, type ValuePath } from "../values/value.ts";
-import { compareSortKeys } from "../../base/lists.ts";
 
 /** The limit on the outcomes of one event. */
 export const MAX_OUTCOMES = 10_000;

@@ -51,9 +51,7 @@ export function applyLayer(
     };
     // The caller's filter knows events by their new names, so the inner group needs one that renames them first.
     const innerFilter =
-      rename === undefined
-        ? filter
-        : attachSelection(createEventFilter(isWanted, filter?.within), filter?.selection);
+      rename === undefined ? filter : attachSelection(createEventFilter(isWanted, filter?.within), filter?.selection);
     const renameEvent = (event: Event) => rename?.(event, read) ?? event;
     return { read, renameEvent, innerValues: values.slice(0, group.reads.length), innerFilter };
   };

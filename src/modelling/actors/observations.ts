@@ -80,7 +80,10 @@ export function wrapMeasure(name: string, observer: AnyObserver): NonNullable<Co
     const readings = callUserCode(what, () => requireFinished(what, observer.measure?.(watchBytes(event))));
     if (readings === undefined || (isKind(readings, "an object") && Object.values(readings).every(isReading)))
       return readings;
-    throw createReturnError(`${what} must return an object of finite numbers and strings, or undefined`, 'Write it as in: measure: (event) => ({ "highest term": event.term })');
+    throw createReturnError(
+      `${what} must return an object of finite numbers and strings, or undefined`,
+      'Write it as in: measure: (event) => ({ "highest term": event.term })',
+    );
   };
 }
 

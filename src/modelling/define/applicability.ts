@@ -13,7 +13,7 @@ import { describeKind } from "../values/value.ts";
 import { findNearestName, suggestName } from "./names.ts";
 import type { ParameterValues } from "./parameters.ts";
 import { isEvaluable, isRecovery, type Property } from "./property.ts";
-import { type SkippedProperty, type PropertyLists } from "./unchecked.ts";
+import type { PropertyLists, SkippedProperty } from "./unchecked.ts";
 
 /** What a model's bounds rule out. */
 export interface BoundRestrictions {
@@ -42,10 +42,7 @@ export interface ApplicabilityContext extends BoundRestrictions {
  * Returns the model with its inapplicable properties moved to `skipped`. The remaining properties lose their `where`,
  * so that it is evaluated only once: a model that wraps this one may have other parameters.
  */
-export function skipInapplicable<Model extends PropertyLists>(
-  model: Model,
-  context: ApplicabilityContext,
-): Model {
+export function skipInapplicable<Model extends PropertyLists>(model: Model, context: ApplicabilityContext): Model {
   const properties: Property<never>[] = [];
   const skipped = [...(model.skipped ?? [])];
   const counts = new Map<string, number>();
@@ -149,9 +146,7 @@ export function warnAboutUnknownParts(
 }
 
 /** Moves the `simulateOnly` properties to `skipped`, since only random runs check them. */
-export function skipSimulateOnly<Model extends PropertyLists>(
-  model: Model,
-): Model {
+export function skipSimulateOnly<Model extends PropertyLists>(model: Model): Model {
   const skipped = model.properties.filter(({ simulateOnly }) => simulateOnly === true);
   if (skipped.length === 0) return model;
   return {
@@ -165,10 +160,7 @@ export function skipSimulateOnly<Model extends PropertyLists>(
 }
 
 /** Makes a search check the named properties, even if they are `simulateOnly`. */
-export function includeInSearch<Model extends PropertyLists>(
-  names: readonly string[],
-  model: Model,
-): Model {
+export function includeInSearch<Model extends PropertyLists>(names: readonly string[], model: Model): Model {
   const isWanted = ({ name, simulateOnly }: Property<never>) => simulateOnly && names.includes(name);
   if (!model.properties.some(isWanted)) return model;
   const properties = model.properties.map((each) => (isWanted(each) ? { ...each, simulateOnly: false } : each));

@@ -7,7 +7,7 @@ import { basename } from "node:path";
 import { inspect, stripVTControlCharacters } from "node:util";
 import { toPrintable } from "../../base/printable.ts";
 import { findUserSite, isSynodDefinition, type LazyCallStack } from "../../base/site.ts";
-import { SynodError, createReturnError } from "../../errors.ts";
+import { createReturnError, SynodError } from "../../errors.ts";
 import { describeFalsyAssertion } from "../values/purity/node-assert.ts";
 import { isObject } from "../values/value.ts";
 import type { Finding } from "./evidence.ts";
@@ -64,7 +64,10 @@ function isPassedAssertion(returned: unknown): boolean {
   // A chain without a matcher ends with the assertion's constructor, or with Vitest's `withTest`.
   const lacksMatcher = endsWith("constructor") || endsWith("withTest");
   if (!lacksMatcher) return true;
-  throw createReturnError("a property returns expect(…) without a matcher, which checks nothing", "Add one, such as .toBe(true).");
+  throw createReturnError(
+    "a property returns expect(…) without a matcher, which checks nothing",
+    "Add one, such as .toBe(true).",
+  );
 }
 
 function isFailedAssertion(thrown: unknown): thrown is FailedAssertion {

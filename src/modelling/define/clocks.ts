@@ -7,7 +7,7 @@
  * times of a trace. A *zone* is the set of times that the clocks may have left in a state, given as a matrix of bounds.
  */
 
-import { exclude, compareSortKeys } from "../../base/lists.ts";
+import { compareSortKeys, exclude } from "../../base/lists.ts";
 import { UNBOUNDED } from "./durations.ts";
 import type { Address } from "./event.ts";
 

@@ -9,7 +9,7 @@
 import { combineHash } from "../../base/hash.ts";
 import { formatCount } from "../../base/numbers.ts";
 import { mapValues } from "../../base/records.ts";
-import { SynodError, summariseError, createParameterError } from "../../errors.ts";
+import { createParameterError, SynodError, summariseError } from "../../errors.ts";
 import { describeKind, isObject, requireKind } from "../values/value.ts";
 import {
   type Parameters,
@@ -135,7 +135,10 @@ export function resolveDrawValues(model: string, parameters: Parameters, draw: D
 /** Returns the values of an array or a range. Throws SYN004 if there are none, or too many. */
 export function expandDrawValues(what: string, given: unknown): readonly ParameterValue[] {
   const createError = (problem: string) =>
-    createParameterError(`${what} cannot be drawn from ${problem}`, `Give an array such as [3, 5], or a range such as { min: 3, max: 5 }. ${HOW_TO_DRAW}`);
+    createParameterError(
+      `${what} cannot be drawn from ${problem}`,
+      `Give an array such as [3, 5], or a range such as { min: 3, max: 5 }. ${HOW_TO_DRAW}`,
+    );
   if (!Array.isArray(given) && !isRange(given)) throw createError(describeKind(given));
   const length = Array.isArray(given) ? given.length : given.max - given.min + 1;
   if (length <= 0) throw createError(Array.isArray(given) ? "an empty array" : "an empty range");
@@ -177,7 +180,10 @@ function createDomain(
     if (allows(candidate)) return { values, first: candidate, allows };
   }
   const which = canTryAll ? "every combination" : `all of ${formatCount(MAX_ATTEMPTS)} sampled combinations`;
-  throw createParameterError(`${model}: where excludes ${which} of ${Object.keys(values).join(", ")}`, "It must return true for the values that may be drawn, together with those that are set.");
+  throw createParameterError(
+    `${model}: where excludes ${which} of ${Object.keys(values).join(", ")}`,
+    "It must return true for the values that may be drawn, together with those that are set.",
+  );
 }
 
 /** Returns a combination, given a function that picks among the values of each parameter in turn. */

@@ -8,11 +8,11 @@
 
 import { combineHash } from "../../base/hash.ts";
 import { exclude } from "../../base/lists.ts";
+import type { Configuration } from "./configuration.ts";
 import { type DrawDomain, formatCombination, type ModelDraws, pickCombination } from "./draws.ts";
 import { requireKnown } from "./names.ts";
 import type { ParameterValues } from "./parameters.ts";
 import type { System } from "./system.ts";
-import { type Configuration } from "./configuration.ts";
 
 /**
  * Returns whether a plain `synod check` runs a configuration and expects it to pass. Only such a configuration can

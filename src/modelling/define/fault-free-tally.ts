@@ -7,7 +7,7 @@
  */
 
 import { getSharedState } from "../../base/shared-state.ts";
-import { SynodError, createUndecidedError } from "../../errors.ts";
+import { createUndecidedError, type SynodError } from "../../errors.ts";
 import type { Value } from "../values/value.ts";
 import type { Event } from "./event.ts";
 import type { Finding } from "./evidence.ts";

@@ -1,19 +1,19 @@
 /** Validates a model definition and the result of its `build` function. */
 
-import { listNames, includesName } from "../../base/lists.ts";
+import { includesName, listNames } from "../../base/lists.ts";
 import { formatCount } from "../../base/numbers.ts";
+import { filterKeys } from "../../base/records.ts";
 import { createWarning } from "../../base/warning.ts";
 import { createDefinitionError, createParameterError } from "../../errors.ts";
 import { requireKind } from "../values/value.ts";
 import { type Configuration, type Expectation, formatConfigurationName } from "./configuration.ts";
 import { type ModelDraws, resolveDrawValues } from "./draws.ts";
 import { generateInstances } from "./exercises.ts";
-import { emitWarnings, type Fields, validateFields, listKnownFields } from "./fields.ts";
+import { emitWarnings, type Fields, listKnownFields, validateFields } from "./fields.ts";
 import { isProperty } from "./misplaced-options.ts";
 import { findDuplicateName, requireKnown } from "./names.ts";
 import { type Parameters, type ParameterValues, resolveParameters } from "./parameters.ts";
 import type { Property } from "./property.ts";
-import { filterKeys } from "../../base/records.ts";
 
 // The schemas for `validateFields`. Misspelling a `harmless` field causes only a warning, and `isOfModel` makes the
 // warning about a misplaced option say where it belongs.

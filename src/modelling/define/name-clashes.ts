@@ -11,7 +11,7 @@ import type { Configuration } from "./configuration.ts";
 import type { PropertyMetadata } from "./evidence.ts";
 import type { Property } from "./property.ts";
 import { isRefinement } from "./property-list.ts";
-import { type PropertyLists } from "./unchecked.ts";
+import type { PropertyLists } from "./unchecked.ts";
 
 export const toBundledName = (name: string): string => `${name} (bundled)`;
 

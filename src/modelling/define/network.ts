@@ -11,12 +11,12 @@
  * message, which would otherwise block the ones behind it.
  */
 import { countOccurrences } from "../../base/counts.ts";
+import { compareSortKeys } from "../../base/lists.ts";
 import { createDefinitionError } from "../../errors.ts";
 import { canonicalText } from "../values/value.ts";
 import type { Address, Message } from "./event.ts";
 import { validateFields } from "./fields.ts";
 import { requireKnown } from "./names.ts";
-import { compareSortKeys } from "../../base/lists.ts";
 
 export interface InboxEnvelope {
   readonly from: Address;

@@ -3,11 +3,12 @@
  * to explain skipped properties (applicability.ts): for example, whether a property is skipped only because the user
  * has overridden a parameter.
  */
+
+import { filterKeys } from "../../base/records.ts";
 import { type ApplicabilityContext, type BoundRestrictions, findPropertySkipReason } from "./applicability.ts";
 import type { Configuration } from "./configuration.ts";
 import { tryUnrecorded } from "./created-properties.ts";
 import { type Parameters, type ParameterValues, resolveParameters } from "./parameters.ts";
-import { filterKeys } from "../../base/records.ts";
 
 interface TrialDefinition {
   readonly name: string;
@@ -32,7 +33,8 @@ export function createOtherValuesProbe({ name, parameters, configurations, build
   const listConfigurationValues = () => configurations.map(resolveValues);
 
   /** Returns the parts of the protocol that any configuration replaces with an ideal version (`idealises`). */
-  const listIdealisedParts = () => listConfigurationValues().flatMap((values) => computeRestrictions(values).idealises ?? []);
+  const listIdealisedParts = () =>
+    listConfigurationValues().flatMap((values) => computeRestrictions(values).idealises ?? []);
 
   /**
    * Returns a test for whether a property would apply without the user's overrides, or undefined if there are none.
@@ -48,7 +50,8 @@ export function createOtherValuesProbe({ name, parameters, configurations, build
     // Fixing a randomly drawn parameter leaves out its other values, with which the property may well apply.
     if (names.some((each) => current?.draw?.[each] !== undefined)) return () => true;
     const original = { ...values, ...filterKeys(resolveValues(current), (each) => names.includes(each)) };
-    return (property) => findPropertySkipReason(property, { parameters: original, ...computeRestrictions(original) }) === undefined;
+    return (property) =>
+      findPropertySkipReason(property, { parameters: original, ...computeRestrictions(original) }) === undefined;
   }
 
   return { listConfigurationValues, listIdealisedParts, createTestWithoutOverrides };

@@ -2,7 +2,7 @@
 
 import { filterKeys } from "../../base/records.ts";
 import { createWarning } from "../../base/warning.ts";
-import { SynodError, createParameterError, createOptionError } from "../../errors.ts";
+import { createOptionError, createParameterError, type SynodError } from "../../errors.ts";
 import { requireKind } from "../values/value.ts";
 import { findNearestName, formatDidYouMean } from "./names.ts";
 
@@ -62,7 +62,10 @@ export function resolveParameters<P extends Parameters>(
     const isDefault = String(value) === String(parameter.default);
     const accepted = isDefault ? parameter.default : parameter.parse(String(value));
     if (accepted !== undefined) return [name, value === undefined ? parameter.default : accepted];
-    throw createParameterError(`${model}: ${name} cannot be ${JSON.stringify(value)}`, `${name} accepts ${parameter.accepts}. ${advice ?? suggestDraw(name, value)}`.trim());
+    throw createParameterError(
+      `${model}: ${name} cannot be ${JSON.stringify(value)}`,
+      `${name} accepts ${parameter.accepts}. ${advice ?? suggestDraw(name, value)}`.trim(),
+    );
   });
   return Object.fromEntries([...defaults, ...values]) as Values<P>;
 }

@@ -4,7 +4,11 @@ import { isObject } from "../values/value.ts";
 import type { Always, Step } from "./property.ts";
 
 /** Returns the exception of a property, with a hint if it is such a TypeError. */
-export function addPropertyHint(thrown: unknown, { kind, each, written }: Always<never> | Step<never>, state: unknown): unknown {
+export function addPropertyHint(
+  thrown: unknown,
+  { kind, each, written }: Always<never> | Step<never>,
+  state: unknown,
+): unknown {
   if (!(thrown instanceof SynodError && thrown.cause instanceof TypeError)) return thrown;
   // The function of `stepEach` really has a third argument.
   const expectsEvent = kind === "step" && each === undefined && (written?.length ?? 0) >= 3;
@@ -22,5 +26,8 @@ function explainMissingObserver(source: string, state: unknown): string | undefi
   const names = [...source.matchAll(/\bobserved\.(\w+)/g)].map(([, name]) => name as string);
   const observed = names.length > 0 && isObject(state) && "observed" in state ? state.observed : undefined;
   const missing = isObject(observed) ? names.find((name) => !(name in observed)) : undefined;
-  return missing && `This configuration has no observer ${missing}. If others do, confine the property to them with \`where\`.`;
+  return (
+    missing &&
+    `This configuration has no observer ${missing}. If others do, confine the property to them with \`where\`.`
+  );
 }

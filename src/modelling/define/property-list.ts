@@ -4,7 +4,7 @@
  * `<name>-advances`, which can be created only once the system's initial states are known.
  */
 
-import { dedupe, listNames, groupBy } from "../../base/lists.ts";
+import { dedupe, groupBy, listNames } from "../../base/lists.ts";
 import { iterateWithPolling } from "../../base/long-work.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import type { Value } from "../values/value.ts";
@@ -12,7 +12,7 @@ import { type ApplicabilityContext, skipInapplicable } from "./applicability.ts"
 import type { Finding } from "./evidence.ts";
 import { createAllMembersCheck, isRecovery, isWitness, type Property } from "./property.ts";
 import type { System } from "./system.ts";
-import { type PropertyLists } from "./unchecked.ts";
+import type { PropertyLists } from "./unchecked.ts";
 
 interface PropertyListSubject<State> extends Pick<ApplicabilityContext, "parameters"> {
   readonly system: System<State>;

@@ -96,9 +96,11 @@ export const createTriggeredFact = ({ name }: { readonly name: string }): SeenFa
 /** Returns one entry for each set of properties. The result does not depend on the order of the entries. */
 export function mergeSeenFacts(all: readonly SeenFacts[]): SeenFacts[] {
   const withFacts = all.filter(({ facts }) => facts.length > 0);
-  return sortBy(Map.groupBy(withFacts, ({ properties }) => JSON.stringify(dedupe(properties).sort())), ([key]) => key)
-    .map(([key, group]) => ({
-      properties: JSON.parse(key),
-      facts: dedupe(group.flatMap(({ facts }) => facts)).sort(),
-    }));
+  return sortBy(
+    Map.groupBy(withFacts, ({ properties }) => JSON.stringify(dedupe(properties).sort())),
+    ([key]) => key,
+  ).map(([key, group]) => ({
+    properties: JSON.parse(key),
+    facts: dedupe(group.flatMap(({ facts }) => facts)).sort(),
+  }));
 }

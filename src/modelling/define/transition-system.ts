@@ -7,10 +7,10 @@
  * `update`. The fewer components it reads, the faster the search.
  */
 
-import { dedupe, listNames, compareSortKeys } from "../../base/lists.ts";
+import { compareSortKeys, dedupe, listNames } from "../../base/lists.ts";
 import { captureCallers } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
-import { createDefinitionError, SynodError, createReturnError } from "../../errors.ts";
+import { createDefinitionError, createReturnError, type SynodError } from "../../errors.ts";
 import { DeferredWork } from "../values/deferred/deferred-work.ts";
 import type { AuditMode } from "../values/purity/audit.ts";
 import { callUserCode } from "../values/purity/call.ts";
@@ -298,7 +298,8 @@ function compileAction<State>(
     run,
     isIdle: (effects) => effects.length === 0,
     listWrites: (effects) => effects.map((effect) => collectWrittenValues(effect, components)),
-    describeDifference: (effects, others) => (areSameEffects(effects, others) ? undefined : "it leads to another state"),
+    describeDifference: (effects, others) =>
+      areSameEffects(effects, others) ? undefined : "it leads to another state",
     shown: (effects) => toDisplayedEffects(effects, components),
   });
   return { event, computeEffects };
@@ -319,7 +320,10 @@ function collectWrittenValues({ writes, updates }: Effect, components: readonly 
 /** Throws SYN017 if a result is not a change. A Set of changes, for example, would silently act as a no-op step. */
 function requireChange(title: string, change: unknown): void {
   if (isKind(change, "an object") && !(Symbol.iterator in (change as object))) return;
-  throw createReturnError(`${title} returns ${describeKind(change)}, which is not a change`, "Return an object with the components that change, an array of such objects, or nothing.");
+  throw createReturnError(
+    `${title} returns ${describeKind(change)}, which is not a change`,
+    "Return an object with the components that change, an array of such objects, or nothing.",
+  );
 }
 
 /**

@@ -283,8 +283,14 @@ export class ObjectStepper {
     if (immutable && mayReplace) return returned;
     if (!immutable && !mayReplace) return object;
     if (immutable)
-      throw createReturnError(`${what} returns something other than a new version of its object`, "Return either nothing, or an object of the same class with all of its fields.");
-    throw createReturnError(`${what} returns another object, but its node is not \`immutable\``, "If the old object stays valid, declare `immutable: true`. Otherwise keep the current one in a field, as in `self.doc = change(self.doc)`, and return nothing. An arrow function needs braces for that.");
+      throw createReturnError(
+        `${what} returns something other than a new version of its object`,
+        "Return either nothing, or an object of the same class with all of its fields.",
+      );
+    throw createReturnError(
+      `${what} returns another object, but its node is not \`immutable\``,
+      "If the old object stays valid, declare `immutable: true`. Otherwise keep the current one in a field, as in `self.doc = change(self.doc)`, and return nothing. An arrow function needs braces for that.",
+    );
   }
 
   /** Returns the node's state, which shares nothing with the object. */
@@ -306,7 +312,10 @@ export class ObjectStepper {
     const what = `${self}: view`;
     const view = requireFinished(what, readObject(definition, "view", object));
     if (!isRecord(view))
-      throw createReturnError(`${what} returns ${describeKind(view)}, not a plain object`, "Write it as in: view: (doc) => ({ text: doc.toString() })");
+      throw createReturnError(
+        `${what} returns ${describeKind(view)}, not a plain object`,
+        "Write it as in: view: (doc) => ({ text: doc.toString() })",
+      );
     requirePlainData(view, what);
     if (definition.save === undefined) return view;
     if (SAVED_FIELD in view)

@@ -7,6 +7,7 @@
  * (define/property-list.ts) check that the mapping starts in an initial state and that it is not constant.
  */
 
+import { exclude } from "../../base/lists.ts";
 import { iterateWithPolling } from "../../base/long-work.ts";
 import { captureCallers } from "../../base/site.ts";
 import { requireArguments } from "../define/arguments.ts";
@@ -31,7 +32,6 @@ import { requireFinished } from "../values/purity/call.ts";
 import { requireKind, sameValue } from "../values/value.ts";
 import { Specification } from "./specification.ts";
 import { StateSet } from "./state-set.ts";
-import { exclude } from "../../base/lists.ts";
 
 /** The number of steps of the specification that a counterexample lists. */
 const MAX_LISTED_STEPS = 100;

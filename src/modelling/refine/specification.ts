@@ -6,7 +6,7 @@
 
 import { types } from "node:util";
 import { createLoopPoller } from "../../base/long-work.ts";
-import { createDefinitionError, SynodError, createReturnError } from "../../errors.ts";
+import { createDefinitionError, createReturnError, type SynodError } from "../../errors.ts";
 import { detachFromBuild } from "../define/builds.ts";
 import { isSystem } from "../define/model.ts";
 import { formatDidYouMean } from "../define/names.ts";
@@ -127,7 +127,10 @@ export class Specification {
   }
 
   private createMappingError(problem: string): SynodError {
-    return createReturnError(`the mapping of ${this.property} ${problem}`, `Return an object with the variables of the specification: ${this.variables.join(", ")}.`);
+    return createReturnError(
+      `the mapping of ${this.property} ${problem}`,
+      `Return an object with the variables of the specification: ${this.variables.join(", ")}.`,
+    );
   }
 }
 

@@ -4,13 +4,13 @@
  * `[… 40 more, 40: b, … 9 more, 50: c]`.
  */
 
+import { dedupe, sortBy } from "../../base/lists.ts";
 import { formatCount } from "../../base/numbers.ts";
 import { isRecord } from "../define/views.ts";
 import { isBytes } from "../values/bytes.ts";
 import { sameValue, type Value } from "../values/value.ts";
 import { formatExactly, looksAlike, showValue } from "./describe.ts";
 import { getItemsByKey } from "./difference.ts";
-import { sortBy, dedupe } from "../../base/lists.ts";
 
 export interface ExcerptFocus {
   /** Roughly how many characters a value may take. */

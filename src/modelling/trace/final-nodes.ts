@@ -4,6 +4,7 @@
  * `server 2: like server 0, but term 3`. The section also has shorter versions, for a report with little room.
  */
 
+import { sortBy, sortByDescending } from "../../base/lists.ts";
 import { pluralise } from "../../base/numbers.ts";
 import { mapValues } from "../../base/records.ts";
 import { roleOf } from "../define/event.ts";
@@ -12,7 +13,6 @@ import { isRecord } from "../define/views.ts";
 import type { Value } from "../values/value.ts";
 import { showValue } from "./describe.ts";
 import { describeContrast, type ExcerptFocus, formatExcerpt, getPartsByKey, listDifferingKeys } from "./excerpt.ts";
-import { sortBy, sortByDescending } from "../../base/lists.ts";
 
 /** The characters for one field in each of the shorter versions. */
 const FIELD_WIDTHS = [200, 80];

@@ -8,9 +8,10 @@
  *
  * A location such as `:19` is in the same file as the one above it.
  */
+
+import { sortBy } from "../../base/lists.ts";
 import { type Address, type Event, findSender } from "../define/event.ts";
 import type { NodeLane, StepLanes } from "../define/requests.ts";
-import { sortBy } from "../../base/lists.ts";
 
 export interface StepInLanes {
   readonly event: Event;

@@ -4,6 +4,7 @@
  * Equal messages are separate copies, of which the oldest is assumed to leave the inbox first.
  */
 
+import { dedupe, exclude } from "../../base/lists.ts";
 import { toPrintable } from "../../base/printable.ts";
 import { toDisplayedEvent } from "../define/display.ts";
 import { type Address, type Event, type Message, unwrapInterrupted } from "../define/event.ts";
@@ -13,7 +14,6 @@ import type { Component, Effect, System } from "../define/system.ts";
 import { canonicalText } from "../values/value.ts";
 import { type EventColumns, toEventColumns } from "./describe.ts";
 import type { AddressedMessage, RunPath, StateVector } from "./interpret.ts";
-import { dedupe, exclude } from "../../base/lists.ts";
 
 /** One copy of a message, tracked from when it is sent until it arrives. */
 export interface MessageCopy {

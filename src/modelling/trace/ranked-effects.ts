@@ -3,10 +3,10 @@
  * only a few.
  */
 
+import { exclude } from "../../base/lists.ts";
 import { changesVariant, describeChangeResult, describeStepOutcome } from "./change-text.ts";
 import type { StateChange } from "./difference.ts";
 import type { ReplayedStep } from "./replay.ts";
-import { exclude } from "../../base/lists.ts";
 
 export interface RankedEffects {
   /** What the property reads, and what happens to messages, timers and disks. */

@@ -127,6 +127,9 @@ function* listMatchingRuns(
     runs = [...next.values()];
     extraStates += Math.max(0, runs.length - 1);
     if (extraStates > MAX_EXTRA_STATES)
-      throw createUndecidedError(`its events match too many runs (over ${pluralise(MAX_EXTRA_STATES, "state")})`, "`synod check` explores all runs.");
+      throw createUndecidedError(
+        `its events match too many runs (over ${pluralise(MAX_EXTRA_STATES, "state")})`,
+        "`synod check` explores all runs.",
+      );
   }
 }

@@ -43,7 +43,10 @@ export function checkGoalReachable<State>(
     const state = createStateView(system, values);
     if (isGoal(property, state) || isExempt(property, state)) return undefined;
     if (seen.size > maxStates)
-      throw createUndecidedError(`no goal was found in ${pluralise(maxStates, "state")}, and there are more`, "Search further with --max-states.");
+      throw createUndecidedError(
+        `no goal was found in ${pluralise(maxStates, "state")}, and there are more`,
+        "Search further with --max-states.",
+      );
     for (const { after } of listEnabledSteps(trusting, values)) seen.set(canonicalText(after), after);
     for (const { bound } of listCutOffs(trusting, values)) bounds.add(bound);
   }

@@ -4,6 +4,7 @@
  * `isQuorum` and `recovering` then rule some of those sets out.
  */
 
+import { dedupe, exclude } from "../../base/lists.ts";
 import { formatCount } from "../../base/numbers.ts";
 import { createDefinitionError, createReturnError } from "../../errors.ts";
 import { type Address, parseNodeIndex, roleOf } from "../../modelling/define/event.ts";
@@ -14,7 +15,6 @@ import { describeKind, requireKind } from "../../modelling/values/value.ts";
 import { listAddresses } from "../walk/interned-event.ts";
 import { getNodeStates } from "./down-node-reliance.ts";
 import { validateGoalResult } from "./goal.ts";
-import { exclude, dedupe } from "../../base/lists.ts";
 
 type AddressList = readonly Address[];
 

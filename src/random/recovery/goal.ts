@@ -43,5 +43,8 @@ export function createRecoveryGoal<State>(
 export function validateGoalResult(name: string, result: unknown): boolean {
   if (!result || result === true) return result === true;
   requireFinished(`the goal of ${name}`, result);
-  throw createReturnError(`the goal of ${name} returns ${describeKind(result)}, not true or false`, "To explain why the goal is not reached, use the option `missing`.");
+  throw createReturnError(
+    `the goal of ${name} returns ${describeKind(result)}, not true or false`,
+    "To explain why the goal is not reached, use the option `missing`.",
+  );
 }

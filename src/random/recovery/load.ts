@@ -3,13 +3,13 @@
  * makes one request, and they start in rounds. loaded-attempt.ts runs them.
  */
 
+import { dedupe, exclude } from "../../base/lists.ts";
 import { createDefinitionError } from "../../errors.ts";
 import type { AnyNodeDefinition, ObserversByName } from "../../modelling/actors/actors.ts";
 import type { FaultFreeAdditions } from "../../modelling/define/additions.ts";
 import { type Address, roleOf } from "../../modelling/define/event.ts";
 import type { System } from "../../modelling/define/system.ts";
 import type { Cluster, Survivors } from "./cluster.ts";
-import { exclude, dedupe } from "../../base/lists.ts";
 
 /**
  * The value of the option `load`. Its functions receive states of the system that has the extra clients and observers.
@@ -69,8 +69,7 @@ export class LoadClients {
     active: readonly Address[],
     listening: readonly Address[] = active,
   ): Survivors {
-    const keepOnly = (clients: readonly Address[]) =>
-      cluster.getSurvivors([...down, ...exclude(this.all, clients)]);
+    const keepOnly = (clients: readonly Address[]) => cluster.getSurvivors([...down, ...exclude(this.all, clients)]);
     const running = keepOnly(active);
     if (listening === active) return running;
     const reachable = keepOnly(listening);

@@ -3,12 +3,12 @@
  * helps the user to distinguish a stalled run from a slow one.
  */
 
+import { dedupe, exclude } from "../../base/lists.ts";
 import { isRecord } from "../../modelling/define/views.ts";
 import { listDifferingFields } from "../../modelling/values/parts.ts";
 import { isSameState, UpdateChange } from "../walk/step.ts";
 import { listStatesBetween, type RunState } from "./run-state.ts";
 import type { SynchronousRun } from "./synchronous-run.ts";
-import { dedupe, exclude } from "../../base/lists.ts";
 
 const MAX_NAMES = 4;
 

@@ -4,7 +4,7 @@
  * final states of the nodes.
  */
 
-import { groupBy, dedupe } from "../../base/lists.ts";
+import { dedupe, groupBy } from "../../base/lists.ts";
 import { formatCount } from "../../base/numbers.ts";
 import { toDisplayedEvent, tryToDisplay } from "../../modelling/define/display.ts";
 import type { Address, Event } from "../../modelling/define/event.ts";

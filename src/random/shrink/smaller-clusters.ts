@@ -6,13 +6,14 @@
  * that is meant to pass. A boolean parameter may still require more nodes, which only the declaration of a planted bug
  * would reveal. That is why `--save` keeps the original run.
  */
+
+import { sortBy } from "../../base/lists.ts";
 import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import type { Configuration } from "../../modelling/define/configuration.ts";
 import type { Checkable, Model } from "../../modelling/define/model.ts";
 import { type ParameterValues, resolveParameters } from "../../modelling/define/parameters.ts";
 import { dedupeByValue, sameValue } from "../../modelling/values/value.ts";
 import { listAddresses } from "../walk/interned-event.ts";
-import { sortBy } from "../../base/lists.ts";
 
 export const countNodes = ({ system }: Checkable): number => listAddresses(system).length;
 

@@ -167,10 +167,13 @@ export class CrashSteps implements GroupSteps, ReadTreeSource<number> {
       event.kind === "timeout"
         ? cause!.event.kind === "timeout" && cause!.event.timer === event.timer
         : createMoveFilter(cause!, this.tables.moves)(event);
-    return createEventFilter(() => true, (interrupted) => {
+    return createEventFilter(
+      () => true,
+      (interrupted) => {
         if (cause === undefined) return interrupted === undefined;
         return interrupted !== undefined && isCause(interrupted);
-      });
+      },
+    );
   }
 }
 

@@ -2,8 +2,9 @@
  * Computes the rows of a state table in the trace viewer, one per field, including nested fields. The rows are fixed
  * for the whole run so that the layout does not shift between steps.
  */
-import type { PageValuePool } from "../page/value-pool.ts";
+
 import { sortBy } from "../../base/lists.ts";
+import type { PageValuePool } from "../page/value-pool.ts";
 
 export interface StateTableField {
   /** The path to the field, such as `["leads", "epoch"]`. It is empty if the state has no fields. */

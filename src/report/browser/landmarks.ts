@@ -1,7 +1,7 @@
 /** Finds the steps of a run in which properties are violated, which the trace viewer tags and marks with bars. */
 
-import { findFirstViolation, type PageEvaluation, type RunPageData } from "../page/run-page-data.ts";
 import { sortBy, sortByDescending } from "../../base/lists.ts";
+import { findFirstViolation, type PageEvaluation, type RunPageData } from "../page/run-page-data.ts";
 
 /** Groups the properties by the step that first violates them. The one that the counterexample is for comes first. */
 export function groupByFirstViolation({

@@ -6,11 +6,11 @@
  * not ev(a)luated.
  */
 
+import { exclude } from "../../base/lists.ts";
 import { findFirstViolation, isUnchecked, type PageEvaluation } from "../page/run-page-data.ts";
 import { listViolatedProperties } from "./landmarks.ts";
 import { type SelectedStepProps, StepLink, useRunView } from "./run-view.tsx";
 import { BoldText, ShortText, Text } from "./value.tsx";
-import { exclude } from "../../base/lists.ts";
 
 export function PropertyPanel({ at }: SelectedStepProps) {
   const { run } = useRunView();

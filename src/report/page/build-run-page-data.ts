@@ -94,7 +94,10 @@ export function buildRunPageData<State>(input: RunPageInput<State>): RunPageData
     stages,
     loop: run.loop,
     lanes,
-    requestLanes: sortBy(requests.map((each) => toRequestLane(each, lanes)), ({ lane }) => lane),
+    requestLanes: sortBy(
+      requests.map((each) => toRequestLane(each, lanes)),
+      ({ lane }) => lane,
+    ),
     parts: [
       ...parts,
       ...abstractVariables.map((variable): StatePart => ({ name: `abstract ${variable}`, kind: "abstract" })),

@@ -100,7 +100,10 @@ export class ConditionReader {
     }
     const nearest = findNearestName(literal, [...values], literal.length / 3);
     const listed = [...values].slice(0, MAX_LISTED_VALUES).join(", ") + (values.size > MAX_LISTED_VALUES ? ", …" : "");
-    throw createUnknownPropertyError(`${place.text} has not been ${literal} in ${scope}`, nearest === undefined ? `It has been ${listed}.` : `Did you mean ${nearest}?`);
+    throw createUnknownPropertyError(
+      `${place.text} has not been ${literal} in ${scope}`,
+      nearest === undefined ? `It has been ${listed}.` : `Did you mean ${nearest}?`,
+    );
   }
 
   /** Returns whether a part's value contains a term. If not, notes what it has instead. */

@@ -11,10 +11,10 @@
  * bind them to nodes. condition-reader.ts reads the values that a condition compares.
  */
 
-import { SynodError, createUnknownPropertyError } from "../../errors.ts";
+import { listNames, sortByDescending } from "../../base/lists.ts";
+import { createUnknownPropertyError, type SynodError } from "../../errors.ts";
 import { roleOf } from "../../modelling/define/event.ts";
 import { isLane, type StatePart } from "./run-page-data.ts";
-import { listNames, sortByDescending } from "../../base/lists.ts";
 
 /** A reference to a part of the state, or to a field within it. */
 export interface StateReference {
@@ -246,7 +246,10 @@ function parseReference(phrase: string, names: PartBinding): StateReference | un
 
 function createUnknownPartError(text: string, parts: readonly StatePart[]): SynodError {
   const names = listNames(parts.slice(0, 9));
-  return createUnknownPropertyError(`no part of the state is called ${text}`, `The parts are ${names.join(", ")}${parts.length > 9 ? ", …" : ""}.`);
+  return createUnknownPropertyError(
+    `no part of the state is called ${text}`,
+    `The parts are ${names.join(", ")}${parts.length > 9 ? ", …" : ""}.`,
+  );
 }
 
 /** Returns a literal as reports would format its value: without quotes, and with `–` for a missing value. */
@@ -278,5 +281,8 @@ function sortBracketedItems(text: string): string {
 }
 
 function createConditionError(message: string): SynodError {
-  return createUnknownPropertyError(message, 'Example: any server.role = leader and (server 1.epoch >= 2 or server 1.role was "leader")');
+  return createUnknownPropertyError(
+    message,
+    'Example: any server.role = leader and (server 1.epoch >= 2 or server 1.role was "leader")',
+  );
 }

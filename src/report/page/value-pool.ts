@@ -3,9 +3,10 @@
  * ID is its index there. A collection holds the IDs of its items. Equal values share an ID, so comparing two IDs shows
  * whether a step has changed a value.
  */
+
+import { sortByDescending } from "../../base/lists.ts";
 import { splitPath } from "./condition.ts";
 import type { PooledValue } from "./run-page-data.ts";
-import { sortByDescending } from "../../base/lists.ts";
 
 /** The structure of a value. */
 export type DecodedValue =

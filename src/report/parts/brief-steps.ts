@@ -7,6 +7,7 @@
  * line, since the step would seem to do nothing. A key step, such as the cause or the last step, may take several.
  */
 
+import { sortBy } from "../../base/lists.ts";
 import { escapeText } from "../../base/printable.ts";
 import { findFittingForm, type StringInText, shortenToFit } from "../../base/shorten.ts";
 import type { Event } from "../../modelling/define/event.ts";
@@ -28,7 +29,6 @@ import {
 } from "./layout.ts";
 import { measureShortSource } from "./source-lines.ts";
 import { GAP, type LabelledStep } from "./step-labels.ts";
-import { sortBy } from "../../base/lists.ts";
 
 /** The share of a line's room that a relevant effect may take from the event. */
 const EFFECT_SHARE = 0.4;

@@ -5,12 +5,13 @@
  * If a bound of the model cuts off a step, the run might continue beyond the model, so the verdict is left open. A
  * state is passed as its number and its packed row, which starts at `rows[base]`.
  */
+
+import { exclude } from "../../base/lists.ts";
 import type { Ending } from "../../modelling/define/liveness.ts";
 import { sometimes } from "../../modelling/define/property.ts";
 import { TerminalStateDetector } from "../../modelling/trace/terminal-states.ts";
 import { PropertyEvaluator } from "./evaluation/evaluator.ts";
 import type { StateSpace } from "./state-space.ts";
-import { exclude } from "../../base/lists.ts";
 
 export class TerminalStateCheck<State> {
   readonly property: Ending<State>;

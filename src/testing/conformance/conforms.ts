@@ -8,7 +8,7 @@
 import { pluralise } from "../../base/numbers.ts";
 import { toPrintable } from "../../base/printable.ts";
 import { createWarning } from "../../base/warning.ts";
-import { SynodError, summariseError, createUndecidedError } from "../../errors.ts";
+import { createUndecidedError, SynodError, summariseError } from "../../errors.ts";
 import { loadDepartures } from "../../job/saved/load.ts";
 import { matchesModel } from "../../job/saved/parameters.ts";
 import type { Checkable, Model } from "../../modelling/define/model.ts";
@@ -197,9 +197,10 @@ class ConformanceTest {
   private createUnfinishedError(runs: number, isOwnLimit: boolean): SynodError {
     const outsideReason = this.options.signal?.aborted ? "a signal" : "the timeout of the test";
     const reason = isOwnLimit ? "the time limit" : outsideReason;
-    return createUndecidedError(`${reason} stopped the runs after ${pluralise(runs, "run")} without a departure`, isOwnLimit
-          ? "Raise `time`, or lower `runs`."
-          : "Give the test a longer timeout, or lower `runs` or `time`.");
+    return createUndecidedError(
+      `${reason} stopped the runs after ${pluralise(runs, "run")} without a departure`,
+      isOwnLimit ? "Raise `time`, or lower `runs`." : "Give the test a longer timeout, or lower `runs` or `time`.",
+    );
   }
 
   private requireCoverage(): void {

@@ -4,7 +4,7 @@
  * array of cells (random/walk/step.ts).
  */
 
-import { createDefinitionError, summariseError, createReturnError } from "../../errors.ts";
+import { createDefinitionError, createReturnError, summariseError } from "../../errors.ts";
 import { handlesAtOnce, MAX_INLINE_MESSAGES } from "../../modelling/actors/reaction.ts";
 import type { Address, Event } from "../../modelling/define/event.ts";
 import { actsOn } from "../../modelling/define/event-kinds.ts";
@@ -234,7 +234,10 @@ export class ConformancePlayer {
     const viewed = implementation.view === undefined ? value : implementation.view(freeze(value, true));
     requireValue(viewed, createRootPath("the result of `view`"));
     if (viewed !== undefined) return viewed;
-    throw createReturnError("`view` returns undefined, so no state would be compared", "To return an object from an arrow function, put it in parentheses.");
+    throw createReturnError(
+      "`view` returns undefined, so no state would be compared",
+      "To return an object from an arrow function, put it in parentheses.",
+    );
   }
 }
 

@@ -9,6 +9,7 @@
  * the delays since the last timeout. Durations only decide which timers can fire next.
  */
 
+import { sortBy } from "../../base/lists.ts";
 import { createDefinitionError } from "../../errors.ts";
 import type { InFlight } from "../../modelling/actors/actors.ts";
 import { type Address, type Event, isSameEvent, type Message, stripOutcome } from "../../modelling/define/event.ts";
@@ -18,7 +19,6 @@ import { type EnabledTransition, getInitialValues } from "../../modelling/trace/
 import { type MessageCopy, MessageTracker } from "../../modelling/trace/message-tracker.ts";
 import type { Value } from "../../modelling/values/value.ts";
 import { listMatchingSteps } from "../../report/correction.ts";
-import { sortBy } from "../../base/lists.ts";
 
 /** The limits of a run. */
 const MAX_STEPS = 10_000;

@@ -2,8 +2,9 @@
  * Draws line plots side by side in one SVG file that supports light and dark themes. A plotting library would be
  * Synod's largest dependency.
  */
+
+import { compareSortKeys, dedupe, listNames } from "../../base/lists.ts";
 import { escapeXml } from "../../report/parts/markup.ts";
-import { dedupe, compareSortKeys, listNames } from "../../base/lists.ts";
 
 export type PlotPanel = { readonly title: string; readonly series: readonly PlotSeries[] };
 

@@ -1,6 +1,6 @@
 /** Renders cost tables as text with an ASCII plot, and as a Markdown page with SVG plots. */
 
-import { groupBy, dedupe } from "../../base/lists.ts";
+import { dedupe, groupBy } from "../../base/lists.ts";
 import { formatCount, sum } from "../../base/numbers.ts";
 import {
   compact,

@@ -9,7 +9,7 @@ import { relative, sep } from "node:path";
 import { dedupe, listNames, sortBy } from "../../base/lists.ts";
 import { sum } from "../../base/numbers.ts";
 import { hasKeys } from "../../base/records.ts";
-import { createParameterError, createNoModelsError } from "../../errors.ts";
+import { createNoModelsError, createParameterError } from "../../errors.ts";
 import { sha256 } from "../../modelling/trace/encoding.ts";
 import { isPartial } from "../../search/analysis/conclusion.ts";
 import { SECOND } from "../../search/engine/costs.ts";
@@ -362,12 +362,14 @@ function selectEdits(
   { places, folder }: MutationJob,
 ): NumberedEdit[] {
   // Files are loaded concurrently, so they must be sorted for the mutants to have the same numbers in every thread.
-  const all = sortBy(edits, ([file]) => toRelativePath(file, folder))
-    .flatMap(([source, fileEdits]) =>
-      fileEdits.map((edit) => ({ source, edit, number: getEditNumber(edit, original.edits.get(source) ?? []) })),
-    );
+  const all = sortBy(edits, ([file]) => toRelativePath(file, folder)).flatMap(([source, fileEdits]) =>
+    fileEdits.map((edit) => ({ source, edit, number: getEditNumber(edit, original.edits.get(source) ?? []) })),
+  );
   if (all.length === 0)
-    throw createNoModelsError("found no handler code to mutate", "Code in node_modules is not mutated. Pass the source file that defines the model.");
+    throw createNoModelsError(
+      "found no handler code to mutate",
+      "Code in node_modules is not mutated. Pass the source file that defines the model.",
+    );
   const isOnLines = ({ source, edit }: NumberedEdit, { path, from, to }: MutantSelection) =>
     (source.path === path || source.path.startsWith(path + sep)) && edit.syntax.line >= from && edit.syntax.line <= to;
   const isAt = (change: NumberedEdit, place: MutantSelection) =>
@@ -378,7 +380,10 @@ function selectEdits(
     if (others.length > 0)
       throw createParameterError(`line ${unused.from} has no mutant #${unused.number}`, `It has ${others.join(", ")}.`);
     const lines = Number.isFinite(unused.to) ? " on those lines" : "";
-    throw createParameterError(`${relative(folder, unused.path)} has no handler code to mutate${lines}`, `Handler code is in ${dedupe(all.map(({ source }) => toRelativePath(source, folder))).join(", ")}.`);
+    throw createParameterError(
+      `${relative(folder, unused.path)} has no handler code to mutate${lines}`,
+      `Handler code is in ${dedupe(all.map(({ source }) => toRelativePath(source, folder))).join(", ")}.`,
+    );
   }
   return all.filter((change) => places.length === 0 || places.some((place) => isAt(change, place)));
 }

@@ -3,7 +3,7 @@
  * every mutant would seem caught.
  */
 
-import { isErrorOfKind, SynodError, summariseError, createUndecidedError } from "../../errors.ts";
+import { createUndecidedError, isErrorOfKind, type SynodError, summariseError } from "../../errors.ts";
 import type { CommonResult } from "../../verdict/result.ts";
 import { type CommandLimits, isOver } from "./budget.ts";
 import { formatTargetName, type MutationTarget } from "./original.ts";
@@ -12,7 +12,10 @@ export function createBaselineError(target: MutationTarget, how: string): SynodE
   const name = formatTargetName(target);
   const selector = target.file === undefined ? name : `${target.file}/${name}`;
   const command = "runs" in target ? `simulate ${selector} --seed 1 --runs ${target.runs}` : "check";
-  return createUndecidedError(`${name} ${how} without any change, so it cannot assess mutants`, `Make \`synod ${command}\` pass first.`);
+  return createUndecidedError(
+    `${name} ${how} without any change, so it cannot assess mutants`,
+    `Make \`synod ${command}\` pass first.`,
+  );
 }
 
 /** Returns a handler for an exception of the unchanged model. */

@@ -13,7 +13,7 @@
 import { WorkAllowance } from "../../base/allowance.ts";
 import { pluralise, sum } from "../../base/numbers.ts";
 import { checkWithin } from "../../check/check.ts";
-import { SynodError, createNoModelsError, createUndecidedError } from "../../errors.ts";
+import { createNoModelsError, createUndecidedError, type SynodError } from "../../errors.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { sameValue } from "../../modelling/values/value.ts";
 import { listSampled, type SearchProgress } from "../../search/analysis/result.ts";
@@ -90,7 +90,10 @@ export async function runBaselines(
   const tooLarge: OversizedConfiguration[] = [];
   for (const [done, target] of targets.entries()) {
     if (isOver(original.limits))
-      throw createUndecidedError("the command reached the time limit before the unchanged model was checked", "Raise --time.");
+      throw createUndecidedError(
+        "the command reached the time limit before the unchanged model was checked",
+        "Raise --time.",
+      );
     if (includesTarget(skipped, target)) continue;
     // A search that may be skipped is limited by work, and any other by size. Even if the total is spent, it gets
     // enough work to show whether it is a small one, which an abridged check keeps.
@@ -122,10 +125,16 @@ export async function runBaselines(
 /** Returns the error for a check that is left without any sound configuration. */
 function createNothingToCheckError(tooLarge: readonly OversizedConfiguration[]): SynodError {
   if (tooLarge.length === 0)
-    return createNoModelsError("there is no configuration without a planted bug in which to check mutants", "Name one; `synod list <model>` lists them all.");
+    return createNoModelsError(
+      "there is no configuration without a planted bug in which to check mutants",
+      "Name one; `synod list <model>` lists them all.",
+    );
   const subject =
     tooLarge.length === 1 ? `${tooLarge[0]?.name} is` : `${pluralise(tooLarge.length, "configuration")} are`;
-  return createUndecidedError(`${subject} too large to check once for each mutant`, "Bound the model, name a smaller configuration, or set a higher --max-states.");
+  return createUndecidedError(
+    `${subject} too large to check once for each mutant`,
+    "Bound the model, name a smaller configuration, or set a higher --max-states.",
+  );
 }
 
 export const includesTarget = (targets: readonly MutationTarget[] | undefined, target: MutationTarget): boolean =>

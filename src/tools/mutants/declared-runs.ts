@@ -7,6 +7,7 @@
  */
 
 import { setImmediate } from "node:timers/promises";
+import { sortByDescending } from "../../base/lists.ts";
 import { sum } from "../../base/numbers.ts";
 import { SEED } from "../../check/random-runs.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
@@ -36,7 +37,6 @@ import {
 import type { MutantFailure, MutantStatus } from "./result.ts";
 import { findMutantFailure } from "./routine-check.ts";
 import type { ProbeTally } from "./source/probes.ts";
-import { sortByDescending } from "../../base/lists.ts";
 
 export interface RunsTarget extends MutationTarget {
   readonly runs: number;

@@ -10,6 +10,7 @@
  * A mutant that fails, but for which no command is found that the unchanged model passes, is undecided.
  */
 
+import { sortByDescending } from "../../base/lists.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { sameValue } from "../../modelling/values/value.ts";
 import { isUnfinished } from "../../search/analysis/result.ts";
@@ -21,7 +22,6 @@ import type { MutationTarget, OriginalProgram, ProbedRun } from "./original.ts";
 import { type EngineOptions, HoleProver, type ProofCommand, runEngine } from "./proofs.ts";
 import type { HoleProof, UnconfirmedFailure } from "./result.ts";
 import { compareSteps, type MutantDifference } from "./routine-check.ts";
-import { sortByDescending } from "../../base/lists.ts";
 
 /** The efforts of successive rounds. Each round tries every candidate. */
 const ROUNDS = [

@@ -12,13 +12,13 @@ import { bundle } from "../../base/rewrite/bundler.ts";
 import { createImportMeta, getCompilerOptions } from "../../base/rewrite/compiler.ts";
 import { findSourceFile, needsCompiler } from "../../base/rewrite/resolution.ts";
 import { loadEsbuild } from "../../base/rewrite/tools.ts";
+import { isInstalled } from "../../base/site.ts";
 import { createNoModelsError } from "../../errors.ts";
 import { isModel, type Model } from "../../modelling/define/model.ts";
 import { isObject } from "../../modelling/values/value.ts";
 import { PROBES_VARIABLE } from "./source/instrument.ts";
 import type { ProbeRuntime } from "./source/probes.ts";
 import { type ParsedSource, parseSource } from "./source/syntax.ts";
-import { isInstalled } from "../../base/site.ts";
 
 /** The models that each entry file exports. */
 export type ExportedModels = readonly (readonly Model[])[];

@@ -36,5 +36,8 @@ function parseRange(text: string) {
 function parseAssignment(flag: "--set" | "--draw", text: string): [string, string] {
   const at = text.indexOf("=");
   if (at > 0) return [text.slice(0, at).trim(), text.slice(at + 1).trim()];
-  throw createParameterError(`${flag} takes name=value, not ${JSON.stringify(text)}`, flag === "--draw" ? HOW_TO_DRAW : undefined);
+  throw createParameterError(
+    `${flag} takes name=value, not ${JSON.stringify(text)}`,
+    flag === "--draw" ? HOW_TO_DRAW : undefined,
+  );
 }

@@ -12,7 +12,7 @@ import { LaterUseAnalyser } from "../../../base/rewrite/later-uses.ts";
 import { loadSyntaxTree } from "../../../base/rewrite/source-files.ts";
 import { listDefiningSites } from "../../../base/site.ts";
 import { createWarning } from "../../../base/warning.ts";
-import { SynodError, createNoModelsError } from "../../../errors.ts";
+import { createNoModelsError, type SynodError } from "../../../errors.ts";
 import { resolveModelParameters } from "../../../job/saved/parameters.ts";
 import type { Addition } from "../../../modelling/define/added-properties.ts";
 import {
@@ -152,7 +152,10 @@ function collectExportedAdditions({ file, path, exports }: AdditionsModule): Omi
   const problem = names && `--with ignores ${names} in ${file}: ${FACTORY_RULE}`;
   if (additions.length > 0)
     return { additions, warnings: problem ? [createWarning("unchecked-property", [names], problem)] : [] };
-  throw createNoModelsError(`${file} exports no properties`, problem || 'Export each one, as in: export const mine = always("mine", …).');
+  throw createNoModelsError(
+    `${file} exports no properties`,
+    problem || 'Export each one, as in: export const mine = always("mine", …).',
+  );
 }
 
 /** Returns whether a file uses one of its own exports. */

@@ -8,7 +8,7 @@ import { dirname, join, resolve } from "node:path";
 import { findFilesAbove } from "../../../base/files-above.ts";
 import { readJsonFile } from "../../../base/read-text.ts";
 import { PACKAGE_ROOT } from "../../../base/site.ts";
-import { summariseError, createNoModelsError } from "../../../errors.ts";
+import { createNoModelsError, summariseError } from "../../../errors.ts";
 import { findNearestName } from "../../../modelling/define/names.ts";
 import { isObject } from "../../../modelling/values/value.ts";
 import { isFileArgument } from "../cli/model-argument.ts";
@@ -65,7 +65,10 @@ function readListedModels(path: string): readonly string[] | undefined {
   const listed = [models].flat();
   if (listed.length > 0 && listed.every((each) => typeof each === "string")) return listed;
   if (models !== undefined)
-    throw createNoModelsError(`"synod": { "models": … } in ${path} does not name files`, 'It must be a path, such as "./models/index.ts", or an array of paths.');
+    throw createNoModelsError(
+      `"synod": { "models": … } in ${path} does not name files`,
+      'It must be a path, such as "./models/index.ts", or an array of paths.',
+    );
   const [other] = Object.keys(synod);
   if (other !== undefined)
     throw createMalformedError(`"synod" in ${path} has ${JSON.stringify(other)} but no "models"`);

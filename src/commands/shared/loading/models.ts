@@ -5,7 +5,7 @@ import { resolve } from "node:path";
 import { dedupe } from "../../../base/lists.ts";
 import { toProjectPath } from "../../../base/paths.ts";
 import { findBundledModelFile } from "../../../base/site.ts";
-import { createDefinitionError, SynodError, createNoModelsError } from "../../../errors.ts";
+import { createDefinitionError, createNoModelsError, SynodError } from "../../../errors.ts";
 import type { ModelEntry } from "../../../job/job-item.ts";
 import { findModelFiles, isOfOtherFile } from "../../../job/saved/origin.ts";
 import { stripConfiguration } from "../../../modelling/define/configuration.ts";

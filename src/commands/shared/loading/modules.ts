@@ -6,7 +6,7 @@ import { isEsModule } from "../../../base/rewrite/compiler.ts";
 import { needsCompiler } from "../../../base/rewrite/resolution.ts";
 import { isUserCode } from "../../../base/site.ts";
 import { loadTracked } from "../../../base/thread-status.ts";
-import { SynodError, summariseError, createNoModelsError } from "../../../errors.ts";
+import { createNoModelsError, SynodError, summariseError } from "../../../errors.ts";
 import { isObject } from "../../../modelling/values/value.ts";
 import { installLoader } from "./typescript-loader.ts";
 

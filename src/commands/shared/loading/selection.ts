@@ -10,9 +10,9 @@
 import { resolve } from "node:path";
 import { dedupe, dedupeWith, listNames } from "../../../base/lists.ts";
 import { toProjectPath } from "../../../base/paths.ts";
-import { filterKeys, mapValues, hasKeys } from "../../../base/records.ts";
+import { filterKeys, hasKeys, mapValues } from "../../../base/records.ts";
 import { formatWithOptions } from "../../../base/shell.ts";
-import { SynodError, createParameterError, createNoModelsError } from "../../../errors.ts";
+import { createNoModelsError, createParameterError, SynodError } from "../../../errors.ts";
 import { asksForSearch, hasSettings, type JobPurpose, planJob } from "../../../job/job.ts";
 import {
   createJobItem,
@@ -52,7 +52,10 @@ export async function loadEntries(
   const entries = await resolveArguments(folder, options.words);
   if (options.with.length === 0) return entries;
   if (options.words.length === 0 && entries.length > 1)
-    throw createParameterError("--with needs the name of a model, because each model has its own view", `Example: synod check ${entries[0]?.model.modelName}${formatWithOptions(options.with)}`);
+    throw createParameterError(
+      "--with needs the name of a model, because each model has its own view",
+      `Example: synod check ${entries[0]?.model.modelName}${formatWithOptions(options.with)}`,
+    );
   const additions = await loadAdditions(folder, options.with);
   // Entries are compared by the identity of their models, so those of one model must share one extended model.
   const extended = new Map(entries.map(({ model }) => [model, applyAdditions(model, additions)]));
@@ -122,7 +125,10 @@ export async function selectJob(folder: string, options: CommandOptions, purpose
     return { items: await selectNearItems(folder, options, options.near), skipped: [], models: [] };
   // A pass of the bundled models would say nothing about the project.
   if (words.length === 0 && !hasModels(folder))
-    throw createNoModelsError("this project has no models", "Run `npx synod init` to create one, or name a file or a bundled model; `synod list` lists those.");
+    throw createNoModelsError(
+      "this project has no models",
+      "Run `npx synod init` to create one, or name a file or a bundled model; `synod list` lists those.",
+    );
   const named = await loadEntries(folder, options);
   // The settings are `--set` and `--draw`.
   if (words.length === 0 && hasSettings(options) && named.length > 1) throw createModelNeededError(options, named);
@@ -216,7 +222,10 @@ function createModelNeededError({ set, draw }: CommandOptions, entries: readonly
   );
   const [flag, command] = hasKeys(draw) ? ["--draw", "simulate"] : ["--set", "check"];
   const modelName = fitting?.model.modelName ?? "<model>";
-  return createParameterError(`${flag} needs the name of a model, because there are several`, `Example: synod ${command} ${modelName}${formatSetFlags(set)}${formatDrawFlags(draw)}`);
+  return createParameterError(
+    `${flag} needs the name of a model, because there are several`,
+    `Example: synod ${command} ${modelName}${formatSetFlags(set)}${formatDrawFlags(draw)}`,
+  );
 }
 
 /**

@@ -10,7 +10,7 @@
 import { constants, cpSync, existsSync, mkdirSync, readdirSync, realpathSync, symlinkSync } from "node:fs";
 import { basename, dirname, join, parse } from "node:path";
 import { isWithin } from "../../../base/paths.ts";
-import { PACKAGE_ROOT, isInstalled } from "../../../base/site.ts";
+import { isInstalled, PACKAGE_ROOT } from "../../../base/site.ts";
 import { checkOut, isPresent, listUntrackedFiles, type Repository, type StoredFile } from "./repository.ts";
 
 /** Whether a file can be imported, or determines how imports are resolved. */

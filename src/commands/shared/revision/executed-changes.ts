@@ -8,7 +8,7 @@
  * - Nothing else that ran has changed.
  */
 
-import { dedupe, groupBy, sortByDescending, exclude } from "../../../base/lists.ts";
+import { dedupe, exclude, groupBy, sortByDescending } from "../../../base/lists.ts";
 import {
   type ChangedLine,
   type CodeChange,

@@ -6,6 +6,7 @@
  */
 
 import { join, resolve } from "node:path";
+import { sortBy } from "../../../base/lists.ts";
 import { toPrintable } from "../../../base/printable.ts";
 import { recordCurrentModel } from "../../../base/thread-status.ts";
 import { isErrorOfKind } from "../../../errors.ts";
@@ -24,7 +25,6 @@ import { buildExceptionTrace, buildTrace, formatTraceFileName } from "../../../r
 import type { Counterexample } from "../../../verdict/result.ts";
 import { createLayout, formatExceptionTrace, type Invocation } from "../cli/terminal.ts";
 import { createTraceOrigin } from "./traces.ts";
-import { sortBy } from "../../../base/lists.ts";
 
 type ReproducedFailure = StillFailing | ModelError;
 

@@ -7,7 +7,7 @@
  * - A check of several models is an overview, with one line for each model.
  */
 
-import { findByName, includesName, listNames, groupBy } from "../../../base/lists.ts";
+import { findByName, groupBy, includesName, listNames } from "../../../base/lists.ts";
 import type { JobItem } from "../../../job/job-item.ts";
 import type { ErrorOutcome, SearchOutcome, SimulationOutcome } from "../../../job/result/outcome.ts";
 import { formatCombination } from "../../../modelling/define/draws.ts";

@@ -6,8 +6,9 @@
 
 import { existsSync, rmSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
+import { sortBy } from "../../../base/lists.ts";
 import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
-import { SynodError, summariseError, createOptionError } from "../../../errors.ts";
+import { createOptionError, SynodError, summariseError } from "../../../errors.ts";
 import { SAVED_FOLDER } from "../../../job/saved/folders.ts";
 import { suggestName } from "../../../modelling/define/names.ts";
 import { appendAtomically, writeAtomically } from "../../../modelling/trace/trace-file.ts";
@@ -35,7 +36,6 @@ import { runWithStdout } from "../threads/reserved-stdout.ts";
 import { runWithCleanUp } from "./file-locks.ts";
 import type { SessionScope } from "./scope.ts";
 import { formatShardFileName, readShard } from "./shard-file.ts";
-import { sortBy } from "../../../base/lists.ts";
 
 const BUILT_IN_REPORTERS: ReadonlyMap<string, (run: CommandRun, setting: Setting) => Report> = new Map([
   ["html", createHtmlReport],

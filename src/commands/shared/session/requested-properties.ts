@@ -32,7 +32,10 @@ function requireCovered(requested: readonly string[], random: readonly JobItem[]
     const skipped = listRequiredProperties(item).find((each) => open.includes(each.name) && needsSearch(each));
     // Runs with nothing else to check report an error of their own.
     if (skipped !== undefined && !isUndecidable(item.build()))
-      throw createUndecidedError(`the random runs of ${item.name} cannot check ${skipped.name}`, "A `possible` property needs a search. Use `synod check` with a configuration that has no `runs`.");
+      throw createUndecidedError(
+        `the random runs of ${item.name} cannot check ${skipped.name}`,
+        "A `possible` property needs a search. Use `synod check` with a configuration that has no `runs`.",
+      );
   }
 }
 

@@ -5,7 +5,7 @@
 
 import { join, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { dedupe, exclude, listNames, compareSortKeys, sortByDescending } from "../../../base/lists.ts";
+import { compareSortKeys, dedupe, exclude, listNames, sortByDescending } from "../../../base/lists.ts";
 import { pluralise } from "../../../base/numbers.ts";
 import { readJsonFile } from "../../../base/read-text.ts";
 import { SynodError } from "../../../errors.ts";

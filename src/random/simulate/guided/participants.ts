@@ -4,7 +4,7 @@
  * variables.
  */
 
-import { groupBy, dedupe } from "../../../base/lists.ts";
+import { dedupe, groupBy } from "../../../base/lists.ts";
 import type { AnyNodeDefinition } from "../../../modelling/actors/actors.ts";
 import { roleOf } from "../../../modelling/define/event.ts";
 import { hasNodes, indexLocalComponents, type System } from "../../../modelling/define/system.ts";

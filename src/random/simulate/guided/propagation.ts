@@ -4,6 +4,7 @@
  * *settle* is to repeat that until none are left. The strategies in this directory are built from these operations.
  */
 
+import { exclude } from "../../../base/lists.ts";
 import type { Event } from "../../../modelling/define/event.ts";
 import type { GroupWiring } from "../../../modelling/define/system.ts";
 import type { InternedEvent, PendingMove } from "../../walk/interned-event.ts";
@@ -11,7 +12,6 @@ import type { WalkMailbox } from "../../walk/mailbox.ts";
 import type { Random } from "../../walk/random.ts";
 import { groupNodesByRole } from "./participants.ts";
 import type { GuidedRun } from "./run.ts";
-import { exclude } from "../../../base/lists.ts";
 
 /** The most hops by which the consequences of a step are followed. */
 const MAX_HOPS = 12;

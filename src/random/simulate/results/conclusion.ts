@@ -207,7 +207,10 @@ function aggregate(outline: SimulationOutline, totals: readonly RoundTotals[], f
     const round = findEarliest("enabled", name, lastRound);
     return { name, isIdle, ...omitUndefined({ round }) };
   });
-  const counted = sortBy(totals.filter(({ round }) => round <= lastRound), ({ round }) => round);
+  const counted = sortBy(
+    totals.filter(({ round }) => round <= lastRound),
+    ({ round }) => round,
+  );
   const listPerRound = (field: "runs" | "steps" | "cut") => counted.map((round) => round[field]);
   const inPlace = counted.map((round) => round.simulated);
   const rounds = {

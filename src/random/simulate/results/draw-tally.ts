@@ -6,10 +6,10 @@
  * `effective` lists the values with which such a parameter did have one.
  */
 
+import { compareSortKeys, dedupe } from "../../../base/lists.ts";
 import type { DrawDomain, DrawsResult } from "../../../modelling/define/draws.ts";
 import { hasEffect } from "../../../modelling/define/needs.ts";
 import type { ParameterAssignment, ParameterValue } from "../../../modelling/define/parameters.ts";
-import { compareSortKeys, dedupe } from "../../../base/lists.ts";
 
 /** Returns the tally of one draw, or an empty one. `model` has the fixed values and the needs. */
 export function createDrawTally(

@@ -4,11 +4,11 @@
  * arrive.
  */
 
+import { compareSortKeys } from "../../../base/lists.ts";
 import type { Event, Message } from "../../../modelling/define/event.ts";
 import { computeSortKey, type Inbox, type Network } from "../../../modelling/define/network.ts";
 import { sameValue } from "../../../modelling/values/value.ts";
 import type { LiveNode } from "./live-node.ts";
-import { compareSortKeys } from "../../../base/lists.ts";
 
 /** The `goneAt` of a packet that is still in flight. */
 const NEVER = 2 ** 30;

@@ -111,14 +111,15 @@ function summariseProperty(property: string, all: readonly TriedConfiguration[])
     partial: listSoundNames(filterByStatus("held").filter(({ trial, isWitness }) => trial.isPartial && !isWitness)),
     vacuous: listSoundNames(filterByStatus("vacuous")),
     unchecked: listSoundNames(filterByStatus("unknown")),
-    violations: sortBy(filterByStatus("wrong"), ({ steps }) => steps ?? 0)
-      .map(({ name, steps = 0, message = "", trial, isSound }) => ({
+    violations: sortBy(filterByStatus("wrong"), ({ steps }) => steps ?? 0).map(
+      ({ name, steps = 0, message = "", trial, isSound }) => ({
         name,
         steps,
         message,
         command: `synod check ${trial.words} --property ${quoteForShell(property)}`,
         hasBug: !isSound,
-      })),
+      }),
+    ),
     /**
      * The planted bugs that the property catches. `existing` is the earliest violation of one of the model's own
      * properties.

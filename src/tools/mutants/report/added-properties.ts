@@ -90,8 +90,10 @@ function formatCatchLines(
     catches.map(({ name }) => toPrintable(name)),
     44,
   );
-  const rows = sortByDescending(catches, countStepsEarlier)
-    .map((each) => ({ name: padToWidth(toPrintable(each.name), column), comparison: describeComparison(each) }));
+  const rows = sortByDescending(catches, countStepsEarlier).map((each) => ({
+    name: padToWidth(toPrintable(each.name), column),
+    comparison: describeComparison(each),
+  }));
   const fits = rows.every(({ name, comparison }) => `      ${name}  ${comparison}`.length <= width);
   const undecidedNote = `it may also catch ${formatNames(undecided, verbose)}, where the search stopped early`;
   return [

@@ -3,6 +3,7 @@
  * of nearby mutants that need attention. result.ts defines the statuses.
  */
 
+import { sortBy } from "../../../base/lists.ts";
 import { formatCount, pluralise } from "../../../base/numbers.ts";
 import { formatWithOptions, quoteForShell } from "../../../base/shell.ts";
 import { RESTRICTED } from "../../../report/page/check-page-data.ts";
@@ -23,7 +24,6 @@ import {
   type UnconfirmedFailure,
 } from "../result.ts";
 import type { SourceMutationRun } from "./run.ts";
-import { sortBy } from "../../../base/lists.ts";
 
 export function listMutantResults({ plan, outcomes }: SourceMutationRun): MutantResult[] {
   return plan.mutations.flatMap((mutation, at) => {
