@@ -458,19 +458,30 @@ test.each([1, 2, 3, 4])("a constant that a handler stores causes no violation (s
 });
 
 test("an observer of messages is updated throughout a run", async () => {
-  const node = defineNode<{ steps: number }, never, number>({
+  type Count = { readonly type: "count"; readonly steps: number };
+  const node = defineNode<object, Count>({
     name: "counter",
-    initial: () => ({ steps: 0 }),
-    on: {},
-    actions: { go: { enabled: ({ steps }) => steps < 1500, run: (self, { record }) => record(++self.steps) } },
+    initial: () => ({}),
+    start: (_, { send }) => send("counter 0", { type: "count", steps: 0 }),
+    on: {
+      count(_, { steps }, { send }) {
+        if (steps < 1500) send("counter 0", { type: "count", steps: steps + 1 });
+      },
+    },
   });
-  const last = { initial: 0, observe: (_: number, steps: number) => steps, observeMessage: (seen: number) => seen };
+  const last = {
+    initial: 0,
+    observe: (seen: number) => seen,
+    observeMessage: (_: number, { message }: { message: object }) => (message as Count).steps,
+  };
   const system = actorSystem({ nodes: { counter: [node] }, network: bag({ noop: "consume" }), observers: { last } });
   // Even a sampled observer can see the first 1,000 steps.
   const isLow = always<{ observed: { last: number } }>("low", ({ observed }) =>
     observed.last > 1400 ? violation("too high") : undefined,
   );
-  const { verdict, inPlace } = await simulate(modelOf(system, isLow), { seed: 1, runs: 1, strategy: "in-place" });
+  // Any other property would make the runs careful, just by reading the observer.
+  const lemma = { ...isLow, role: "auxiliary" } as const;
+  const { verdict, inPlace } = await simulate(modelOf(system, lemma), { seed: 1, runs: 1, strategy: "in-place" });
   // A run that is repeated with every check would show the violation too, but few are.
   expect([verdict, inPlace?.repeated ?? 0]).toEqual(["violated", 0]);
 });
@@ -491,11 +502,12 @@ test("a run with many unsynced writes does not overwhelm the walk", async () => 
   });
   const system = actorSystem({ nodes: { cache: [node] }, network: bag({ noop: "consume" }), faults: { restart: 99 } });
   const runs = new IndependentRuns({ system, properties: [] }, { strategy: "in-place", audit: "none" });
-  for (const seed of [1, 2, 3]) expect(() => runs.play(seed)).not.toThrow();
+  const findError = (seed: number) => Promise.try(() => runs.play(seed)).then(() => "", String);
+  for (const seed of [1, 2, 3]) expect(await findError(seed)).toBe("");
   // Looking for the end of a run tries every step.
   const ending = new RandomRunner(
     { system, properties: [endsOnlyWhen("ends", () => true)], runs: 2 },
     { audit: "none" },
   );
-  expect(ending.play(0)).toBe("cut");
+  expect(await Promise.try(() => ending.play(0)).catch(String)).toBe("cut");
 });
