@@ -1,4 +1,4 @@
-/** Removes duplicates from lists, and looks things up by name in them. All functions keep the order of the items. */
+/** Groups, sorts and filters arrays, and looks things up by name in them. Only sorting changes the order of items. */
 
 interface HasName {
   readonly name: string;
@@ -6,15 +6,34 @@ interface HasName {
 
 export const dedupe = <Item>(items: Iterable<Item> = []): Item[] => [...new Set(items)];
 
+/** Groups items by a key, in the order of the keys' first occurrence. */
+export function groupBy<Item>(items: readonly Item[], getKey: (item: Item) => unknown): Item[][] {
+  return [...Map.groupBy(items, (item) => getKey(item)).values()];
+}
+
 /** Keeps the first item with each key. */
 export function dedupeBy<Item>(items: readonly Item[], getKey: (item: Item) => unknown): Item[] {
-  const keys = items.map(getKey);
-  return items.filter((_, at) => keys.indexOf(keys[at]) === at);
+  return groupBy(items, getKey).map(([first]) => first as Item);
 }
 
 /** Keeps the first of the items that are the same. */
 export function dedupeWith<Item>(items: readonly Item[], isSame: (a: Item, b: Item) => boolean): Item[] {
   return items.filter((each, at) => items.findIndex((other) => isSame(each, other)) === at);
+}
+
+type SortKey = number | string | boolean;
+
+/** Compares numbers by size, and strings by their code units, which unlike a locale is the same on every machine. */
+export const compareSortKeys = (a: SortKey, b: SortKey): number => (a < b ? -1 : Number(a > b));
+
+/** Returns a new array with the lowest key first. Items with equal keys keep their order. */
+export function sortBy<Item>(items: Iterable<Item>, getKey: (item: Item) => SortKey): Item[] {
+  return [...items].sort((a, b) => compareSortKeys(getKey(a), getKey(b)));
+}
+
+/** Like `sortBy`, with the highest key first. */
+export function sortByDescending<Item>(items: Iterable<Item>, getKey: (item: Item) => number): Item[] {
+  return sortBy(items, (item) => -getKey(item));
 }
 
 /** Returns the items that are not among the `unwanted` ones. */

@@ -6,6 +6,8 @@
  * Each such part has ever shorter versions, such as `[10, 20, 30, 40, 50]`, `[10, 20, … 3 more]` and `[5 items]`. The
  * longest part is shortened first, until the whole text fits.
  */
+
+import { dedupe, sortBy, sortByDescending } from "./lists.ts";
 import { formatCount, pluralise } from "./numbers.ts";
 
 /** A pair of brackets, with the comma-separated items between them. */
@@ -83,7 +85,10 @@ export function* generateShorterForms(text: string, strings: readonly StringInTe
   for (;;) {
     // A part's current form is its first. Replacing from the right keeps the offsets of the earlier parts valid.
     yield parts.reduceRight((rest, { start, end, forms }) => rest.slice(0, start) + forms[0] + rest.slice(end), text);
-    const [longest] = parts.filter(({ forms }) => forms.length > 1).sort((a, b) => getFormLength(b) - getFormLength(a));
+    const [longest] = sortByDescending(
+      parts.filter(({ forms }) => forms.length > 1),
+      getFormLength,
+    );
     if (longest === undefined) return;
     longest.forms.shift();
   }
@@ -129,17 +134,17 @@ function findParts(text: string, strings: readonly StringInText[]): ShortenableP
   const stringParts: ShortenablePart[] = [];
   // Each string is blanked out once found, so that neither a shorter string nor a bracket is found inside it.
   let masked = text;
-  const longestFirst = strings.toSorted((a, b) => b.text.length - a.text.length);
+  const longestFirst = sortByDescending(strings, ({ text }) => text.length);
   for (const { text: whole, focus } of longestFirst)
     for (let start = masked.indexOf(whole); start >= 0; start = masked.indexOf(whole, start + whole.length)) {
       const end = start + whole.length;
       const shorter = STRING_LENGTHS.map((length) => excerptAround(whole, focus, length));
-      stringParts.push({ start, end, forms: [...new Set([whole, ...shorter])] });
+      stringParts.push({ start, end, forms: dedupe([whole, ...shorter]) });
       masked = masked.slice(0, start) + "\0".repeat(whole.length) + masked.slice(end);
     }
   const groups = findBracketGroups(masked, text).map((group) => ({ ...group, forms: listGroupForms(text, group) }));
   const isOutermost = (part: ShortenablePart) => !groups.some(({ start, end }) => start < part.start && part.end < end);
-  return [...groups, ...stringParts.filter(isOutermost)].sort((a, b) => a.start - b.start);
+  return sortBy([...groups, ...stringParts.filter(isOutermost)], ({ start }) => start);
 }
 
 /** Returns the forms of a bracketed collection, from the longest to the shortest. */

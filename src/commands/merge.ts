@@ -8,8 +8,9 @@
  * list saved failures that were replayed.
  */
 
+import { sortBy } from "../base/lists.ts";
 import { sum } from "../base/numbers.ts";
-import { restoreError, SynodError } from "../errors.ts";
+import { createOptionError, restoreError, SynodError } from "../errors.ts";
 import type { JobItem } from "../job/job-item.ts";
 import type { EngineOutcome } from "../job/result/outcome.ts";
 import type { ReplayOutcome } from "../job/saved/outcome.ts";
@@ -27,9 +28,7 @@ export async function mergeCommand(invocation: Invocation): Promise<number> {
   const files = options.words.map((path) => ({ path, ...readShard(path, folder) }));
   const [first] = files;
   if (first === undefined)
-    throw new SynodError("unknownOption", "merge takes the result files of all shards", {
-      hint: "Example: synod merge reports/shard-*.json",
-    });
+    throw createOptionError("merge takes the result files of all shards", "Example: synod merge reports/shard-*.json");
   requireSameJob(first, files);
   const missing = listMissingShards(files, first.of);
   if (!options.partial && missing.length > 0)
@@ -41,13 +40,12 @@ export async function mergeCommand(invocation: Invocation): Promise<number> {
       },
     );
   if (options.partial && first.command !== "simulate")
-    throw new SynodError("unknownOption", "--partial applies only to shards of synod simulate");
+    throw createOptionError("--partial applies only to shards of synod simulate");
   if (first.command === "mutants") {
     const shards = files.filter((each) => each.command === "mutants");
     return (await import("./mutants/report-results.ts")).mergeMutants(invocation, shards);
   }
-  if (options.failOnSurvivors)
-    throw new SynodError("unknownOption", "--fail-on-survivors applies only to shards of synod mutants");
+  if (options.failOnSurvivors) throw createOptionError("--fail-on-survivors applies only to shards of synod mutants");
   const shards = files.filter((each) => each.command !== "mutants");
   const { command, all, skips = [] } = first;
   // The models may not be available on this machine, so no pages are generated for merged results.
@@ -55,7 +53,10 @@ export async function mergeCommand(invocation: Invocation): Promise<number> {
     throw new Error("a merged result needs no model");
   };
 
-  const stopped = shards.filter(({ interrupted }) => interrupted).toSorted((a, b) => a.part - b.part);
+  const stopped = sortBy(
+    shards.filter(({ interrupted }) => interrupted),
+    ({ part }) => part,
+  );
   const isPartial = options.partial && missing.length + stopped.length > 0;
   if (isPartial) invocation.stderr.write(`warning: ${describeUnfinishedShards(stopped, missing)}\n`);
   // A shard that was not stopped leaves out configurations only because of `--bail`.
@@ -139,7 +140,10 @@ function findOwningShards(shards: readonly LoadedShard[], at: number): readonly 
 /** Merges the outcomes of one configuration. Throws the error that an unsharded run would have hit first. */
 function mergeOutcomes(outcomes: readonly ShardOutcome[]): EngineOutcome {
   const getRunNumber = (outcome: ShardOutcome) => ("run" in outcome ? (outcome.run?.random?.run ?? 0) : 0);
-  const [error] = outcomes.filter((each) => "error" in each).toSorted((a, b) => getRunNumber(a) - getRunNumber(b));
+  const [error] = sortBy(
+    outcomes.filter((each) => "error" in each),
+    getRunNumber,
+  );
   if (error !== undefined) throw restoreThrownError(error);
   const [first] = outcomes as [EngineOutcome];
   if ("gone" in first || outcomes.length === 1) return first;

@@ -7,9 +7,9 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import * as vitest from "vitest";
 import { escapeWorkflowCommands, toPrintable } from "../base/printable.ts";
-import { omitUndefined } from "../base/records.ts";
+import { hasKeys, omitUndefined } from "../base/records.ts";
 import { parseSites } from "../base/site.ts";
-import { SynodError } from "../errors.ts";
+import { createDefinitionError, createNoModelsError, createParameterError } from "../errors.ts";
 import {
   listConfiguredParameters,
   type ModelJob,
@@ -97,9 +97,10 @@ export function testModel<P extends Parameters>(model: Model<P>, testOptions: Te
 
 function defineTests(model: unknown, testOptions: TestModelOptions, callSite: Error): void {
   if (!isModel(model))
-    throw new SynodError("badDefinition", "testModel takes a model that has not been called or configured", {
-      hint: "Example: testModel(paxos). For a single configuration, use expect(…).toHold().",
-    });
+    throw createDefinitionError(
+      "testModel takes a model that has not been called or configured",
+      "Example: testModel(paxos). For a single configuration, use expect(…).toHold().",
+    );
   const options = toJobOptions(testOptions);
   const { timeout = DEFAULT_TIMEOUT, strict = false } = testOptions;
   const folder = process.cwd();
@@ -115,7 +116,7 @@ function defineTests(model: unknown, testOptions: TestModelOptions, callSite: Er
   });
   const { saved, replays, ofOtherFiles } = planReplays(job, readable, { folder, options, selects: "tested model" });
   const request = { options, saved };
-  const variant = Object.keys(options.set).length === 0 ? "" : ` with ${formatCombination(options.set)}`;
+  const variant = !hasKeys(options.set) ? "" : ` with ${formatCombination(options.set)}`;
   const formatTitle = (name: string, remark = "") => escapeWorkflowCommands(toPrintable(name + variant + remark, 1000));
 
   // If they ran concurrently, the checks would share one thread, and count against each other's timeouts.
@@ -147,7 +148,7 @@ function toJobOptions(testOptions: TestModelOptions): JobOptions {
   requireKind("the options argument of testModel", testOptions, "an object");
   requireFields("testModel", testOptions, OPTION_KINDS, "has no option");
   const { set = {}, full = false, seed, runs, timeout = 0 } = testOptions;
-  if (timeout < 0) throw new SynodError("badDefinition", "testModel: timeout cannot be negative");
+  if (timeout < 0) throw createDefinitionError("testModel: timeout cannot be negative");
   if (seed !== undefined) requireSeed(seed);
   requireRunsAndDepth("testModel", { runs, depth: undefined });
   const limits = omitUndefined({ seed, runs });
@@ -162,20 +163,19 @@ function createTestJob(model: Model, options: JobOptions, folder: string): Model
   if (job.skipped.some(({ reason }) => reason === "settings")) {
     const [name] = listConfiguredParameters(options.set, model);
     const why = `a configuration sets or draws ${name}`;
-    throw new SynodError("badParameter", `testModel cannot apply \`set\` to ${modelName}, because ${why}`, {
-      hint: "Add a configuration with these values.",
-    });
+    throw createParameterError(
+      `testModel cannot apply \`set\` to ${modelName}, because ${why}`,
+      "Add a configuration with these values.",
+    );
   }
   if (job.items.length === 0)
-    throw new SynodError("noModels", `${modelName} has no configuration to check`, {
-      hint: "Pass { full: true }, or declare `runs` in a configuration that is only for simulation.",
-    });
+    throw createNoModelsError(
+      `${modelName} has no configuration to check`,
+      "Pass { full: true }, or declare `runs` in a configuration that is only for simulation.",
+    );
   const [runOption] = Object.keys(options.limits);
   if (runOption !== undefined && !job.items.some(hasRuns))
-    throw new SynodError(
-      "badParameter",
-      `testModel cannot use \`${runOption}\`, because ${modelName} declares no runs`,
-    );
+    throw createParameterError(`testModel cannot use \`${runOption}\`, because ${modelName} declares no runs`);
   return job;
 }
 

@@ -4,9 +4,9 @@
  * Skipping a property is fine if another configuration checks it, or if the user's own selection leaves it out.
  * Otherwise it gives a warning, or an error if no configuration of the model could check it.
  */
-import { groupBy } from "../base/group-by.ts";
+import { groupBy, sortByDescending } from "../base/lists.ts";
 import { createWarning } from "../base/warning.ts";
-import { SynodError } from "../errors.ts";
+import { createDefinitionError, createUndecidedError } from "../errors.ts";
 import type { JobPart } from "../modelling/define/job-part.ts";
 import { describeSkipReason } from "../modelling/define/unchecked.ts";
 import { type FalsePass, isExamined, type Ledger, type LedgerEntry, type SkipEntry, UNEXERCISED } from "./ledger.ts";
@@ -57,7 +57,7 @@ function findUncheckedProperties(ledgers: readonly Ledger[]): FalsePass[] {
   const omissions = sound.flatMap(listOmissions);
   // Each group has the omissions of one property, in all the configurations that omit it.
   return groupBy(omissions, ({ record }) => getEntryKey(record)).flatMap((group) => {
-    const [mostRelevant] = group.toSorted((a, b) => getRank(b) - getRank(a));
+    const [mostRelevant] = sortByDescending(group, getRank);
     if (mostRelevant === undefined || sound.some((ledger) => hasChecked(ledger, mostRelevant.record))) return [];
     const isLeftOut = group.some((each) => isLeftOutByUser(each, ledgers));
     const reason = getSkipReason(mostRelevant);
@@ -158,11 +158,11 @@ function createFalsePass({ ledger, record }: Omission, isCertain: boolean): Fals
   const falsePass = { ledger, warning: createWarning("unchecked-property", [name, SKIPPED_LABEL], sentence) };
   if (!isCertain || record.status !== "skipped") return falsePass;
   if (record.reason === "not-drawn")
-    return { ...falsePass, error: new SynodError("undecided", `nothing has checked ${name}`, { hint: `${why}.` }) };
+    return { ...falsePass, error: createUndecidedError(`nothing has checked ${name}`, `${why}.`) };
   const hint = `It is skipped (${why}). ${suggestRemedy(record)}`;
   return {
     ...falsePass,
-    error: new SynodError("badDefinition", `no configuration checks the property ${name}`, { hint }),
+    error: createDefinitionError(`no configuration checks the property ${name}`, hint),
   };
 }
 

@@ -7,6 +7,7 @@ import type { Function as FunctionNode, Node, Statement } from "@babel/types";
 import {
   type AstPath,
   findAstPaths,
+  findIdentifiers,
   isCall,
   isFunction,
   isMember,
@@ -144,7 +145,7 @@ export class Bindings {
   private load(file: string): FileBindings {
     return this.files.getOrInsertComputed(file, () => {
       const tree = loadSyntaxTree(file);
-      const declared = findAstPaths(tree, ({ type }) => type === "Identifier").filter(isDeclaration);
+      const declared = findIdentifiers(tree).filter(isDeclaration);
       return {
         statements: tree?.type === "File" ? tree.program.body : [],
         declarations: Map.groupBy(declared, ([node]) => readName(node)),

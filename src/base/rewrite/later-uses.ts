@@ -6,7 +6,16 @@
  */
 import type { Node } from "@babel/types";
 import type { Site } from "../site.ts";
-import { type AstPath, findAstPaths, isCall, isFunction, isMember, listChainNames } from "./ast-path.ts";
+import {
+  type AstPath,
+  findAstPaths,
+  findIdentifiers,
+  formatChain,
+  isCall,
+  isFunction,
+  isMember,
+  listChainNames,
+} from "./ast-path.ts";
 import { isReference } from "./bindings.ts";
 import { loadSyntaxTree, mayHaveScript, mayUse } from "./source-files.ts";
 import { isDiscarded } from "./value-flow.ts";
@@ -75,7 +84,7 @@ export class LaterUseAnalyser {
     // The value goes into a declaration, so it is used if one of the declared variables is.
     if (seen.has(declarator)) return false;
     seen.add(declarator);
-    const variables = findAstPaths(declarator.id ?? undefined, ({ type }) => type === "Identifier")
+    const variables = findIdentifiers(declarator.id ?? undefined)
       .filter(([, ...within]) => !within.some(({ type }) => type === "TSTypeAnnotation"))
       .flatMap(([name]) => listChainNames(name));
     const isUsed = (variable: string) => this.isVariableUsed(variable, seen, isHidden || fn !== undefined);
@@ -87,7 +96,7 @@ export class LaterUseAnalyser {
     const isUse = (reference: AstPath) => {
       const [, parent] = reference;
       // An importer knows a renamed export by another name, so it counts as used.
-      if (parent?.type === "ExportSpecifier") return listChainNames(parent.exported).join() !== variable;
+      if (parent?.type === "ExportSpecifier") return formatChain(parent.exported) !== variable;
       return this.mayBeUsed(reference, seen, isHidden);
     };
     return references.filter(isReference).some(isUse) || this.isImported(variable);

@@ -1,9 +1,10 @@
 /** Finds the tsconfig that applies to a file, following project references as `tsc` and editors do. */
 import { readFileSync } from "node:fs";
-import { dirname, join, resolve, sep } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import type { TransformFailure } from "esbuild";
 import { getOrStore } from "../disk-cache.ts";
 import { findFilesAbove } from "../files-above.ts";
+import { isInstalled } from "../site.ts";
 import { tryOrUndefined } from "../try-or-undefined.ts";
 import { loadEsbuild, loadTsconfigReader } from "./tools.ts";
 
@@ -63,5 +64,3 @@ function findIncludingProject(root: string, file: string): TsconfigProject | und
   }
   return undefined;
 }
-
-export const isInstalled = (file: string): boolean => file.split(sep).includes("node_modules");

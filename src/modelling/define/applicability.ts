@@ -13,7 +13,7 @@ import { describeKind } from "../values/value.ts";
 import { findNearestName, suggestName } from "./names.ts";
 import type { ParameterValues } from "./parameters.ts";
 import { isEvaluable, isRecovery, type Property } from "./property.ts";
-import type { SkippedProperty } from "./unchecked.ts";
+import type { PropertyLists, SkippedProperty } from "./unchecked.ts";
 
 /** What a model's bounds rule out. */
 export interface BoundRestrictions {
@@ -38,20 +38,12 @@ export interface ApplicabilityContext extends BoundRestrictions {
   readonly appliesWithoutOverrides?: ((property: Property<never>) => boolean) | undefined;
 }
 
-interface ApplicabilitySubject<State> {
-  readonly properties: readonly Property<State>[];
-  readonly skipped?: readonly SkippedProperty[];
-}
-
 /**
  * Returns the model with its inapplicable properties moved to `skipped`. The remaining properties lose their `where`,
  * so that it is evaluated only once: a model that wraps this one may have other parameters.
  */
-export function skipInapplicable<State, Model extends ApplicabilitySubject<State>>(
-  model: Model & ApplicabilitySubject<State>,
-  context: ApplicabilityContext,
-): Model {
-  const properties: Property<State>[] = [];
+export function skipInapplicable<Model extends PropertyLists>(model: Model, context: ApplicabilityContext): Model {
+  const properties: Property<never>[] = [];
   const skipped = [...(model.skipped ?? [])];
   const counts = new Map<string, number>();
   for (const original of new Set(model.properties)) {
@@ -81,11 +73,11 @@ export function skipInapplicable<State, Model extends ApplicabilitySubject<State
  * Returns a property without its `where`. One that may be skipped, now or later, also gets its `origin`, which a skip
  * must report. Any other property is returned as the same object.
  */
-function stripWhere<State>(
-  property: Property<State>,
+function stripWhere(
+  property: Property<never>,
   isSkipped: boolean,
   { isFromDefinition }: ApplicabilityContext,
-): Property<State> {
+): Property<never> {
   const { where, origin = isFromDefinition ? "definition" : undefined, ...fields } = property;
   // A search will skip a `simulateOnly` property later, so it needs its origin unless it has it already.
   const needsCopy = isSkipped || where || (property.simulateOnly && origin !== property.origin);
@@ -140,7 +132,7 @@ export function appliesWith(parameters: ParameterValues, { name, where }: Proper
 
 /** Warns about each property that is skipped because its `independentOf` names a part that nothing idealises. */
 export function warnAboutUnknownParts(
-  { skipped = [] }: ApplicabilitySubject<never>,
+  { skipped = [] }: PropertyLists,
   listIdealisedParts: () => readonly string[],
 ): string[] {
   return skipped.flatMap(({ property: { name, independentOf }, reason, detail = "", origin }) => {
@@ -154,9 +146,7 @@ export function warnAboutUnknownParts(
 }
 
 /** Moves the `simulateOnly` properties to `skipped`, since only random runs check them. */
-export function skipSimulateOnly<State, Model extends ApplicabilitySubject<State>>(
-  model: Model & ApplicabilitySubject<State>,
-): Model {
+export function skipSimulateOnly<Model extends PropertyLists>(model: Model): Model {
   const skipped = model.properties.filter(({ simulateOnly }) => simulateOnly === true);
   if (skipped.length === 0) return model;
   return {
@@ -170,11 +160,8 @@ export function skipSimulateOnly<State, Model extends ApplicabilitySubject<State
 }
 
 /** Makes a search check the named properties, even if they are `simulateOnly`. */
-export function includeInSearch<State, Model extends ApplicabilitySubject<State>>(
-  names: readonly string[],
-  model: Model & ApplicabilitySubject<State>,
-): Model {
-  const isWanted = ({ name, simulateOnly }: Property<State>) => simulateOnly && names.includes(name);
+export function includeInSearch<Model extends PropertyLists>(names: readonly string[], model: Model): Model {
+  const isWanted = ({ name, simulateOnly }: Property<never>) => simulateOnly && names.includes(name);
   if (!model.properties.some(isWanted)) return model;
   const properties = model.properties.map((each) => (isWanted(each) ? { ...each, simulateOnly: false } : each));
   return { ...model, properties };

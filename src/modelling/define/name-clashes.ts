@@ -6,17 +6,12 @@
  */
 import { includesName } from "../../base/lists.ts";
 import { isProjectDefinition } from "../../base/site.ts";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError } from "../../errors.ts";
 import type { Configuration } from "./configuration.ts";
 import type { PropertyMetadata } from "./evidence.ts";
 import type { Property } from "./property.ts";
 import { isRefinement } from "./property-list.ts";
-import type { SkippedProperty } from "./unchecked.ts";
-
-interface NameClashSubject<State> {
-  readonly properties: readonly Property<State>[];
-  readonly skipped?: readonly SkippedProperty[];
-}
+import type { PropertyLists } from "./unchecked.ts";
 
 export const toBundledName = (name: string): string => `${name} (bundled)`;
 
@@ -25,9 +20,9 @@ export const toBundledName = (name: string): string => `${name} (bundled)`;
  * the name is reserved (a configuration refers to it), or if the user has written both and can rename either. It also
  * throws for a refinement and its companion properties, since their names, such as `<name>-advances`, must match.
  */
-export function resolveNameClashes<State, Model extends NameClashSubject<State>>(
+export function resolveNameClashes<Model extends PropertyLists>(
   model: string,
-  built: Model & NameClashSubject<State>,
+  built: Model,
   added: readonly PropertyMetadata[],
   isReserved: (added: PropertyMetadata) => boolean,
 ): Model {
@@ -41,9 +36,10 @@ export function resolveNameClashes<State, Model extends NameClashSubject<State>>
   }
   const clash = built.properties.find((each) => isTaken(each.name) && !canRename(each));
   if (clash !== undefined)
-    throw new SynodError("badDefinition", `${model} already has a property called ${clash.name}`, {
-      hint: "Give the added property another name.",
-    });
+    throw createDefinitionError(
+      `${model} already has a property called ${clash.name}`,
+      "Give the added property another name.",
+    );
   const renameIfTaken = <Each extends Property<never>>(property: Each): Each =>
     isTaken(property.name) && canRename(property) ? { ...property, name: toBundledName(property.name) } : property;
   const skipped = built.skipped?.map((each) => ({ ...each, property: renameIfTaken(each.property) }));

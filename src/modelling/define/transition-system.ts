@@ -7,10 +7,10 @@
  * `update`. The fewer components it reads, the faster the search.
  */
 
-import { dedupe, listNames } from "../../base/lists.ts";
+import { compareSortKeys, dedupe, listNames } from "../../base/lists.ts";
 import { captureCallers } from "../../base/site.ts";
 import { createWarning } from "../../base/warning.ts";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError, createReturnError, type SynodError } from "../../errors.ts";
 import { DeferredWork } from "../values/deferred/deferred-work.ts";
 import type { AuditMode } from "../values/purity/audit.ts";
 import { callUserCode } from "../values/purity/call.ts";
@@ -168,7 +168,7 @@ function compileSystem<State extends object>(
 ): System<State> {
   const { initial, actions, constraints = [] } = definition;
   const states = (Array.isArray(initial) ? initial : [initial]) as readonly State[];
-  if (states.length === 0) throw new SynodError("badDefinition", "there is no initial state");
+  if (states.length === 0) throw createDefinitionError("there is no initial state");
   const names = Object.keys(states[0] ?? {});
   requireSameComponents(states, names);
   /** Names that properties have tried to read but that are not components. */
@@ -197,12 +197,12 @@ function compileSystem<State extends object>(
 
 /** Throws SYN006 unless every initial state has exactly the named components. */
 function requireSameComponents(states: readonly object[], names: readonly string[]): void {
-  const keysByState = states.map((state) => Object.keys(state));
-  for (const found of keysByState) {
+  for (const found of states.map(Object.keys)) {
     if (found.length === names.length && names.every((name) => found.includes(name))) continue;
-    throw new SynodError("badDefinition", `initial states must have the same components: [${names}] and [${found}]`, {
-      hint: FIXED_COMPONENTS_HINT,
-    });
+    throw createDefinitionError(
+      `initial states must have the same components: [${names}] and [${found}]`,
+      FIXED_COMPONENTS_HINT,
+    );
   }
 }
 
@@ -216,9 +216,10 @@ function collectFairness<State>(
     const event = canonicalText(toActionEvent(each));
     const fairness = toFairness(`action ${each.name}`, each.fair ?? true);
     if (known.has(event) && known.get(event) !== fairness)
-      throw new SynodError("badDefinition", `action ${each.name} is defined twice, with different fairness`, {
-        hint: "Give them different `args`, or the same `fair`.",
-      });
+      throw createDefinitionError(
+        `action ${each.name} is defined twice, with different fairness`,
+        "Give them different `args`, or the same `fair`.",
+      );
     known.set(event, fairness);
   }
   return {
@@ -247,7 +248,7 @@ function buildGroups<State>(
   return [...byReads.values()].map(({ reads, members }) => {
     const steps = members.map((each) => compileAction(each, reads, components, audit));
     return {
-      name: reads.map((component) => components[component]).join(" × ") || "(reads nothing)",
+      name: toComponentNames(reads, components).join(" × ") || "(reads nothing)",
       reads,
       expand: (values, filter) => {
         const wanted = filter === undefined ? steps : steps.filter(({ event }) => filter(event));
@@ -261,10 +262,6 @@ function buildGroups<State>(
 }
 
 const NO_EFFECTS: readonly Effect[] = [];
-
-function describeDifference(effects: readonly Effect[], others: readonly Effect[]): string | undefined {
-  return areSameEffects(effects, others) ? undefined : "it leads to another state";
-}
 
 /** Returns an action's event, and a function that computes its effects from the values that it reads. */
 function compileAction<State>(
@@ -294,21 +291,18 @@ function compileAction<State>(
     for (const change of alternatives) requireChange(title, change);
     return alternatives.map((change) => toEffect(action, getEvent(change), change, components, audit));
   };
-  const names = toComponentNames(reads, components);
-  const listWrites = (effects: readonly Effect[]) => effects.map((effect) => collectWrittenValues(effect, components));
-  const isIdle = (effects: readonly Effect[]) => effects.length === 0;
-  const toDisplayed = (effects: readonly Effect[]) => toDisplayedEffects(effects, components);
-  const reader = {
+  const computeEffects = audit.wrap({
     what: title,
     definition: action,
-    names,
+    names: toComponentNames(reads, components),
     run,
-    isIdle,
-    listWrites,
-    describeDifference,
-    shown: toDisplayed,
-  };
-  return { event, computeEffects: audit.wrap(reader) };
+    isIdle: (effects) => effects.length === 0,
+    listWrites: (effects) => effects.map((effect) => collectWrittenValues(effect, components)),
+    describeDifference: (effects, others) =>
+      areSameEffects(effects, others) ? undefined : "it leads to another state",
+    shown: (effects) => toDisplayedEffects(effects, components),
+  });
+  return { event, computeEffects };
 }
 
 /** Returns the new component values by name, omitting updates that depend on the old value. */
@@ -326,9 +320,10 @@ function collectWrittenValues({ writes, updates }: Effect, components: readonly 
 /** Throws SYN017 if a result is not a change. A Set of changes, for example, would silently act as a no-op step. */
 function requireChange(title: string, change: unknown): void {
   if (isKind(change, "an object") && !(Symbol.iterator in (change as object))) return;
-  throw new SynodError("badReturn", `${title} returns ${describeKind(change)}, which is not a change`, {
-    hint: "Return an object with the components that change, an array of such objects, or nothing.",
-  });
+  throw createReturnError(
+    `${title} returns ${describeKind(change)}, which is not a change`,
+    "Return an object with the components that change, an array of such objects, or nothing.",
+  );
 }
 
 /**
@@ -350,8 +345,7 @@ function toEffect<State>(
     if (component < 0) throw createUnknownComponentError(title, name, components);
     const isRead = (action.reads as readonly string[]).includes(name);
     if (isBlindUpdate(value)) {
-      if (isRead)
-        throw new SynodError("badDefinition", `${title} reads ${name}, so it must write a value, not an update`);
+      if (isRead) throw createDefinitionError(`${title} reads ${name}, so it must write a value, not an update`);
       const what = `${title}, updating ${name},`;
       const apply = (old: Value) => applyBlindUpdate(what, name, value, old, audit);
       updates.push([component, { key: ["update", ...value.blind], apply, mayBeNoop: true }]);
@@ -394,7 +388,7 @@ function applyBlindUpdate(
 function createUnknownComponentError(title: string, name: string, components: readonly string[]): SynodError {
   const known = suggestName(name, components);
   const hint = findNearestName(name, components) === undefined ? `${known} ${FIXED_COMPONENTS_HINT}` : known;
-  return new SynodError("badDefinition", `${title} names ${name}, which does not exist`, { hint });
+  return createDefinitionError(`${title} names ${name}, which does not exist`, hint);
 }
 
 function isBlindUpdate(value: unknown): value is BlindUpdate<Value> {
@@ -408,7 +402,7 @@ function compileConstraints<State>(
   audit: ComponentAudit,
 ): { readonly bounds: readonly ModelBound[]; readonly constrain: (group: Group) => Group } {
   const duplicate = findDuplicateName(listNames(constraints));
-  if (duplicate !== undefined) throw new SynodError("badDefinition", `two state constraints are called ${duplicate}`);
+  if (duplicate !== undefined) throw createDefinitionError(`two state constraints are called ${duplicate}`);
   /** The constraints that have cut something off. */
   const reached = new Set<string>();
   const bounds = constraints.map(({ name, limit }) => ({ name, limit, reached: () => reached.has(name) }));
@@ -418,13 +412,11 @@ function compileConstraints<State>(
     const buildState = createStateBuilder<State>(title, reads, components);
     const run = (values: readonly Value[]) =>
       Boolean(callUserCode(title, () => constraint.holds(buildState(watchBytes(values))), audit));
-    const names = toComponentNames(reads, components);
-    const isIdle = (isMet: boolean) => !isMet;
-    const holds = audit.wrap<boolean>({
+    const holds = audit.wrap({
       what: title,
-      names,
+      names: toComponentNames(reads, components),
       run,
-      isIdle,
+      isIdle: (isMet) => !isMet,
       describeDifference: describeResultDifference,
     });
     return { name: constraint.name, reads, holds };
@@ -434,7 +426,7 @@ function compileConstraints<State>(
 
   /** Makes a group also read the constraints' components, and have no steps in a state that violates one. */
   function constrain(group: Group): Group {
-    const reads = dedupe([...group.reads, ...compiled.flatMap((each) => each.reads)]).sort((a, b) => a - b);
+    const reads = dedupe([...group.reads, ...compiled.flatMap((each) => each.reads)]).sort(compareSortKeys);
     /** Narrows `values`, which are in the order of `reads`, to those of the `wanted` components. */
     const pick = (values: readonly Value[], wanted: readonly number[]) =>
       wanted.map((component) => values[reads.indexOf(component)]);

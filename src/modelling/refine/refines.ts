@@ -7,6 +7,7 @@
  * (define/property-list.ts) check that the mapping starts in an initial state and that it is not constant.
  */
 
+import { exclude } from "../../base/lists.ts";
 import { iterateWithPolling } from "../../base/long-work.ts";
 import { captureCallers } from "../../base/site.ts";
 import { requireArguments } from "../define/arguments.ts";
@@ -132,7 +133,7 @@ export function refines<View, Abstract extends object>(
 
   const companionsFor = (start: RefinementStart<View>) =>
     createCompanions(start).map((each) => ({ ...each, definedAt }));
-  const variables = abstract.variables.filter((each) => !constant.includes(each));
+  const variables = exclude(abstract.variables, constant);
   const { deferred } = abstract.system;
   // A refinement covers every step, so `step` gets an empty `except`. The user's options are validated separately, so
   // that an `except` among them is reported as unknown.

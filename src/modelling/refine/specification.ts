@@ -6,7 +6,7 @@
 
 import { types } from "node:util";
 import { createLoopPoller } from "../../base/long-work.ts";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError, createReturnError, type SynodError } from "../../errors.ts";
 import { detachFromBuild } from "../define/builds.ts";
 import { isSystem } from "../define/model.ts";
 import { formatDidYouMean } from "../define/names.ts";
@@ -127,15 +127,16 @@ export class Specification {
   }
 
   private createMappingError(problem: string): SynodError {
-    return new SynodError("badReturn", `the mapping of ${this.property} ${problem}`, {
-      hint: `Return an object with the variables of the specification: ${this.variables.join(", ")}.`,
-    });
+    return createReturnError(
+      `the mapping of ${this.property} ${problem}`,
+      `Return an object with the variables of the specification: ${this.variables.join(", ")}.`,
+    );
   }
 }
 
 function requireTransitionSystem(property: string, given: unknown): System<unknown> {
   const createError = (problem: string, hint: string) =>
-    new SynodError("badDefinition", `the specification of ${property} ${problem}`, { hint });
+    createDefinitionError(`the specification of ${property} ${problem}`, hint);
   const system = isObject(given) && !isSystem(given) ? given.system : given;
   const usage = "Pass the result of transitionSystem, or call a model that has one, as in voting().";
   if (!isSystem(system)) throw createError(`is ${describeKind(given)}`, usage);

@@ -4,6 +4,7 @@
  * `[… 40 more, 40: b, … 9 more, 50: c]`.
  */
 
+import { dedupe, sortBy } from "../../base/lists.ts";
 import { formatCount } from "../../base/numbers.ts";
 import { isRecord } from "../define/views.ts";
 import { isBytes } from "../values/bytes.ts";
@@ -37,7 +38,7 @@ const isSameKind = (a: Value, b: Value): boolean =>
   a instanceof Object && b instanceof Object && Object.getPrototypeOf(a) === Object.getPrototypeOf(b);
 
 export function listDifferingKeys(own: PartsByKey, other: PartsByKey): string[] {
-  return [...new Set([...own.keys(), ...other.keys()])].filter((key) => !sameValue(own.get(key), other.get(key)));
+  return dedupe([...own.keys(), ...other.keys()]).filter((key) => !sameValue(own.get(key), other.get(key)));
 }
 
 /** Describes how the value at a path differs from another, as in `sessions[client 7].last 3, no chosen[12]`. */
@@ -107,7 +108,7 @@ function excerptParts(value: Value, others: readonly Value[], focus: ExcerptFocu
     shown.set(key, text);
   }
   // An essential key may be one that only a peer has.
-  const allKeys = [...new Set([...keys, ...essential])];
+  const allKeys = dedupe([...keys, ...essential]);
   return addBrackets(value, joinWithGaps(allKeys.map((key) => shown.get(key))));
 }
 
@@ -122,7 +123,7 @@ function addBrackets(value: Value, text: string): string {
  */
 function listKeysAroundFirstGap(keys: readonly string[]): string[] {
   if (!keys.every((key) => /^\d+$/.test(key))) return [];
-  const sorted = keys.toSorted((a, b) => Number(a) - Number(b));
+  const sorted = sortBy(keys, Number);
   const after = sorted.findIndex((key, at) => Number(key) !== Number(sorted[0]) + at);
   return after < 0 ? [] : sorted.slice(after - 1, after + 1);
 }

@@ -8,6 +8,8 @@
  *
  * A location such as `:19` is in the same file as the one above it.
  */
+
+import { sortBy } from "../../base/lists.ts";
 import { type Address, type Event, findSender } from "../define/event.ts";
 import type { NodeLane, StepLanes } from "../define/requests.ts";
 
@@ -63,5 +65,5 @@ export function listUsedLanes(steps: readonly StepInLanes[]): UsedLane[] {
     if (sender !== undefined) recordUse(sender, lanes?.from, at + 1);
     if ("node" in event) recordUse(event.node, lanes?.node, at + 1);
   }
-  return [...used.values()].sort((a, b) => a.index - b.index);
+  return sortBy(used.values(), ({ index }) => index);
 }

@@ -4,8 +4,9 @@
  * `isQuorum` and `recovering` then rule some of those sets out.
  */
 
+import { dedupe, exclude } from "../../base/lists.ts";
 import { formatCount } from "../../base/numbers.ts";
-import { SynodError } from "../../errors.ts";
+import { createDefinitionError, createReturnError } from "../../errors.ts";
 import { type Address, parseNodeIndex, roleOf } from "../../modelling/define/event.ts";
 import { requireKnown } from "../../modelling/define/names.ts";
 import { type RecoveryDefinition, violation } from "../../modelling/define/property.ts";
@@ -58,9 +59,10 @@ export function validateDownRule(label: string, rule: Readonly<Record<string, un
   if (fields === 1 && typeof minorityOf === "string") return;
   if (fields === 2 && typeof of === "string" && Number.isInteger(atMost) && (atMost as number) >= 0) return;
   if (fields === 2 && typeof of === "string" && typeof isQuorum === "function") return;
-  throw new SynodError("badDefinition", `${label} does not say which nodes may stay down`, {
-    hint: 'Write { minorityOf: "server" }, { atMost: 1, of: "server" } or ["server 0"]. An object may add `recovering`.',
-  });
+  throw createDefinitionError(
+    `${label} does not say which nodes may stay down`,
+    'Write { minorityOf: "server" }, { atMost: 1, of: "server" } or ["server 0"]. An object may add `recovering`.',
+  );
 }
 
 export function describeDownRule(rule: DownNodeRule): string {
@@ -77,7 +79,7 @@ function countMaxDown(rule: DownNodeRule, members: number): number {
 export function listDownSets(property: string, rule: DownNodeRule, system: System<unknown>): (readonly Address[])[] {
   const all = listAddresses(system);
   const role = getDownRole(rule);
-  requireKnown(`property ${property}: down names the role`, role, [...new Set(all.map(roleOf))]);
+  requireKnown(`property ${property}: down names the role`, role, dedupe(all.map(roleOf)));
   const members = all.filter((node) => roleOf(node) === role);
   const maxDown = countMaxDown(rule, members.length);
   const sets: (readonly Address[])[] = [[]];
@@ -88,12 +90,9 @@ export function listDownSets(property: string, rule: DownNodeRule, system: Syste
     const later = members.filter((node) => set.every((other) => parseNodeIndex(other) < parseNodeIndex(node)));
     sets.push(...later.map((node) => [...set, node]));
     if (sets.length > ("isQuorum" in rule ? MAX_QUORUM_CANDIDATES : MAX_DOWN_SETS))
-      throw new SynodError(
-        "badDefinition",
+      throw createDefinitionError(
         `property ${property}: down allows over ${formatCount(MAX_DOWN_SETS)} sets of nodes`,
-        {
-          hint: "Use fewer nodes, or a function that picks one set in each state.",
-        },
+        "Use fewer nodes, or a function that picks one set in each state.",
       );
   }
   return sets;
@@ -112,7 +111,7 @@ export function leavesQuorum(
 ): boolean {
   const locals = getNodeStates(state)[of]!;
   const all = Array.from({ length: locals.length }, (_, index): Address => `${of} ${index}`);
-  const present = all.filter((node) => !absent.includes(node));
+  const present = exclude(all, absent);
   const isQuorumFor = (index: number, nodes: AddressList) =>
     requireBoolean(`\`isQuorum\` of ${name}`, isQuorum(locals[index], nodes));
   const voters = [...all.keys()].filter((index) => !absent.includes(all[index]!) && isQuorumFor(index, all));
@@ -186,5 +185,5 @@ export function addRecoveryToGoal<State>(
 
 function requireBoolean(what: string, result: unknown): boolean {
   if (typeof result === "boolean") return result;
-  throw new SynodError("badReturn", `${what} returns ${describeKind(result)}, not true or false`);
+  throw createReturnError(`${what} returns ${describeKind(result)}, not true or false`);
 }

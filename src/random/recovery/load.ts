@@ -3,7 +3,8 @@
  * makes one request, and they start in rounds. loaded-attempt.ts runs them.
  */
 
-import { SynodError } from "../../errors.ts";
+import { dedupe, exclude } from "../../base/lists.ts";
+import { createDefinitionError } from "../../errors.ts";
 import type { AnyNodeDefinition, ObserversByName } from "../../modelling/actors/actors.ts";
 import type { FaultFreeAdditions } from "../../modelling/define/additions.ts";
 import { type Address, roleOf } from "../../modelling/define/event.ts";
@@ -47,7 +48,7 @@ export class LoadClients {
   readonly systemNodeCount: number;
 
   constructor({ role, clients, rounds }: ClientLoad, { nodes }: Cluster) {
-    const everyNode = [...new Set(nodes)].filter((node) => node !== undefined);
+    const everyNode = dedupe(nodes).filter((node) => node !== undefined);
     const members = everyNode.filter((node) => roleOf(node) === role) as Address[];
     const kinds = clients.length;
     // The extra clients are the last nodes of their role: `first`, then those of the rounds, then `last`.
@@ -68,8 +69,7 @@ export class LoadClients {
     active: readonly Address[],
     listening: readonly Address[] = active,
   ): Survivors {
-    const keepOnly = (clients: readonly Address[]) =>
-      cluster.getSurvivors([...down, ...this.all.filter((client) => !clients.includes(client))]);
+    const keepOnly = (clients: readonly Address[]) => cluster.getSurvivors([...down, ...exclude(this.all, clients)]);
     const running = keepOnly(active);
     if (listening === active) return running;
     const reachable = keepOnly(listening);
@@ -88,7 +88,7 @@ export function createLoadAdditions(
 ): FaultFreeAdditions {
   const { role, clients, rounds, observers } = load;
   if (!components.some((component) => component.name === `${role} 0`))
-    throw new SynodError("badDefinition", `${name} adds clients to the role ${role}, which has no nodes`);
+    throw createDefinitionError(`${name} adds clients to the role ${role}, which has no nodes`);
   const roundClients = Array.from({ length: rounds }, () => clients).flat();
   return { role, nodes: [clients[0]!, ...roundClients, clients[0]!], observers };
 }

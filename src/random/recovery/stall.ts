@@ -3,6 +3,7 @@
  * helps the user to distinguish a stalled run from a slow one.
  */
 
+import { dedupe, exclude } from "../../base/lists.ts";
 import { isRecord } from "../../modelling/define/views.ts";
 import { listDifferingFields } from "../../modelling/values/parts.ts";
 import { isSameState, UpdateChange } from "../walk/step.ts";
@@ -26,7 +27,7 @@ export function describeStall({ runner, middle, runState }: SynchronousRun): Sta
   const fields = sortDistinct(late.flatMap((each) => nodes.flatMap((node) => listChangedFields(each, node))));
   const facts = sortDistinct(late.flatMap(listRecordedFacts));
   const earlier = sortDistinct(early.flatMap(listRecordedFacts));
-  const ceased = earlier.filter((type) => !facts.includes(type));
+  const ceased = exclude(earlier, facts);
   const end = runner.computeStateKey(runState);
   const isCycle = early.some((each) => isSameState(runner.computeStateKey(each), end));
   const isMoving = fields.length + facts.length > 0 && !isCycle;
@@ -60,7 +61,7 @@ function listRecordedFacts({ taken }: RunState): string[] {
   });
 }
 
-const sortDistinct = (names: readonly string[]): string[] => [...new Set(names)].sort();
+const sortDistinct = (names: readonly string[]): string[] => dedupe(names).sort();
 
 export function formatNames(names: readonly string[]): string {
   const shown = names.slice(0, MAX_NAMES).map((name) => `\`${name}\``);

@@ -6,6 +6,8 @@
  * that is meant to pass. A boolean parameter may still require more nodes, which only the declaration of a planted bug
  * would reveal. That is why `--save` keeps the original run.
  */
+
+import { sortBy } from "../../base/lists.ts";
 import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import type { Configuration } from "../../modelling/define/configuration.ts";
 import type { Checkable, Model } from "../../modelling/define/model.ts";
@@ -25,11 +27,11 @@ export function buildSmallerClusters(model: Model, original: Checkable, pinned: 
   const mayBecome = ([name, value]: [string, number]) =>
     value === original.parameters[name] || (value < Number(original.parameters[name]) && !pinned.includes(name));
   const lower = listPassingSizes(model).filter((sizes) => Object.entries(sizes).every(mayBecome));
-  return dedupeByValue(lower)
+  const clusters = dedupeByValue(lower)
     .filter((sizes) => Object.entries(sizes).some(([name, value]) => value !== original.parameters[name]))
     .flatMap((sizes) => tryBuildInstance(model, original, sizes) ?? [])
-    .filter((cluster) => countNodes(cluster) < countNodes(original) && !isPlantedBug(model, cluster))
-    .sort((a, b) => countNodes(a) - countNodes(b));
+    .filter((cluster) => countNodes(cluster) < countNodes(original) && !isPlantedBug(model, cluster));
+  return sortBy(clusters, countNodes);
 }
 
 /** Returns a parameter whose default removes nodes. Only the user knows whether the other values suit it. */

@@ -2,6 +2,8 @@
  * Computes the rows of a state table in the trace viewer, one per field, including nested fields. The rows are fixed
  * for the whole run so that the layout does not shift between steps.
  */
+
+import { sortBy } from "../../base/lists.ts";
 import type { PageValuePool } from "../page/value-pool.ts";
 
 export interface StateTableField {
@@ -27,7 +29,7 @@ export function listTableFields(
   places: readonly number[],
 ): readonly StateTableField[] {
   const columns = places.map((place) => new Set(states.map((state) => state[place])));
-  return expandFields(values, columns, []).sort((a, b) => Number(a.isHigh) - Number(b.isHigh));
+  return sortBy(expandFields(values, columns, []), ({ isHigh }) => Number(isHigh));
 }
 
 /** Returns one row for the field at `path`, or the rows of its nested fields if it is a small object. */

@@ -6,6 +6,7 @@
  * not ev(a)luated.
  */
 
+import { exclude } from "../../base/lists.ts";
 import { findFirstViolation, isUnchecked, type PageEvaluation } from "../page/run-page-data.ts";
 import { listViolatedProperties } from "./landmarks.ts";
 import { type SelectedStepProps, StepLink, useRunView } from "./run-view.tsx";
@@ -17,7 +18,7 @@ export function PropertyPanel({ at }: SelectedStepProps) {
   if (judgements.length === 0) return null;
   const checked = judgements.filter(({ kind }) => kind !== "sometimes");
   const violated = listViolatedProperties(run);
-  const unviolated = checked.filter((each) => !violated.includes(each));
+  const unviolated = exclude(checked, violated);
   const holding = unviolated.filter((each) => !isUnchecked(each));
   // Whether some property was evaluated in only a part of the states, so that "in every state" would claim too much.
   const isSampled = holding.some(({ marks }) => marks.includes("a"));

@@ -11,7 +11,8 @@
  * bind them to nodes. condition-reader.ts reads the values that a condition compares.
  */
 
-import { SynodError } from "../../errors.ts";
+import { listNames, sortByDescending } from "../../base/lists.ts";
+import { createUnknownPropertyError, type SynodError } from "../../errors.ts";
 import { roleOf } from "../../modelling/define/event.ts";
 import { isLane, type StatePart } from "./run-page-data.ts";
 
@@ -92,7 +93,7 @@ export function parseCondition(text: string, parts: readonly StatePart[]): State
   const trimmed = text.replace(/^[\s("']+/, "");
   const isAbout = (name: string) => trimmed.startsWith(name);
   // `was` also occurs in ordinary search text, so it counts only if the text starts with a part of the state.
-  const hasWas = /\swas\b/i.test(text) && ["any ", "another ", ...parts.map(({ name }) => name)].some(isAbout);
+  const hasWas = /\swas\b/i.test(text) && ["any ", "another ", ...listNames(parts)].some(isAbout);
   if (!hasWas && !text.match(TOKENS)?.some((token) => OPERATOR.test(token))) return undefined;
   const places: StateReference[] = [];
   return { places, readings: listBindings(text, parts).map((names) => parseClause(text, names, parts, places)) };
@@ -238,16 +239,17 @@ function parseReference(phrase: string, names: PartBinding): StateReference | un
   const text = phrase.replace(/^(?:"([^"]*)"|'([^']*)')/, "$1$2");
   const startsWithName = (name: string) => text.startsWith(name) && /^(?:$|[.\s[])/.test(text.slice(name.length));
   // The longest name wins.
-  const [name] = [...names.keys()].filter(startsWithName).sort((a, b) => b.length - a.length);
+  const [name] = sortByDescending([...names.keys()].filter(startsWithName), ({ length }) => length);
   if (name === undefined) return undefined;
   return { part: names.get(name) as number, fields: splitPath(text.slice(name.length)), name, text, isBefore: false };
 }
 
 function createUnknownPartError(text: string, parts: readonly StatePart[]): SynodError {
-  const names = parts.slice(0, 9).map(({ name }) => name);
-  return new SynodError("unknownProperty", `no part of the state is called ${text}`, {
-    hint: `The parts are ${names.join(", ")}${parts.length > 9 ? ", …" : ""}.`,
-  });
+  const names = listNames(parts.slice(0, 9));
+  return createUnknownPropertyError(
+    `no part of the state is called ${text}`,
+    `The parts are ${names.join(", ")}${parts.length > 9 ? ", …" : ""}.`,
+  );
 }
 
 /** Returns a literal as reports would format its value: without quotes, and with `–` for a missing value. */
@@ -279,7 +281,8 @@ function sortBracketedItems(text: string): string {
 }
 
 function createConditionError(message: string): SynodError {
-  return new SynodError("unknownProperty", message, {
-    hint: 'Example: any server.role = leader and (server 1.epoch >= 2 or server 1.role was "leader")',
-  });
+  return createUnknownPropertyError(
+    message,
+    'Example: any server.role = leader and (server 1.epoch >= 2 or server 1.role was "leader")',
+  );
 }

@@ -3,6 +3,8 @@
  * ID is its index there. A collection holds the IDs of its items. Equal values share an ID, so comparing two IDs shows
  * whether a step has changed a value.
  */
+
+import { sortByDescending } from "../../base/lists.ts";
 import { splitPath } from "./condition.ts";
 import type { PooledValue } from "./run-page-data.ts";
 
@@ -66,7 +68,7 @@ export class PageValuePool {
     const matches = [...this.nameItems(id)]
       .map(([name, value]) => ({ name, value, words: splitPath(name) }))
       .filter(({ words }) => words.length > 0 && words.every((word, at) => word === path[at]));
-    const [longest] = matches.sort((a, b) => b.words.length - a.words.length);
+    const [longest] = sortByDescending(matches, ({ words }) => words.length);
     if (longest === undefined) return { value: id, names: [], rest: path };
     const inner = this.followPath(longest.value, path.slice(longest.words.length));
     return { ...inner, names: [longest.name, ...inner.names] };

@@ -7,6 +7,7 @@
  * line, since the step would seem to do nothing. A key step, such as the cause or the last step, may take several.
  */
 
+import { sortBy } from "../../base/lists.ts";
 import { escapeText } from "../../base/printable.ts";
 import { findFittingForm, type StringInText, shortenToFit } from "../../base/shorten.ts";
 import type { Event } from "../../modelling/define/event.ts";
@@ -147,10 +148,7 @@ function fitEvent(
   const getRank = ([name, value]: [string, unknown]) =>
     (constantFields.includes(name) ? 0 : 2) + (isEmptyValue(value) ? 0 : 1);
   // The order in which fields are omitted. Among fields of one rank, the last goes first.
-  const order = listMessageFields(event)
-    .reverse()
-    .sort((a, b) => getRank(a) - getRank(b))
-    .map(([name]) => name);
+  const order = sortBy(listMessageFields(event).reverse(), getRank).map(([name]) => name);
   for (let omitted = 0; omitted <= order.length; omitted++) {
     const form = findFittingForm(formatEventWithout(event, order.slice(0, omitted)), fitsIn(room), strings);
     if (form !== undefined) return form;

@@ -5,6 +5,8 @@
  * If a bound of the model cuts off a step, the run might continue beyond the model, so the verdict is left open. A
  * state is passed as its number and its packed row, which starts at `rows[base]`.
  */
+
+import { exclude } from "../../base/lists.ts";
 import type { Ending } from "../../modelling/define/liveness.ts";
 import { sometimes } from "../../modelling/define/property.ts";
 import { TerminalStateDetector } from "../../modelling/trace/terminal-states.ts";
@@ -56,7 +58,7 @@ export class TerminalStateCheck<State> {
       return true;
     }
     // The property accepts runs that end at one of the bounds in its `upTo`. Any other bound leaves it open.
-    const bounds = reached.filter((each) => !this.property.upTo.includes(each));
+    const bounds = exclude(reached, this.property.upTo);
     if (bounds.length > 0) {
       this.firstOpen ??= { state, bounds };
       this.openEnds++;

@@ -4,7 +4,7 @@
  * array of cells (random/walk/step.ts).
  */
 
-import { SynodError, summariseError } from "../../errors.ts";
+import { createDefinitionError, createReturnError, summariseError } from "../../errors.ts";
 import { handlesAtOnce, MAX_INLINE_MESSAGES } from "../../modelling/actors/reaction.ts";
 import type { Address, Event } from "../../modelling/define/event.ts";
 import { actsOn } from "../../modelling/define/event-kinds.ts";
@@ -216,10 +216,7 @@ export class ConformancePlayer {
   ): string[] {
     const hasState = "state" in output;
     if (!hasState && this.implementation.view !== undefined)
-      throw new SynodError(
-        "badDefinition",
-        `the implementation has a \`view\`, but ${node.address} reports no \`state\``,
-      );
+      throw createDefinitionError(`the implementation has a \`view\`, but ${node.address} reports no \`state\``);
     const state = hasState ? this.views.getOrInsertComputed(after, () => this.computeView(after)) : undefined;
     coverage.recordComparison(expectation, state);
     try {
@@ -237,9 +234,10 @@ export class ConformancePlayer {
     const viewed = implementation.view === undefined ? value : implementation.view(freeze(value, true));
     requireValue(viewed, createRootPath("the result of `view`"));
     if (viewed !== undefined) return viewed;
-    throw new SynodError("badReturn", "`view` returns undefined, so no state would be compared", {
-      hint: "To return an object from an arrow function, put it in parentheses.",
-    });
+    throw createReturnError(
+      "`view` returns undefined, so no state would be compared",
+      "To return an object from an arrow function, put it in parentheses.",
+    );
   }
 }
 

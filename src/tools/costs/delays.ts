@@ -9,7 +9,8 @@
  * the delays since the last timeout. Durations only decide which timers can fire next.
  */
 
-import { SynodError } from "../../errors.ts";
+import { sortBy } from "../../base/lists.ts";
+import { createDefinitionError } from "../../errors.ts";
 import type { InFlight } from "../../modelling/actors/actors.ts";
 import { type Address, type Event, isSameEvent, type Message, stripOutcome } from "../../modelling/define/event.ts";
 import type { NodeFault } from "../../modelling/define/event-kinds.ts";
@@ -56,7 +57,7 @@ export class DelayCounter<State> {
     this.isLocal = isLocal;
     this.values = getInitialValues(system, 0);
     this.flights = new MessageTracker(system.components, this.values);
-    this.sent = this.flights.all.toSorted((a, b) => getSenderIndex(a) - getSenderIndex(b));
+    this.sent = sortBy(this.flights.all, getSenderIndex);
     this.scheduleArrivals();
   }
 
@@ -78,9 +79,10 @@ export class DelayCounter<State> {
   injectFault(fault: NodeFault, node: Address): void {
     const faultStep = this.listSteps(fault).find(isOutcomeOf({ kind: fault, node }));
     if (faultStep === undefined)
-      throw new SynodError("badDefinition", `${fault} of ${node} is not enabled in the state where counting starts`, {
-        hint: "`faults` must allow it, and the node must have state to lose.",
-      });
+      throw createDefinitionError(
+        `${fault} of ${node} is not enabled in the state where counting starts`,
+        "`faults` must allow it, and the node must have state to lose.",
+      );
     this.take(faultStep);
   }
 
@@ -102,7 +104,7 @@ export class DelayCounter<State> {
   /** Returns the timeout to take in a quiescent state, if any is left, and counts it as fired. */
   private chooseTimeout(): EnabledTransition | undefined {
     const countFirings = (step: EnabledTransition) => this.timeouts.filter((key) => key === getTimerKey(step)).length;
-    const [next] = this.listSteps("timeout").sort((a, b) => countFirings(a) - countFirings(b));
+    const [next] = sortBy(this.listSteps("timeout"), countFirings);
     if (next === undefined || this.timeouts.length >= MAX_TIMEOUTS) return undefined;
     this.timeouts.push(getTimerKey(next));
     this.lastTimeout = this.now;

@@ -7,6 +7,7 @@
  */
 
 import { setImmediate } from "node:timers/promises";
+import { sortByDescending } from "../../base/lists.ts";
 import { sum } from "../../base/numbers.ts";
 import { SEED } from "../../check/random-runs.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
@@ -134,7 +135,7 @@ export class DeclaredRuns {
   private selectChunks(mutant: SourceMutant, work: number): MeasuredChunk[] {
     const computeDensity = ({ tally, result }: MeasuredChunk) => mutant.countDifferences([tally]) / (1 + result.work);
     const affected = this.measured.filter(({ tally }) => mutant.mayDifferIn([tally]));
-    const ranked = affected.sort((a, b) => computeDensity(b) - computeDensity(a));
+    const ranked = sortByDescending(affected, computeDensity);
     const selected: MeasuredChunk[] = [];
     for (const chunk of ranked)
       if (sum([...selected, chunk].map(({ result }) => result.work)) <= work) selected.push(chunk);

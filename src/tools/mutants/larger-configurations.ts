@@ -10,6 +10,7 @@
  * A mutant that fails, but for which no command is found that the unchanged model passes, is undecided.
  */
 
+import { sortByDescending } from "../../base/lists.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { sameValue } from "../../modelling/values/value.ts";
 import { isUnfinished } from "../../search/analysis/result.ts";
@@ -101,10 +102,8 @@ export class LargerConfigurations {
       if (budget.isSpent()) break;
       this.rounds[round] ??= await budget.runUncharged(() => this.runRound(effort));
       // Begin with the attempts in which the edited code differs most often for their cost.
-      const attempts = this.rounds[round]
-        .filter((attempt) => mutant.mayDifferIn(attempt.tallies))
-        .sort((a, b) => differencesPerSecond(b) - differencesPerSecond(a));
-      for (const attempt of attempts) {
+      const attempts = this.rounds[round].filter((attempt) => mutant.mayDifferIn(attempt.tallies));
+      for (const attempt of sortByDescending(attempts, differencesPerSecond)) {
         const { candidate, method, target } = attempt;
         if (candidate.fails || budget.isSpent()) continue;
         if (wantsLeads && !leads.has(target)) {

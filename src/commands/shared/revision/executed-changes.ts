@@ -8,8 +8,7 @@
  * - Nothing else that ran has changed.
  */
 
-import { groupBy } from "../../../base/group-by.ts";
-import { dedupe } from "../../../base/lists.ts";
+import { dedupe, exclude, groupBy, sortByDescending } from "../../../base/lists.ts";
 import {
   type ChangedLine,
   type CodeChange,
@@ -121,7 +120,7 @@ function rankFunctions(
   suspectSteps: readonly ExecutedCode[],
   all: readonly ExecutedCode[],
 ) {
-  const otherSteps = all.filter((step) => !suspectSteps.includes(step));
+  const otherSteps = exclude(all, suspectSteps);
   const moments: ExecutionMoment[] = suspectSteps.map(({ when }) => when).filter((when) => when !== "property");
   const ranked = groupByFunction(edits, suspectSteps).map((group) => {
     // The cause may be merely the first use of a new feature, so the step after it in the list counts as much.
@@ -131,7 +130,7 @@ function rankFunctions(
     const size = added.length + added.filter(hasCondition).length;
     return { ...group, score: size / rank / Math.sqrt(1 + otherUses) };
   });
-  return ranked.sort((a, b) => b.score - a.score);
+  return sortByDescending(ranked, ({ score }) => score);
 }
 
 /**

@@ -6,6 +6,7 @@
  */
 
 import { join, resolve } from "node:path";
+import { sortBy } from "../../../base/lists.ts";
 import { toPrintable } from "../../../base/printable.ts";
 import { recordCurrentModel } from "../../../base/thread-status.ts";
 import { isErrorOfKind } from "../../../errors.ts";
@@ -45,7 +46,7 @@ export class LastFailures {
   replay(all: readonly JobItem[]): void {
     const { previous, signal, options } = this.invocation;
     const open = all.filter(({ name }) => !previous?.found.has(name) && !previous?.lost.has(name));
-    for (const trace of this.traces.toSorted((a, b) => a.steps.length - b.steps.length)) {
+    for (const trace of sortBy(this.traces, ({ steps }) => steps.length)) {
       const item = open.find(({ name }) => name === trace.model && !this.stillFailing.has(name));
       if (item === undefined || signal.aborted) continue;
       const failure = this.retry(item, trace);

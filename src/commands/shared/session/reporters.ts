@@ -6,8 +6,9 @@
 
 import { existsSync, rmSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
+import { sortBy } from "../../../base/lists.ts";
 import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
-import { SynodError, summariseError } from "../../../errors.ts";
+import { createOptionError, SynodError, summariseError } from "../../../errors.ts";
 import { SAVED_FOLDER } from "../../../job/saved/folders.ts";
 import { suggestName } from "../../../modelling/define/names.ts";
 import { appendAtomically, writeAtomically } from "../../../modelling/trace/trace-file.ts";
@@ -74,7 +75,7 @@ export async function loadReporters({ command, folder, options }: SessionScope) 
   // The verdict reporters come last, because they show the exit code, which depends on whether the other reports could
   // be written. Among them, those that may print come last, since printing cannot be taken back.
   // Any other reporter has the index -1.
-  return found.sort((a, b) => VERDICT_REPORTERS.indexOf(a.name) - VERDICT_REPORTERS.indexOf(b.name));
+  return sortBy(found, ({ name }) => VERDICT_REPORTERS.indexOf(name));
 }
 
 /** The reporters that must show a failure exactly if the exit code is not 0. */
@@ -97,7 +98,7 @@ export function requireSupportedReporters(command: string, { reporters }: Comman
     ? `${command} has no reporter ${unknown}`
     : `unknown reporter ${JSON.stringify(unknown)}`;
   const hint = (command === "simulate" && SIMULATE_HINTS.get(unknown)) || suggestName(unknown, names);
-  throw new SynodError("unknownOption", problem, { hint });
+  throw createOptionError(problem, hint);
 }
 
 async function loadCustomReporter(folder: string, name: string): Promise<Reporter<CommandRun>> {

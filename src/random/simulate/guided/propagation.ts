@@ -4,6 +4,7 @@
  * *settle* is to repeat that until none are left. The strategies in this directory are built from these operations.
  */
 
+import { exclude } from "../../../base/lists.ts";
 import type { Event } from "../../../modelling/define/event.ts";
 import type { GroupWiring } from "../../../modelling/define/system.ts";
 import type { InternedEvent, PendingMove } from "../../walk/interned-event.ts";
@@ -49,7 +50,7 @@ export class Propagation {
     this.roles = groupNodesByRole(run.participants);
     this.inboxes = inboxes;
     this.isOrdered = inboxes[0]?.network === "fifo";
-    this.groups = [...system.groups.keys()].filter((group) => !faults.includes(group));
+    this.groups = exclude([...system.groups.keys()], faults);
     this.opaqueGroups = this.groups.filter(isOpaque);
   }
 

@@ -6,6 +6,7 @@
  * `effective` lists the values with which such a parameter did have one.
  */
 
+import { compareSortKeys, dedupe } from "../../../base/lists.ts";
 import type { DrawDomain, DrawsResult } from "../../../modelling/define/draws.ts";
 import { hasEffect } from "../../../modelling/define/needs.ts";
 import type { ParameterAssignment, ParameterValue } from "../../../modelling/define/parameters.ts";
@@ -19,7 +20,7 @@ export function createDrawTally(
 ): DrawsResult {
   const parameters = Object.entries(values).map(([name, list]) => ({
     name,
-    values: [...new Set(list)].map((value) => ({ value, runs: value === combination[name] ? runs : 0 })),
+    values: dedupe(list).map((value) => ({ value, runs: value === combination[name] ? runs : 0 })),
   }));
   const draw = { ...model, parameters: { ...model?.parameters, ...combination } };
   const effective = buildEffectiveField(draw.needs, (name) => (hasEffect(name, draw) ? [draw.parameters[name]!] : []));
@@ -34,7 +35,7 @@ export function addDrawTallies(one: DrawsResult, other: DrawsResult): DrawsResul
   }));
   const effective = buildEffectiveField(one.effective ?? other.effective, (name) => {
     const values = new Set([one, other].flatMap((tally) => tally.effective?.[name] ?? []));
-    return [...values].sort((a, b) => (a < b ? -1 : 1));
+    return [...values].sort(compareSortKeys);
   });
   return { count: one.count + other.count, parameters, ...effective };
 }

@@ -3,6 +3,7 @@
  * of nearby mutants that need attention. result.ts defines the statuses.
  */
 
+import { sortBy } from "../../../base/lists.ts";
 import { formatCount, pluralise } from "../../../base/numbers.ts";
 import { formatWithOptions, quoteForShell } from "../../../base/shell.ts";
 import { RESTRICTED } from "../../../report/page/check-page-data.ts";
@@ -111,7 +112,7 @@ export function groupFindings(results: readonly MutantResult[]): MutantFinding[]
     else finding.push(result);
   }
   for (const finding of findings) finding.sort((a, b) => getRank(a) - getRank(b));
-  return findings.sort(([a], [b]) => getRank(a) - getRank(b));
+  return sortBy(findings, ([first]) => getRank(first));
 }
 
 function belongTogether(earlier: MutantResult, later: MutantResult): boolean {
