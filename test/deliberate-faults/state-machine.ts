@@ -113,7 +113,7 @@ const RULES: Readonly<Record<string, readonly Rule[]>> = {
   ],
   "state-machine/states.ts": [
     ["any state is right", "if (sameValue(fact.state, state)) return undefined;", "return undefined;"],
-    ["a duplicate may never be executed", "slots, () => true).state);", "slots, () => true).state) && false;"],
+    ["a duplicate may never be executed", "claim, () => true);", "claim, () => true) && false;"],
   ],
   "state-machine/sequential.ts": [
     ["a read in a slot changes the state", "if (reads?.open.has(id) || reads?.closed.has(id)) continue;", ""],

@@ -61,8 +61,8 @@ export const listVariables = (code: Node) =>
   findNodes(code, (node): node is VariableDeclarator => node.type === "VariableDeclarator" && readName(node.id) !== "");
 
 /**
- * Returns whether an expression creates a plain object or a collection, which nothing else can refer to yet. An instance
- * of another class does not count, since its methods may assert.
+ * Returns whether an expression creates a plain object or a collection, which nothing else can refer to yet. An
+ * instance of another class does not count, since its methods may assert.
  */
 export function isNewObject(expression: Node | null | undefined): boolean {
   const node = expression && unwrapExpression(expression);
