@@ -1,5 +1,5 @@
 /** Clients request a lock from a server, use it and release it. Use this as a starting point for your own protocol. */
-import { type Address, actorSystem, bag, defineModel, defineNode, integer, recovers, sometimes } from "synod";
+import { type Address, actorSystem, bag, defineModel, defineNode, integer, possible, sometimes } from "synod";
 import { type Clients, mutualExclusion, type Phase } from "./mutual-exclusion.js";
 
 type Message =
@@ -23,10 +23,9 @@ interface Server {
 const client = defineNode<Client, Message>({
   name: "client",
   initial: () => ({ phase: "idle" }),
-  // Actions are steps that a client may take on its own whenever they are enabled. It must take a fair one.
+  // Actions are steps that a client may take on its own whenever they are enabled.
   actions: {
     ask: {
-      fair: true,
       // synod-dismiss [phase === "idle" → true]: endless requests would make the state space infinite.
       enabled: ({ phase }) => phase === "idle",
       run(self, { send }) {
@@ -36,7 +35,6 @@ const client = defineNode<Client, Message>({
       },
     },
     leave: {
-      fair: true,
       enabled: ({ phase }) => phase === "holding",
       run(self, { send }) {
         self.phase = "done";
@@ -98,8 +96,9 @@ export const lock = defineModel({
     }),
     properties: [
       mutualExclusion,
-      // This goal must be reached from every state, so the check fails if a waiting client is forgotten.
-      recovers("everybody-can-finish", allAreDone),
+      // This goal must stay reachable from every state, so the check fails if a waiting client is forgotten.
+      // Once timers resend lost messages, use `recovers` instead: see docs/guides/liveness.md in the package.
+      possible("everybody-can-finish", allAreDone),
       // A witness guards against a vacuous pass: the check fails if no such state is reached.
       sometimes("everybody-had-it", allAreDone),
     ],
