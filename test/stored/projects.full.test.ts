@@ -1,4 +1,6 @@
 // The stored projects pass their checks and their own tests with today's package, without any upgrade step.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { fixServicesProject, restoreProject, STARTERS } from "./projects.ts";
 
@@ -27,8 +29,9 @@ describe.each(STARTERS)("the stored %s project", (starter) => {
   });
 
   test("passes its own tests", async () => {
-    const { node } = await restoreCorrectProject();
-    const { status, stdout } = node("vitest/vitest.mjs", "run", "--reporter", "json");
-    expect({ status, report: JSON.parse(stdout) }).toMatchObject({ status: 0, report: { numPassedTests: tests } });
+    const { folder, node } = await restoreCorrectProject();
+    const { status } = node("vitest/vitest.mjs", "run", "--reporter", "json", "--outputFile", "tests.json");
+    const report = JSON.parse(readFileSync(join(folder, "tests.json"), "utf8"));
+    expect({ status, report }).toMatchObject({ status: 0, report: { numPassedTests: tests } });
   });
 });
