@@ -103,7 +103,8 @@ test.each(["explicit", "diagrams"] as const)("a limit leaves the other propertie
 });
 
 test("an interruption of the search for all properties is reported, and the others stay decided", async () => {
-  const result = await check(counters(10), afterOthers());
+  // With less time, the search would be given up as soon as the others are decided, and so before the interruption.
+  const result = await check(counters(10), { ...afterOthers(), time: 1e9 });
   expect(result.inconclusive).toEqual({ kind: "limit", limit: "interrupted" });
   expect(result.properties.map(({ status }) => status)).toEqual(["unknown", "held"]);
 });
