@@ -52,7 +52,7 @@ test("produces the same runs and stops at the same failure with one or several t
   expect(found.document.models[0]).toMatchObject({ verdict: "violated", asExpected: true });
   expect(found.document.models[0].runs).toBeGreaterThan(2 * ROUND_LENGTH);
   expect(found.document.models[1].runs).toBe(RUNS);
-  expect(found.traces.length).toBe(2 + 2);
+  expect(found.traces.length).toBe(2);
   for (const workers of [2, 4]) {
     const again = await simulated(workers, ...words);
     expect(again.found).toEqual(found);

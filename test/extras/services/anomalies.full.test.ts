@@ -99,7 +99,10 @@ test.each(LEVELS)("double charge under %s: only an idempotency key prevents it",
   const code =
     (request = {}) =>
     () =>
-      flows.charge(level, request);
+      // The provider refuses a request while another with its key is in progress.
+      flows.charge(level, request).then(undefined, (error) => {
+        if (!String(error).includes("idempotency key in use")) throw error;
+      });
   const nodes = { provider: [provider] };
   expect(await verdictOn(code(), chargedOnce, { nodes })).toBe("violated");
   expect(await verdictOn(code({ idempotencyKey: "order 0" }), chargedOnce, { nodes })).toBe("held");

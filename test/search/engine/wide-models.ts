@@ -15,8 +15,10 @@ export const wide = (count: number, end: number) => counters(Array.from({ length
 /** Expects the default engine to report what the explicit search does, for a violation after so many steps. */
 export async function expectExplicitFigures(steps: number, leastStates: number): Promise<void> {
   const names = Array.from({ length: steps }, (_, at) => `counter ${11 + at}`);
+  // No other counter may be set. Otherwise a random run would find the violation, and end the search early.
+  const isAlone = (state: Components) => Object.values(state).filter((value) => value === 1).length === steps;
   const late = always<Components>("late", (state) =>
-    names.every((name) => state[name] === 1) ? violation("all are set") : undefined,
+    names.every((name) => state[name] === 1) && isAlone(state) ? violation("all are set") : undefined,
   );
   const figuresOf = async (engine?: "explicit") => {
     const { distinct, generated, depth, properties } = await check(modelOf(wide(60, 1), late), { engine });

@@ -159,10 +159,11 @@ describe("--mutant", { timeout }, () => {
       ✗ keeps-the-highest  tally  violated after 4 steps
 
          #  from → to            event, and its effect on the receiver
-         1  client 0             submit           hasSent = true
-         2  client 1             submit           hasSent = true
-         3  client 1 → server 0  submit value 20  observed seen: 0 → 20; highest = 20
-         4  client 0 → server 0  submit value 10  records 10; highest = 10
+         1  client 0             submit           hasSent = true; …
+         2  client 1             submit           hasSent = true; …
+         3  client 1 → server 0  submit value 20
+               observed seen: 0 → 20; highest = 20; records 20; received = 1
+         4  client 0 → server 0  submit value 10  records 10; highest = 10; …
 
           the highest number is lost
       "
@@ -182,7 +183,7 @@ describe("--mutant", { timeout }, () => {
       ? survived  tally.ts:34#2  a step differs after 2 steps
 
          #  from → to            event, and its effect on the receiver
-         1  client 0             submit            hasSent: false → true
+         1  client 0             submit            hasSent: false → true; …
          2  client 0 → server 0  submit value 10   highest: 0 → 10; received: 0 → 1
 
           next: on restart, server 0 now takes a step that sets received to 0 instead
