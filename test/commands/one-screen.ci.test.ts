@@ -21,7 +21,7 @@ test("the guarantee gets the only trace, which its message, the other failures a
   expect(code).toBe(1);
   expect(stdout.match(/^✗ \S+/gm)).toEqual(["✗ ends-in-time"]);
   expect(stdout).toMatch(
-    / 8 {2}peer.*round 8 is too late.*replay.*ends-early in rally\/lemmas\n\nFAIL {2}4 failed[^\n]*\n$/s,
+    / 8 {2}peer.*round 8 is too late.*replay.*ends-early in rally\/lemmas\n[^\n]*--property NAME\n\nFAIL {2}4 failed[^\n]*\n$/s,
   );
   expect(stderr.match(/the check goes on/g)).toHaveLength(1);
 });
