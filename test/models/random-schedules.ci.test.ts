@@ -3,6 +3,5 @@ import { describe } from "vitest";
 import { flagship, testRandomSchedules } from "./random-schedules.ts";
 
 describe("replicated-log, with five servers and three clients", () => {
-  // One value is many executions, and takes seconds. The full suite has more.
-  testRandomSchedules(flagship, 1);
+  testRandomSchedules(flagship, 3);
 });

@@ -62,14 +62,11 @@ export const counted = () => expect(primaryBackup({ backups: 1 })).toHaveStates(
 }
 
 /**
- * Returns the fast-check example from the package's docs, with a small configuration and few runs, which suffice to
- * test an installation. test/docs/fast-check-examples.full.test.ts runs it unchanged.
+ * Returns the fast-check example from the package's docs, with a small configuration, which suffices to test an
+ * installation. test/docs/fast-check-examples.full.test.ts runs it unchanged.
  */
 export function testOfRuns(): string {
   const page = readFileSync(join(consumer, "node_modules/synod/docs/guides/testing.md"), "utf8");
   const example = page.split("```ts file=runs.test.ts\n")[1]?.split("```")[0] ?? "";
-  return example
-    .replace('"drawn"', '"duel"')
-    .replace("numRuns: 20", "numRuns: 2")
-    .replace("./paxos/model.js", "synod/models/paxos");
+  return example.replace('"drawn"', '"duel"').replace("./paxos/model.js", "synod/models/paxos");
 }

@@ -16,7 +16,7 @@ const broken = primaryBackup({ backups: 3 });
 test("a correct model holds in all runs", async () => {
   await fc.assert(
     fc.property(schedules(basicPaxos()), ({ holds, failure }) => holds && failure === undefined),
-    { seed: 1, numRuns: 20 },
+    { seed: 1 },
   );
 });
 
