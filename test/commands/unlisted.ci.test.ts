@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { UNLISTED, writeProject } from "../check/silent/unlisted-forms.ts";
+import { UNLISTED, USED, writeProject } from "../check/silent/unlisted-forms.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../support/folder.ts";
 import { run } from "../support/run-cli.ts";
 
@@ -84,4 +84,38 @@ test.each(["module", "commonjs"])("the command names unlisted properties in a pr
   const { status, stderr } = spawnSync(process.execPath, words, { cwd: writeProject(root, form, type) });
   expect(String(stderr)).toMatch(/\[unchecked-property: p\].*\[unchecked-property: last\]/s);
   expect(status).toBe(2);
+});
+
+function checkInProject(folder: string) {
+  const words = [join(import.meta.dirname, "../../dist/cli.cjs"), "check", "model.ts/", "--workers", "1"];
+  return spawnSync(process.execPath, words, { cwd: folder, encoding: "utf8" });
+}
+
+test.each([
+  [UNLISTED["an import that the compiler may remove"], 3],
+  [USED["imported in vain, but used by a test"], 0],
+])("a property counts even if the compiler removes its import: %#", (form = {}, status) => {
+  const folder = writeProject(root, form);
+  // This repository's own settings would keep the import.
+  writeFileSync(join(folder, "tsconfig.json"), "{}");
+  const { stdout, ...ran } = checkInProject(folder);
+  expect([ran.status, /\[unchecked-property:\s+p\]/.test(stdout)]).toEqual([status, status === 3]);
+});
+
+test.each([
+  ["n < 9;", 3],
+  ["assert(n < 9);", 0],
+])("a helper that is loaded with require is examined: %s", (body, status) => {
+  const folder = writeProject(
+    root,
+    {
+      before: 'const { expectSmall } = require("./helper.cjs");',
+      listed: 'always("p", (state) => expectSmall(state))',
+    },
+    "commonjs",
+  );
+  const helper = `const assert = require("node:assert");\nfunction expectSmall({ n }) { ${body} }`;
+  writeFileSync(join(folder, "helper.cjs"), `${helper}\nmodule.exports = { expectSmall };`);
+  const { stdout, ...ran } = checkInProject(folder);
+  expect([ran.status, /\[unreturned-violation:\s+p\]/.test(stdout)]).toEqual([status, status === 3]);
 });

@@ -93,8 +93,11 @@ export class Bindings {
   /** Returns what each declaration of a name defines. An identifier stands for a value that is not known. */
   private findDeclared(file: string, name: string, isWanted = (_: AstPath) => true): Node[] {
     const declarations = this.load(file).declarations.get(name) ?? [];
-    return declarations.filter(isWanted).flatMap(([id, parent, statement]) => {
+    return declarations.filter(isWanted).flatMap(([id, parent, statement, declarator]) => {
       if (statement?.type === "ImportDeclaration") return this.findImported(file, [name]);
+      const required = findRequiredFile(file, declarator);
+      if (required !== undefined && parent?.type === "ObjectProperty")
+        return this.findDeclared(required, readName(parent.key), (path) => isAtTopLevel(path) && !isInPattern(path));
       if (parent?.type === "FunctionDeclaration" && parent.id === id) return parent;
       const value = parent?.type === "VariableDeclarator" && parent.init ? unwrapExpression(parent.init) : id;
       const isConstant = statement?.type === "VariableDeclaration" && statement.kind === "const";
@@ -153,6 +156,16 @@ export class Bindings {
     });
   }
 }
+
+/** Returns the file of the project that a declarator loads, as in `const { a } = require("./a.js")`. */
+function findRequiredFile(file: string, declarator: Node | undefined): string | undefined {
+  const call = declarator?.type === "VariableDeclarator" ? (declarator.init ?? undefined) : undefined;
+  const [specifier] = isCall(call) && readName(call.callee) === "require" ? call.arguments : [];
+  return specifier && resolveImport(file, readName(specifier));
+}
+
+/** A name in a pattern may be required in turn, and following it could go round in a circle. */
+const isInPattern = ([, parent]: AstPath): boolean => parent?.type === "ObjectProperty";
 
 const isAtTopLevel = ([id, ...ancestors]: AstPath): boolean =>
   ancestors.every((each) => !isFunction(each) || ("id" in each && each.id === id));

@@ -110,9 +110,11 @@ export async function collectCreatedAsync<Result>(run: () => Promise<Result>): P
   }
 }
 
+export type PropertyIdentity = Pick<PropertyMetadata, "name" | "definedAt">;
+
 /** Returns the names of the created properties that are not among the used ones, not even as a renamed copy. */
-export function listUnusedNames(created: readonly PropertyMetadata[], used: readonly PropertyMetadata[]): string[] {
-  const isUsed = ({ name, definedAt }: PropertyMetadata) =>
+export function listUnusedNames(created: readonly PropertyIdentity[], used: readonly PropertyMetadata[]): string[] {
+  const isUsed = ({ name, definedAt }: PropertyIdentity) =>
     used.some((each) => each.name === name || each.definedAt === definedAt);
   return dedupe(listNames(created.filter((each) => !isUsed(each))));
 }

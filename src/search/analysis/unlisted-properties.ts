@@ -8,7 +8,13 @@
 import { basename } from "node:path";
 import { dedupe } from "../../base/lists.ts";
 import { LaterUseAnalyser } from "../../base/rewrite/later-uses.ts";
-import { collectWithImports, listNeedlessImports, readSourceText } from "../../base/rewrite/source-files.ts";
+import {
+  collectWithImports,
+  listNeedlessImports,
+  mayHaveScript,
+  mayUse,
+  readSourceText,
+} from "../../base/rewrite/source-files.ts";
 import { isDiscarded } from "../../base/rewrite/value-flow.ts";
 import {
   isLoadedFromProject,
@@ -19,25 +25,29 @@ import {
 } from "../../base/site.ts";
 import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import { createWarning } from "../../base/warning.ts";
-import { listUnusedNames, loadedDefinitions } from "../../modelling/define/created-properties.ts";
+import {
+  listUnusedNames,
+  loadedDefinitions,
+  type PropertyIdentity,
+} from "../../modelling/define/created-properties.ts";
 import type { PropertyMetadata } from "../../modelling/define/evidence.ts";
 import { type Checkable, listKnownProperties } from "../../modelling/define/model.ts";
 
 interface UnlistedProperty {
-  readonly property: PropertyMetadata;
+  readonly property: PropertyIdentity;
   readonly file: string;
 }
 
 const unlistedCache = new WeakMap<LazyCallStack, readonly UnlistedProperty[]>();
 /** The file in which a property was found to have a later use. Finding one may mean reading the whole project. */
-const usedLaterIn = new WeakMap<PropertyMetadata, string>();
+const usedLaterIn = new WeakMap<PropertyIdentity, string>();
 
 export function warnAboutUnlistedProperties<State>(model: Checkable<State>): string[] {
   const { definedAt, asBuilt } = model;
   if (definedAt === undefined) return [];
   const listed = [...listKnownProperties(model), ...(asBuilt?.properties ?? [])];
   const warnings = unlistedCache
-    .getOrInsertComputed(definedAt, () => findUnlisted(model, listed))
+    .getOrInsertComputed(definedAt, () => [...findUnlisted(model, listed), ...findUnloaded(definedAt)])
     .filter(({ property }) => !isAmong(listed, property))
     .map(({ property: { name }, file }) => {
       const where = hasInvariantList(file) ? "its list of invariants" : "the properties of the model";
@@ -60,7 +70,7 @@ export function warnAboutUnlistedProperties<State>(model: Checkable<State>): str
 const isDropped = ({ definedAt }: PropertyMetadata): boolean =>
   isLoadedFromProject(definedAt) && isDiscarded(listDefiningSites(definedAt));
 
-const isAmong = (listed: readonly PropertyMetadata[], property: PropertyMetadata): boolean =>
+const isAmong = (listed: readonly PropertyMetadata[], property: PropertyIdentity): boolean =>
   listUnusedNames([property], listed).length === 0;
 
 const hasInvariantList = (file: string): boolean =>
@@ -98,6 +108,25 @@ function findUnlisted<State>({ definedAt }: Checkable<State>, listed: readonly P
   return findUnused([...listed, ...inOtherConfigurations]);
 }
 
+/** Matches an exported property. It captures the names of the variable and of the property. */
+const EXPORTED_PROPERTY =
+  /^export const (\w+)[^=]*=\s*(?:always|step|eventually|leadsTo|endsOnlyWhen|possible|recovers|refines|sometimes)(?:Each|Always|Eventually)?(?:<.*>)?\(\s*["']([^"'\n]+)/gm;
+
+/**
+ * Returns the properties that the model's file imports, but that nothing uses. TypeScript removes such an import, so the
+ * property may never be created.
+ */
+function findUnloaded(definedAt: LazyCallStack): UnlistedProperty[] {
+  const imports = listStackFiles(definedAt).filter(isProjectFile).slice(0, 1).flatMap(listNeedlessImports);
+  return imports.flatMap(({ file, name: variable }) => {
+    const text = readSourceText(file);
+    const name = text.matchAll(EXPORTED_PROPERTY).find(([, each]) => each === variable)?.[2];
+    const isCreated = loadedDefinitions.properties.some((each) => listStackFiles(each.definedAt).includes(file));
+    if (name === undefined || isCreated || mayHaveScript(file, (script) => mayUse(script, file, variable))) return [];
+    return { property: { name }, file };
+  });
+}
+
 /** Returns the properties that the model's file or its files of properties have created, apart from the listed ones. */
 function findMissing(definedAt: LazyCallStack | undefined, listed: readonly PropertyMetadata[]): UnlistedProperty[] {
   const missing = loadedDefinitions.properties.filter((property) => !isAmong(listed, property));
@@ -107,7 +136,8 @@ function findMissing(definedAt: LazyCallStack | undefined, listed: readonly Prop
     .filter(isProjectFile)
     .slice(0, 1);
   const files = collectWithImports(ownFiles, isProjectFile);
-  const suppliers = [...listed.map((each) => listStackFiles(each.definedAt)[0]), ...files.flatMap(listNeedlessImports)];
+  const needless = files.flatMap(listNeedlessImports).map(({ file }) => file);
+  const suppliers = [...listed.map((each) => listStackFiles(each.definedAt)[0]), ...needless];
   const propertyFiles = files.filter((file) => suppliers.includes(file) || hasInvariantList(file));
   return dedupe([...ownFiles, ...propertyFiles]).flatMap((file) =>
     missing

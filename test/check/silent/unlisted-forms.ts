@@ -44,6 +44,10 @@ export const UNLISTED: Readonly<Record<string, Form>> = {
     before: 'import "./rules.ts";\nimport { p } from "./rules.ts";',
     rules: `export const p = ${P};\nglobalThis.rule = rule;`,
   },
+  "an import that the compiler may remove": {
+    before: 'import { p } from "./rules.ts";',
+    rules: `export const p = ${P};`,
+  },
   "a function that nothing calls": { before: `const p = ${P};\nexport const extra = () => [p];` },
   "a chain of such functions": {
     before: `const p = ${P};\nfunction inner() { return p; }\nconst outer = () => inner();`,
@@ -89,6 +93,11 @@ export const USED: Readonly<Record<string, Form>> = {
   "imported under another name": {
     before: `export const p = ${P};`,
     test: 'import { counter, p as mine } from "./model.ts";\ntest(mine);',
+  },
+  "imported in vain, but used by a test": {
+    before: 'import { p } from "./rules.ts";',
+    rules: `export const p = ${P};`,
+    test: 'import { p } from "./rules.ts";\ntest(p);',
   },
   "re-exported": { before: `export const p = ${P};`, test: 'export { p } from "./model.ts";' },
   "returned by a function that a test imports": {

@@ -367,6 +367,7 @@ test.each<[string, () => object]>([
     }),
   ],
   ["the property log.first", () => ({ log: Object.assign([], { first: 1 }) })],
+  ["the property byKey.(item).first", () => ({ byKey: new Map([[undefined, Object.assign([], { first: 1 })]]) })],
   ["the property Symbol(id)", () => ({ [Symbol("id")]: 1 })],
 ])("rejects %s, which a state cannot store", async (text, initial) => {
   await expect(runInTurn(initial, nothing)).rejects.toMatchObject(errorWith("SYN012", text));

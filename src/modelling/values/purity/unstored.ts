@@ -25,7 +25,7 @@ export function findUnstored(value: Value, before: Value, path = "", seen = new 
   if (found !== undefined) return found;
   forEachNewPart(value, before, (part, old, key) => {
     // The keys of a Map are not inspected.
-    if (key !== undefined) found ??= findUnstored(part, old, `${path}${isMap ? "(item)" : key}.`, seen);
+    if (!isMap || value.get(key) === part) found ??= findUnstored(part, old, `${path}${isMap ? "(item)" : key}.`, seen);
   });
   if (found === undefined && Object.isFrozen(value)) storable.add(value);
   return found;
