@@ -102,8 +102,8 @@ export class SynodError extends Error {
 function createErrorFactory(kind: ErrorKind) {
   return function createError(problem: string, hint?: string): SynodError {
     const error = new SynodError(kind, problem, { hint });
-    // The browser code imports types that lead to this file, and lacks the typings of V8's own methods.
-    Reflect.get(Error, "captureStackTrace")(error, createError);
+    // The HTML pages use this too, and not every browser has the method.
+    Reflect.get(Error, "captureStackTrace")?.(error, createError);
     return error;
   };
 }

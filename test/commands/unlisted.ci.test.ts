@@ -119,3 +119,11 @@ test.each([
   const { stdout, ...ran } = checkInProject(folder);
   expect([ran.status, /\[unreturned-violation:\s+p\]/.test(stdout)]).toEqual([status, status === 3]);
 });
+
+test("the examination of helpers that all call each other ends", () => {
+  const names = Array.from({ length: 14 }, (_, at) => `visit${at}`);
+  const calls = names.map((name, at) => `if (state.n === ${100 + at}) return ${name}(state);`).join("\n");
+  const before = names.map((name) => `function ${name}(state) { ${calls} }`).join("\n");
+  const folder = writeProject(root, { before, listed: 'always("p", (state) => visit0(state))' });
+  expect(checkInProject(folder).status).toBe(0);
+});

@@ -33,11 +33,11 @@ export class Bindings {
   private readonly locals = new WeakSet<Node>();
 
   /**
-   * Keeps the names that a function declares from resolving to the top level of its file. A function that is parsed
-   * from its text only counts as part of that file, and may come from another.
+   * Lets the local names of a function hide the top-level names of its file. A property's function is parsed from its
+   * text, and is attributed to the file that defines the property, even if that file has imported it.
    */
   markLocals(fn: FunctionNode): void {
-    const identifiers = findAstPaths(fn, ({ type }) => type === "Identifier");
+    const identifiers = findIdentifiers(fn);
     const declared = identifiers
       .filter((path) => isDeclaration(path) && !isAtTopLevel(path))
       .map(([id]) => readName(id));

@@ -66,7 +66,7 @@ export const listVariables = (code: Node) =>
  */
 export function isNewObject(expression: Node | null | undefined): boolean {
   const node = expression && unwrapExpression(expression);
-  if (node?.type === "NewExpression") return /^(Array|Map|Set)$/.test(readName(node.callee));
+  if (node?.type === "NewExpression") return /^(\w*Array|Map|Set)$/.test(readName(node.callee));
   return node?.type === "ArrayExpression" || node?.type === "ObjectExpression";
 }
 
@@ -79,6 +79,17 @@ function isLocal(target: Node, code: Node): boolean {
   if (fields.length === 0) return listVariables(code).some(({ id }) => readName(id) === name);
   return fields.length === 1 && holdsNewObject(code, name);
 }
+
+/** Caches a decision about some code. A recursive call is unclear, and gets the answer `ifUnclear`. */
+function decideOnce(cache: Map<Node, boolean>, code: Node, ifUnclear: boolean, decide: (code: Node) => boolean) {
+  if (!cache.has(code)) cache.set(code, ifUnclear).set(code, decide(code));
+  return cache.get(code) === true;
+}
+
+/** Returns whether a call seems to be of a built-in function that does not validate its input, such as `log.at`. */
+const isHarmless = (chain: readonly string[], name: string): boolean =>
+  /^(Math|Object|String|Number)$/.test(chain[0] ?? "") ||
+  (chain.length > 1 && [Array, Map, String].some(({ prototype }) => name in prototype));
 
 export class EffectAnalyser {
   private readonly isPure = new Map<Node, boolean>();
@@ -124,17 +135,13 @@ export class EffectAnalyser {
   /** Returns whether a function has no effect, and returns something that it computes. */
   private isPureComputation(fn: FunctionNode | undefined): boolean {
     if (fn === undefined || this.hasEffect(fn)) return false;
-    const known = this.isPure.get(fn);
-    if (known !== undefined) return known;
-    // A recursive call is unclear.
-    this.isPure.set(fn, false);
-    const purposes = listReturnedExpressions(fn).map((result) =>
-      holdsNewObject(fn, readName(result)) ? "computed" : this.classify(result),
-    );
-    // Several constants, such as `true` and `false`, are chosen by a computation.
-    const isPure = purposes.includes("computed") || (purposes.length > 1 && !purposes.includes("effect"));
-    this.isPure.set(fn, isPure);
-    return isPure;
+    return decideOnce(this.isPure, fn, false, () => {
+      const purposes = listReturnedExpressions(fn).map((result) =>
+        holdsNewObject(fn, readName(result)) ? "computed" : this.classify(result),
+      );
+      // Several constants, such as `true` and `false`, are chosen by a computation.
+      return purposes.includes("computed") || (purposes.length > 1 && !purposes.includes("effect"));
+    });
   }
 
   /**
@@ -143,7 +150,7 @@ export class EffectAnalyser {
    */
   hasEffect(code: Node): boolean {
     const examine = (each: Node) => "source" in each || findAstPaths(each).some((path) => this.isEffect(path, each));
-    return this.bindings.collectReachable(code).some((each) => this.hasOwnEffect.getOrInsertComputed(each, examine));
+    return this.bindings.collectReachable(code).some((each) => decideOnce(this.hasOwnEffect, each, true, examine));
   }
 
   private isEffect(path: AstPath, code: Node): boolean {
@@ -151,7 +158,8 @@ export class EffectAnalyser {
     if (node.type === "ThrowStatement") return true;
     if (node.type === "AssignmentExpression") return !isLocal(node.left, code);
     if (node.type === "UpdateExpression") return !isLocal(node.argument, code);
-    const isDiscarded = classifyUse(path) === "discarded";
+    const use = classifyUse(path);
+    const isDiscarded = use === "discarded";
     if (!isCall(node))
       return isDiscarded && /Member|New|Unary|Await|Tagged/.test(node.type) && this.classify(node) === "effect";
     const helper = this.bindings.resolveFunction(node.callee);
@@ -159,6 +167,8 @@ export class EffectAnalyser {
     const name = chain.at(-1) ?? "";
     if (mayAssert(chain)) return true;
     if (MUTATORS.includes(name)) return !isLocal(node.callee, code);
+    // A call whose result is unread may be there to throw, as in `const parsed = schema.parse(data)`.
+    if (use === "unread") return !isHarmless(chain, name) && !this.isQuery(node);
     // The code of a known function is examined by itself, but a call that it returns may be there for its effect.
     const called = name === "forEach" ? this.bindings.resolveFunction(node.arguments[0]) : helper;
     return (

@@ -155,6 +155,7 @@ const FURTHER_MISTAKES: typeof MISTAKES = [
     OBJECT,
     invariant((view) => expect(all(view).filter(isSmall)).toBeTruthy()),
   ],
+  ["an asserted instance of a class", OBJECT, invariant((view) => assert(new RangeError(`${first(view).n}`)))],
   [
     "a negated array in a variable",
     OBJECT,
@@ -234,7 +235,22 @@ function collect(servers: Loose[], visit: (server: Loose) => unknown) {
   return results;
 }
 
+const readBack = (server: Loose) => JSON.parse(JSON.stringify(server.n));
+
+function requireJson(server: Loose) {
+  const _copy = JSON.parse(JSON.stringify(server.n));
+}
+
 const CORRECT = [
+  invariant((view) => {
+    const _copy = JSON.parse(JSON.stringify(first(view).n));
+  }),
+  invariant((view) => {
+    const _copy = readBack(first(view));
+  }),
+  invariant((view) => {
+    if (first(view).n > 0) requireJson(first(view));
+  }),
   invariant(imported.checkLocalName),
   invariant((view) => {
     const counts = new SmallCounts();

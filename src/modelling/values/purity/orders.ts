@@ -52,7 +52,7 @@ export function measureLargestCollection(value: Value): number {
 
 /** Computes `measureLargestCollection` for one object, without its cache. */
 function measure(value: object): number {
-  const parts = listMembers(value);
+  const parts: readonly Value[] = Array.isArray(value) ? value : listMembers(value);
   let size = isUnorderedCollection(value) ? parts.length : 0;
   for (const part of parts) size = Math.max(size, measureLargestCollection(part));
   return size;

@@ -88,8 +88,7 @@ export class OpenStates<State> {
    */
   readonly isLive = (state: number): boolean => (this.marks[state]! & LIVE) !== 0;
 
-  /** Returns whether a state satisfies a condition: `GOAL`, `EXEMPT` or `TRIGGERED`. */
-  is(condition: number, state: number): boolean {
+  is(condition: typeof GOAL | typeof EXEMPT | typeof TRIGGERED, state: number): boolean {
     const { visited, space } = this.graph.search;
     return this.isRow(condition, visited.rows, state * space.layout.words);
   }
