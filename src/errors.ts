@@ -147,10 +147,11 @@ export function restoreError(
 
 /**
  * Returns the first line of an exception's message, for embedding in a sentence. If that line ends in a colon, the
- * second line is included too.
+ * second line is included too. A message in indented JSON is put on one line.
  */
 export function summariseError(thrown: unknown): string {
   const { message } = Object(thrown) as { readonly message?: unknown };
   const text = typeof message === "string" ? message : String(thrown);
-  return (/^.*(?:(?<=:)\n.+)?/.exec(text)?.[0] ?? "").replace("\n", " ").slice(0, 300);
+  const [start = ""] = /^[[{]\n[\s\S]{0,2000}|^.*(?:(?<=:)\n.+)?/.exec(text) ?? [];
+  return start.replaceAll(/\n\s*/g, " ").slice(0, 300);
 }

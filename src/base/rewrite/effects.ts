@@ -181,7 +181,8 @@ export class EffectAnalyser {
     const helper = this.bindings.resolveFunction(callee);
     // A helper may call a function that it is given.
     const mayAct = (given: Node) => this.bindings.resolveFunction(given) !== undefined && this.hasEffect(given);
-    if (helper !== undefined) return this.isPureComputation(helper) && !args.some(mayAct);
+    // The body of a generator runs only if its result is used.
+    if (helper !== undefined) return helper.generator || (this.isPureComputation(helper) && !args.some(mayAct));
     const [callback] = args;
     const chain = listChainNames(callee);
     const name = chain.at(-1) ?? "";

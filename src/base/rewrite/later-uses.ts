@@ -87,7 +87,9 @@ export class LaterUseAnalyser {
     const variables = findIdentifiers(declarator.id ?? undefined)
       .filter(([, ...within]) => !within.some(({ type }) => type === "TSTypeAnnotation"))
       .flatMap(([name]) => listChainNames(name));
-    const isUsed = (variable: string) => this.isVariableUsed(variable, seen, isHidden || fn !== undefined);
+    const isExported = path.some(({ type }) => type === "ExportNamedDeclaration");
+    const isUsed = (variable: string) =>
+      this.isVariableUsed(variable, seen, isHidden || fn !== undefined) || (isExported && this.isImported(variable));
     return this.roots.has(declarator) || variables.some(isUsed);
   }
 
@@ -96,10 +98,11 @@ export class LaterUseAnalyser {
     const isUse = (reference: AstPath) => {
       const [, parent] = reference;
       // An importer knows a renamed export by another name, so it counts as used.
-      if (parent?.type === "ExportSpecifier") return formatChain(parent.exported) !== variable;
+      if (parent?.type === "ExportSpecifier")
+        return formatChain(parent.exported) !== variable || this.isImported(variable);
       return this.mayBeUsed(reference, seen, isHidden);
     };
-    return references.filter(isReference).some(isUse) || this.isImported(variable);
+    return references.filter(isReference).some(isUse);
   }
 
   private isImported(name: string): boolean {

@@ -113,8 +113,8 @@ const EXPORTED_PROPERTY =
   /^export const (\w+)[^=]*=\s*(?:always|step|eventually|leadsTo|endsOnlyWhen|possible|recovers|refines|sometimes)(?:Each|Always|Eventually)?(?:<.*>)?\(\s*["']([^"'\n]+)/gm;
 
 /**
- * Returns the properties that the model's file imports, but that nothing uses. TypeScript removes such an import, so the
- * property may never be created.
+ * Returns the properties that the model's file imports, but that nothing uses. TypeScript removes such an import, so
+ * the property may never be created.
  */
 function findUnloaded(definedAt: LazyCallStack): UnlistedProperty[] {
   const imports = listStackFiles(definedAt).filter(isProjectFile).slice(0, 1).flatMap(listNeedlessImports);

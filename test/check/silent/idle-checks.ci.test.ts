@@ -147,6 +147,13 @@ const MISTAKES: [string, string, ...Property<Loose>[]][] = [
   ],
 ];
 
+const findLarge = ({ n }: Loose) => (n > 9 ? violation("large") : undefined);
+const findNegative = ({ n }: Loose) => (n < 0 ? violation("negative") : undefined);
+
+function* generateViolations({ n }: Loose) {
+  if (n > 9) yield violation("large");
+}
+
 /** Every route shares the analysis, so these take only one. */
 const FURTHER_MISTAKES: typeof MISTAKES = [
   ["an asserted array", OBJECT, invariant((view) => assert(all(view).map(isSmall)))],
@@ -207,6 +214,18 @@ const FURTHER_MISTAKES: typeof MISTAKES = [
       }),
     ),
   ],
+  [
+    "a chain of checks with &&",
+    "property p joins checks with &&, which stops at the first that holds; use ??",
+    invariant((view) => findLarge(first(view)) && findNegative(first(view))),
+  ],
+  [
+    "a generator that never runs",
+    DISCARDED,
+    invariant((view) => {
+      generateViolations(first(view));
+    }),
+  ],
   ["an imported helper without a return", DISCARDED, invariant((view) => expectSmall(first(view)))],
   ["such a helper in a namespace", DISCARDED, invariant((view) => all(view).forEach(imported.expectSmall))],
   [
@@ -242,6 +261,9 @@ function requireJson(server: Loose) {
 }
 
 const CORRECT = [
+  invariant((view) => findLarge(first(view)) ?? findNegative(first(view))),
+  invariant((view) => (first(view).n > 0 && findLarge(first(view))) || undefined),
+  invariant((view) => generateViolations(first(view)).next().value),
   invariant((view) => {
     const _copy = JSON.parse(JSON.stringify(first(view).n));
   }),

@@ -48,6 +48,16 @@ export const UNLISTED: Readonly<Record<string, Form>> = {
     before: 'import { p } from "./rules.ts";',
     rules: `export const p = ${P};`,
   },
+  "an export of a namespace from which another is listed": {
+    before: 'import * as rules from "./rules.ts";',
+    listed: "rules.rule",
+    rules: `export const p = ${P};`,
+  },
+  "a variable that a listed namespace does not export": {
+    before: 'import * as rules from "./rules.ts";',
+    listed: "...Object.values(rules)",
+    rules: `const p = ${P};`,
+  },
   "a function that nothing calls": { before: `const p = ${P};\nexport const extra = () => [p];` },
   "a chain of such functions": {
     before: `const p = ${P};\nfunction inner() { return p; }\nconst outer = () => inner();`,
@@ -98,6 +108,16 @@ export const USED: Readonly<Record<string, Form>> = {
     before: 'import { p } from "./rules.ts";',
     rules: `export const p = ${P};`,
     test: 'import { p } from "./rules.ts";\ntest(p);',
+  },
+  "in a namespace, for other values": {
+    before: 'import * as rules from "./rules.ts";',
+    listed: "rules.rule, ...(limit > 5 ? [rules.p] : [])",
+    rules: `export const p = ${P};`,
+  },
+  "in a namespace that is listed whole for other values": {
+    before: 'import * as rules from "./rules.ts";',
+    listed: "...(limit > 5 ? Object.values(rules) : [rules.rule])",
+    rules: `const p = ${P};\nexport { p };`,
   },
   "re-exported": { before: `export const p = ${P};`, test: 'export { p } from "./model.ts";' },
   "returned by a function that a test imports": {

@@ -129,6 +129,13 @@ test("an assertion of several lines is quoted whole", async () => {
   expect(message).toMatch(/^assertion failed: assert\.ok\( \[\.\.\.seen\]\.every.* each < 2\), \); \(/);
 });
 
+test("an error whose message is indented JSON is shown on one line", async () => {
+  const invalid = always("p", () => {
+    throw new Error(JSON.stringify([{ path: "n" }], null, 2));
+  });
+  await expect(check(modelWith(invalid))).rejects.toThrow('threw: [ { "path": "n" } ]');
+});
+
 test("the error of a handler quotes its assertion, and no global stays changed", async () => {
   const { stackTraceLimit } = Error;
   const node = nodeWith((n) => {
