@@ -34,6 +34,7 @@ function flush(peer: Peer, { index, send }: Context): void {
 
 const peer = defineObjectNode({
   name: "peer",
+  fake: ["random"],
   create: ({ index }: Context): Peer => ({ doc: open(empty, index), sync: A.initSyncState(), edited: false }),
   // `encodeSyncState` omits the state of the session.
   view: ({ doc, sync, edited }) => ({ items: doc.items, edited, sync }),

@@ -62,6 +62,7 @@ function edit({ editor: before, edits }: Client, context: Context): Client {
 function client(limit: number) {
   return defineObjectNode({
     name: "client",
+    fake: ["clock", "random"],
     immutable: true,
     create: ({ self }: Context): Client => ({
       editor: EditorState.create({ doc: START, extensions: Collab.collab({ clientID: self }) }),

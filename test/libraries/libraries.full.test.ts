@@ -57,8 +57,8 @@ describe.each([
 });
 
 test.each([
-  { name: "automerge", states: /1,101 states/ },
-  { name: "loro", states: /1,815 states/ },
+  { name: "automerge", states: /1,332 states/ },
+  { name: "loro", states: /4,343 states/ },
 ])("$name holds with a crash", ({ name, states }) =>
   expectResult(`check ${join(import.meta.dirname, name)}.ts --strict`, 0, states),
 );

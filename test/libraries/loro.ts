@@ -26,6 +26,7 @@ function open({ index, send }: Context, saved?: Uint8Array): LoroDoc {
 
 const peer = defineObjectNode({
   name: "peer",
+  fake: ["random"],
   create: (context: Context) => ({ doc: open(context), edits: 0, waiting: new Set<string>() }),
   view: ({ doc, edits, waiting }) => ({ text: doc.getText("text").toString(), edits, waiting }),
   hidden: ["waiting"],

@@ -68,6 +68,7 @@ const view = ({ editor, edits }: Client) => ({
 function client(limit: number) {
   return defineObjectNode({
     name: "client",
+    fake: ["clock"],
     immutable: true,
     create: ({ self }: Context): Client => ({
       editor: EditorState.create({ doc: START, plugins: [collab({ clientID: self })] }),

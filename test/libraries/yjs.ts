@@ -33,6 +33,7 @@ const ENCODINGS = {
 function client(limit: number, shows: keyof typeof ENCODINGS) {
   return defineObjectNode({
     name: "client",
+    fake: ["random"],
     create({ index, send }: ObjectContext<Message>) {
       const doc = new Y.Doc();
       doc.clientID = index + 1;
@@ -68,9 +69,11 @@ function client(limit: number, shows: keyof typeof ENCODINGS) {
   });
 }
 
+const EMPTY_DOCUMENT = Y.encodeStateAsUpdate(new Y.Doc());
+
 const server = defineNode<{ merged: Uint8Array }, Message>({
   name: "server",
-  initial: () => ({ merged: Y.encodeStateAsUpdate(new Y.Doc()) }),
+  initial: () => ({ merged: EMPTY_DOCUMENT }),
   on: {
     update(self, message, { from, peers, multicast }) {
       const others = peers("client").filter((peer) => peer !== from);
