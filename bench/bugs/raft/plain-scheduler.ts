@@ -5,7 +5,6 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import * as fc from "fast-check";
-import { detailsOf } from "../../../test/support/run-details.ts";
 import { type Disk, ELECTION_TICKS, RaftNode } from "./raft-node.ts";
 import { type Command, type Data, type Entry, kv, type Message } from "./types.ts";
 
@@ -152,10 +151,12 @@ function dataAfter(entries: readonly Entry[]): Data {
   return data;
 }
 
+let runsMade = 0;
 let stepsTaken = 0;
 
 function run(picks: number[]): void {
   const cluster = new Cluster();
+  runsMade++;
   for (const pick of picks) {
     const deliveries = cluster.deliveries();
     const rare = cluster.rareSteps();
@@ -169,6 +170,10 @@ function run(picks: number[]): void {
 
 const schedules = fc.noBias(fc.array(fc.nat(9999), { minLength: DEPTH, maxLength: DEPTH }));
 const seed = Number(process.argv[2] ?? 1);
-const result = await detailsOf(fc.property(schedules, run), { seed, numRuns: RUNS, endOnFailure: true });
-if (!(result.errorInstance instanceof Violation)) throw result.errorInstance;
-console.log(`${result.errorInstance.message}: violated after ${result.numRuns} runs and ${stepsTaken} steps`);
+try {
+  await fc.assert(fc.property(schedules, run), { seed, numRuns: RUNS, endOnFailure: true });
+} catch (thrown) {
+  const { cause } = thrown as Error;
+  if (!(cause instanceof Violation)) throw thrown;
+  console.log(`${cause.message}: violated after ${runsMade} runs and ${stepsTaken} steps`);
+}
