@@ -190,8 +190,11 @@ test.each([
   ["shard", "2 exhaustive searches   112 states"],
   ["simulate-shard", "no violation in 200 random runs"],
 ])("still merges the files %s-* in format version 3", async (prefix, summary) => {
-  const files = [1, 2].map((part) => join(written, `../format-3/${prefix}-${part}-of-2.json`));
-  expect(await run(temp, ["merge", ...files])).toMatchObject({ code: 0, stdout: expect.stringContaining(summary) });
+  // The earliest form of the format, and that of 0.12.0.
+  for (const folder of ["format-3", "format-3-release"]) {
+    const files = [1, 2].map((part) => join(written, `../${folder}/${prefix}-${part}-of-2.json`));
+    expect(await run(temp, ["merge", ...files])).toMatchObject({ code: 0, stdout: expect.stringContaining(summary) });
+  }
 });
 
 test("a shard that was written with --external is still called restricted", async () => {
