@@ -143,18 +143,9 @@ describe("the test runner", () => {
     expect(stdout + read(WORKFLOW) + read("package.json")).not.toMatch(/vitest/i);
   });
 
-  test("a Vitest that is too old for the matchers runs the command instead", async () => {
-    const { read } = await initIn(testedBy("vitest", { devDependencies: { vitest: "^3.2.0" } }));
-    expect(read("protocols/lock.test.ts")).toContain("synod check protocols/lock.ts");
-  });
-
-  test.each([
-    ["a catalog", {}, "synod check protocols/lock.ts"],
-    ["a catalog, with 3.2 installed", { "node_modules/vitest/package.json": { version: "3.2.4" } }, "synod check"],
-    ["a catalog, with 4.1 installed", { "node_modules/vitest/package.json": { version: "4.1.2" } }, "synod/vitest"],
-  ])("a Vitest from %s gets a test that it can run", async (_, installed, text) => {
-    const { read } = await initIn({ ...testedBy("vitest", { devDependencies: { vitest: "catalog:" } }), ...installed });
-    expect(read("protocols/lock.test.ts")).toContain(text);
+  test("a Vitest from a catalog gets a test with the matchers", async () => {
+    const { read } = await initIn(testedBy("vitest", { devDependencies: { vitest: "catalog:" } }));
+    expect(read("protocols/lock.test.ts")).toContain("synod/vitest");
   });
 
   test("Jest in a project of ES modules gets a test that loads in either module system", async () => {

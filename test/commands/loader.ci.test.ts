@@ -202,3 +202,34 @@ describe("the cache of compiled files", () => {
     expect([await check(WITHOUT_COMPILER), await check()]).toEqual([2, 0]);
   });
 });
+
+describe("the cache of bytecode", () => {
+  function createProject() {
+    const project = gitProject({ "model.ts": MODEL, "limit.ts": TWO });
+    const env = { XDG_CACHE_HOME: project.temporary, NODE_DEBUG_NATIVE: "COMPILE_CACHE" };
+    const check = (more = {}) => project.synod(["check", "model.ts"], { ...env, ...more });
+    return { ...project, cache: join(project.temporary, "synod", "bytecode"), check };
+  }
+  const ACCEPTED = /harness-.* was accepted/;
+
+  test("serves the second command, and hides no edit", async () => {
+    const { write, check } = createProject();
+    expect((await check()).stderr).not.toMatch(ACCEPTED);
+    expect(await check()).toMatchObject({ code: 0, stderr: expect.stringMatching(ACCEPTED) });
+    write({ "limit.ts": TWO.replace("2", "3") });
+    expect(await check()).toMatchObject({ code: 2 });
+  });
+
+  test("is not used while a tool measures coverage", async () => {
+    const { temporary, check } = createProject();
+    await check();
+    expect((await check({ NODE_V8_COVERAGE: join(temporary, "coverage") })).stderr).not.toMatch(ACCEPTED);
+  });
+
+  test.skipIf(process.platform === "win32")("is not used if others can write to it", async () => {
+    const { cache, check } = createProject();
+    await check();
+    chmodSync(cache, 0o777);
+    expect((await check()).stderr).not.toMatch(ACCEPTED);
+  });
+});

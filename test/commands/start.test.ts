@@ -35,7 +35,7 @@ test("check does not load the simulator or other commands", () => {
 test("the main thread loads only a few Node modules", () => {
   const required = readFileSync(join(dist, "cli.cjs"), "utf8").matchAll(/\brequire\(["`](?:node:)?([^"`]+)/g);
   const names = new Set([...required].map(([, name]) => name));
-  expect([...names].sort()).toEqual(["fs", "path", "timers", "timers/promises", "url", "worker_threads"]);
+  expect([...names].sort()).toEqual(["fs", "os", "path", "timers", "timers/promises", "url", "worker_threads"]);
 });
 
 test("the harness has no source map for a report to read, but the models and properties have theirs", () => {

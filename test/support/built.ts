@@ -23,8 +23,7 @@ export function setup(project: TestProject): void {
 }
 
 function buildDeclarations(repository: string): void {
-  const tsc = join(repository, "node_modules/typescript/bin/tsc");
-  execFileSync(process.execPath, [tsc, "-p", "tsconfig.build.json"], { cwd: repository, stdio: "inherit" });
+  execFileSync(process.execPath, [join(repository, "build-declarations.mjs")], { stdio: "inherit" });
 }
 
 export function build(repository: string): void {

@@ -18,7 +18,7 @@ export const synod: Checker = {
 
 export const fromSource: Checker = {
   name: "from source",
-  about: "the same command on the model's TypeScript files, without the transpiler's cache",
+  about: "the same command on the model's TypeScript files, without the caches of compiled files and bytecode",
   needs: [],
   prepare(job) {
     const model = join(ROOT, "models", job.model, "index.ts");

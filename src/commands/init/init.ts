@@ -23,7 +23,7 @@ import { buildPnpmSettings, findPnpmRemark } from "./pnpm.ts";
 import { type InitProject, inspectProject } from "./project.ts";
 import { readStarterFile, renderStarterFile, type Starter, selectStarter } from "./starters.ts";
 import { findSynodSpecifier, formatTarballAdvice } from "./synod-dependency.ts";
-import { hasMatchers, listTestExtensions, renderCommandTest, renderMatcherTest } from "./test-file.ts";
+import { listTestExtensions, renderCommandTest, renderMatcherTest } from "./test-file.ts";
 import { DEFAULT_TEST_SCRIPTS } from "./test-runner.ts";
 import { TSCONFIG } from "./type-check.ts";
 import { getStrictExec, renderWorkflow, WORKFLOW } from "./workflow.ts";
@@ -66,7 +66,7 @@ export async function initCommand(invocation: Invocation): Promise<number> {
   const tools = {
     synod: synodSpecifier,
     ...chooseToolVersions(project),
-    ...(hasMatchers(runner) && starter.testTools),
+    ...(runner.name === "Vitest" && starter.testTools),
   };
   const verify = buildVerifyScript(project, models);
   // A project that already lists other models does not know this one by its name.
@@ -131,9 +131,10 @@ function alignRows(rows: readonly (readonly string[])[]): string[] {
 }
 
 function buildStarterFiles(starter: Starter, placement: StarterPlacement, project: InitProject): NewFile[] {
-  const test = hasMatchers(project.runner)
-    ? renderMatcherTest(starter, placement)
-    : renderCommandTest(starter, placement, project);
+  const test =
+    project.runner.name === "Vitest"
+      ? renderMatcherTest(starter, placement)
+      : renderCommandTest(starter, placement, project);
   return [
     ...starter.files.map((name) => ({
       path: `${placement.directory}/${basename(name)}`,

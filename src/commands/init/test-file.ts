@@ -6,7 +6,7 @@ import { posix } from "node:path";
 import type { StarterPlacement } from "./placement.ts";
 import type { InitProject } from "./project.ts";
 import { readStarterFile, rewriteImports, type Starter } from "./starters.ts";
-import { isAtLeast, type TestRunner } from "./test-runner.ts";
+import type { TestRunner } from "./test-runner.ts";
 import { getStrictExec } from "./workflow.ts";
 
 /** The file extensions that the test may have, best first. JavaScript needs no loader or transform. */
@@ -17,11 +17,6 @@ export function listTestExtensions({ name, transformsTypeScript }: TestRunner, i
   return ["js", "mjs", "cjs", "ts"];
 }
 
-/** Returns whether the test can use Synod's matchers. They need Vitest 4.1, which a project without Vitest gets. */
-export function hasMatchers(runner: TestRunner): boolean {
-  return runner.name === "Vitest" && (runner.version === undefined || isAtLeast(runner, 4, 1));
-}
-
 /** Returns the test in `starter/`, which uses the Vitest matchers. */
 export function renderMatcherTest({ directory, model }: Starter, place: StarterPlacement): string {
   const path = posix.relative(posix.dirname(place.test), place.directory) || ".";
@@ -30,8 +25,8 @@ export function renderMatcherTest({ directory, model }: Starter, place: StarterP
 }
 
 /**
- * Returns a test that runs the `synod` command. Importing the model would need a TypeScript loader, and Jest cannot
- * import an ES module such as Synod without further setup.
+ * Returns a test for Jest or node:test that runs the `synod` command. Importing the model would need a TypeScript
+ * loader, and Jest cannot import an ES module such as Synod without further setup.
  */
 export function renderCommandTest(
   { test }: Starter,
@@ -46,8 +41,8 @@ export function renderCommandTest(
   const spawnSync = loadsEitherWay
     ? 'const { spawnSync } = process.getBuiltinModule("node:child_process");'
     : formatImport("spawnSync", "node:child_process");
-  // Jest defines `test` as a global. The other runners export it from a module of their own name.
-  const imports = runner.name === "Jest" ? [] : [formatImport("test", runner.name.toLowerCase())];
+  // Jest defines `test` as a global.
+  const imports = runner.name === "Jest" ? [] : [formatImport("test", "node:test")];
   return [
     "// Synod runs in its own process, which loads the model without any setup of the test runner.",
     spawnSync,
@@ -57,7 +52,7 @@ export function renderCommandTest(
     `  const command = "${getStrictExec(manager)} synod ${test.command ?? "check"} ${place.model} ${test.options}";`,
     '  const { status, stdout, stderr } = spawnSync(command, { shell: true, encoding: "utf8" });',
     "  if (status !== 0) throw new Error(stdout + stderr);",
-    `}${runner.name === "Vitest" ? ", 60_000" : ""});`,
+    "});",
     "",
   ].join("\n");
 }

@@ -36,10 +36,9 @@ function findInstalledVersion(folder: string, name: string): string | undefined 
   return typeof version === "string" ? version : undefined;
 }
 
-/** Returns whether a runner certainly has at least some version. A range such as `catalog:` gives false. */
-export function isAtLeast({ version = "" }: TestRunner, major: number, minor = 0): boolean {
-  const [, first, second = 0] = /^(?:[~^]|>=\s*)?(\d+)(?:\.(\d+))?/.exec(version) ?? [];
-  return Number(first) > major || (Number(first) === major && Number(second) >= minor);
+/** Returns whether a runner certainly has at least some major version. A range such as `catalog:` gives false. */
+export function isAtLeast({ version = "" }: TestRunner, major: number): boolean {
+  return Number(/^(?:[~^]|>=\s*)?(\d+)/.exec(version)?.[1]) >= major;
 }
 
 /**

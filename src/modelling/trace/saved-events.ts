@@ -1,4 +1,4 @@
-/** Validates the events in a trace file, and detects those that need version 4 of the file format (trace-file.ts). */
+/** Validates the events in a trace file. */
 import type { Event } from "../define/event.ts";
 import { isObject } from "../values/value.ts";
 
@@ -6,16 +6,6 @@ type SavedEventFields = Readonly<Record<string, unknown>>;
 type FieldTypes = Readonly<Record<string, "string" | "object" | "boolean">>;
 
 const MESSAGE_FIELDS: FieldTypes = { node: "string", from: "string", message: "object" };
-
-/** The field types of the kinds of event that format 4 has added. */
-const FORMAT_4_KINDS = {
-  pause: { node: "string" },
-  resume: { node: "string" },
-  expire: { node: "string", timer: "string" },
-  partition: { node: "string", sides: "object" },
-  heal: { node: "string" },
-  reset: { node: "string", peer: "string" },
-} as const;
 
 /** The field types of each kind of event. */
 const FIELDS_BY_KIND: { readonly [Kind in Event["kind"]]: FieldTypes } = {
@@ -27,7 +17,12 @@ const FIELDS_BY_KIND: { readonly [Kind in Event["kind"]]: FieldTypes } = {
   restart: { node: "string" },
   destroy: { node: "string" },
   action: { action: "string", args: "object" },
-  ...FORMAT_4_KINDS,
+  pause: { node: "string" },
+  resume: { node: "string" },
+  expire: { node: "string", timer: "string" },
+  partition: { node: "string", sides: "object" },
+  heal: { node: "string" },
+  reset: { node: "string", peer: "string" },
 };
 
 /** The field types of a call that a crash interrupts. */
@@ -41,8 +36,8 @@ const INTERRUPTED_CALL_FIELDS: FieldTypes = {
 /** The kinds of step that can call `sync()`. */
 const SYNCING_KINDS: readonly unknown[] = ["deliver", "timeout", "act", "restart"];
 
-/** The fields that format 4 has added, each with a function that validates it in an event. */
-const FORMAT_4_FIELDS: Readonly<Record<string, (event: SavedEventFields) => boolean>> = {
+/** The fields that only some events have, each with a function that validates it. */
+const OPTIONAL_FIELDS: Readonly<Record<string, (event: SavedEventFields) => boolean>> = {
   chose: ({ chose }) => Array.isArray(chose) && chose.length > 0,
   turn: ({ kind, turn }) => kind === "timeout" && turn === 1,
   within: ({ kind, within }) =>
@@ -57,14 +52,10 @@ const FORMAT_4_FIELDS: Readonly<Record<string, (event: SavedEventFields) => bool
   isOneWay: ({ kind, isOneWay }) => kind === "partition" && isOneWay === true,
 };
 
-export function needsFormat4(event: Event): boolean {
-  return Object.hasOwn(FORMAT_4_KINDS, event.kind) || Object.keys(FORMAT_4_FIELDS).some((name) => name in event);
-}
-
 /** Returns what is wrong with a saved event, in words that follow `step 3`. */
 export function findEventProblem(event: unknown): string | undefined {
   if (!isEvent(event)) return "is not an event";
-  const bad = Object.entries(FORMAT_4_FIELDS).find(([name, isValid]) => event[name] !== undefined && !isValid(event));
+  const bad = Object.entries(OPTIONAL_FIELDS).find(([name, isValid]) => event[name] !== undefined && !isValid(event));
   if (bad !== undefined) return `has an invalid \`${bad[0]}\``;
   return event.within !== undefined && event.sync === undefined ? "has `within` but no `sync`" : undefined;
 }

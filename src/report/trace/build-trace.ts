@@ -7,7 +7,7 @@ import { formatWithOptions, quoteForShell } from "../../base/shell.ts";
 import type { ConfigurationResult, ErrorData } from "../../job/result/outcome.ts";
 import { type ExceptionRun, getSavedPropertyName } from "../../modelling/trace/exception.ts";
 import {
-  selectFormatVersion,
+  TRACE_FORMAT,
   type Trace,
   type TraceSourceFiles,
   toSafeFileName,
@@ -30,7 +30,7 @@ export function buildTrace(
   const { property, evidence, initial, start, steps, loop } = run;
   const { random } = origin;
   return {
-    formatVersion: selectFormatVersion(run),
+    formatVersion: TRACE_FORMAT,
     tool: TOOL,
     model: name,
     ...origin,

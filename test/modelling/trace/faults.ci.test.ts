@@ -131,12 +131,6 @@ test("exports contain times, choices and interrupted deliveries", async () => {
 });
 
 describe("a trace file", () => {
-  test("has format 4 only if it needs it", () => {
-    const model = links({ fault: "crash" });
-    const versionOf = (text: string) => traceFor(model, runOf(model, text)).formatVersion;
-    expect(["sender 0 crashes and restarts", "sender 0 post chooses red"].map(versionOf)).toEqual([2, 4]);
-  });
-
   const act = { kind: "act", node: "a 0", action: "go" };
   const restart = { kind: "restart", node: "a 0" };
   const partition = { kind: "partition", node: "network 0", sides: [["a 0"], ["a 1"]] };

@@ -27,7 +27,7 @@ async function documentOf(...args: string[]) {
 }
 
 let report: string;
-let saved: { formatVersion: number; steps: object[] };
+let saved: { steps: object[] };
 
 beforeAll(async () => {
   report = (await synod("check", `${LEASE}/`)).stdout;
@@ -53,8 +53,7 @@ describe("a counterexample", () => {
     expect(report).toMatch(/\d+ states \(\d+ zones\) in /);
   });
 
-  test("is saved with its times, in format 4", () => {
-    expect(saved.formatVersion).toBe(4);
+  test("is saved with its times", () => {
     expect(timesIn(saved)).toEqual([0, 89.1, 99, 99, 99]);
   });
 

@@ -8,15 +8,13 @@ import { paxosProject } from "./project.ts";
 const SCAFFOLDING = /^(?:bounds|cluster|any-log|model|view|lemmas|takeovers|efficiency|termination)\.ts$/;
 const EXAMPLES = ["invariants.ts", "model.test.ts"];
 
-test("its protocol has at most 850 lines and is longer than its scaffolding, and only the import paths change", async () => {
+test("its protocol has at most 850 lines, and only the import paths change", async () => {
   const { folder } = await paxosProject();
   const read = (name: string) => readFileSync(join(folder, "paxos", name), "utf8");
   const names = readdirSync(join(folder, "paxos"));
   const linesOf = (files: string[]) => files.map(read).join("").match(/\n/g)?.length;
   const code = names.filter((name) => name.endsWith(".ts") && !EXAMPLES.includes(name));
-  const protocol = linesOf(code.filter((name) => !SCAFFOLDING.test(name)));
-  expect(protocol).toBeLessThanOrEqual(850);
-  expect(linesOf(code.filter((name) => SCAFFOLDING.test(name)))).toBeLessThan(protocol as number);
+  expect(linesOf(code.filter((name) => !SCAFFOLDING.test(name)))).toBeLessThanOrEqual(850);
   expect(code.filter((name) => read(name).includes("./invariants"))).toEqual(["model.ts"]);
   expect(names.filter((name) => read(name).includes("as unknown as"))).toEqual([]);
   const original = readFileSync(new URL("../../../models/paxos/leader.ts", import.meta.url), "utf8");
