@@ -89,10 +89,7 @@ export class SynodError extends Error {
     );
   }
 
-  /**
-   * Also recognises errors thrown by another copy of this package. A globally installed CLI loads models that import
-   * their own copy.
-   */
+  /** Also recognises the errors of another copy of Synod (shared-state.ts). */
   static override [Symbol.hasInstance](thrown: unknown): thrown is SynodError {
     return thrown instanceof Error && thrown.name === "SynodError" && "code" in thrown && "kind" in thrown;
   }

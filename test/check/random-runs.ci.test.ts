@@ -10,9 +10,9 @@ import {
   violation,
 } from "synod";
 import { expect, test } from "vitest";
+import { times, withTurns } from "./forced-turns.ts";
 import { fitsIn, type Log, logOf, overflow } from "./overflow.ts";
 import { textOf } from "./result-text.ts";
-import { times, withTurns } from "./turns.ts";
 
 const timeout = 120_000;
 

@@ -14,9 +14,9 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { DiagramSearch } from "../../src/search/engine/diagrams/search.ts";
 import type { Components } from "../search/engine/random-systems.ts";
 import { tickingClock } from "../support/clock.ts";
+import { times, withTurns } from "./forced-turns.ts";
 import { overflow } from "./overflow.ts";
 import { allAtNine, DIGITS, inRange, MODELS, modelOf, neverFull, testStoppingPoints } from "./stopping-points.ts";
-import { times, withTurns } from "./turns.ts";
 
 const byDiagrams = (model: Checkable<Components>, options: CheckOptions) =>
   withTurns(["explicit", "diagrams"], () => check(model, options));

@@ -4,7 +4,7 @@ import { expect, test, vi } from "vitest";
 import { counters } from "../search/engine/counters.ts";
 import type { Components } from "../search/engine/random-systems.ts";
 import { tickingClock } from "../support/clock.ts";
-import { times, withTurns } from "./turns.ts";
+import { times, withTurns } from "./forced-turns.ts";
 
 export const modelOf = (ends: readonly number[], ...properties: Property<Components>[]): Checkable<Components> => ({
   name: "counters",

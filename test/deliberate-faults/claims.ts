@@ -39,7 +39,7 @@ export const claimFaults: readonly CaughtByTest[] = [
     file: "src/search/engine/final-audit.ts",
     right: "states > SMALL_SEARCH_STATES",
     wrong: "true",
-    test: "test/modelling/define/sampled-audits.ci.test.ts",
+    test: "test/modelling/values/purity/sampled-audits.ci.test.ts",
     name: "a small search",
   },
   {
@@ -47,7 +47,7 @@ export const claimFaults: readonly CaughtByTest[] = [
     file: "src/modelling/values/value.ts",
     right: "changeable.count === before",
     wrong: "Object.isFrozen(object)",
-    test: "test/modelling/define/text-of-views.test.ts",
+    test: "test/modelling/values/text-of-views.test.ts",
     name: "follows its getters",
   },
   {

@@ -63,7 +63,7 @@ export const conformanceFaults: readonly CaughtByTest[] = [
     file: "src/testing/conformance/child-process.ts",
     right: "exit !== 0",
     wrong: "false",
-    test: "test/testing/programs.ci.test.ts",
+    test: "test/testing/conformance/child-process.ci.test.ts",
     name: "a program that ends with",
   },
   {
@@ -71,7 +71,7 @@ export const conformanceFaults: readonly CaughtByTest[] = [
     file: "src/testing/conformance/child-process.ts",
     right: "this.hasAnswered ||",
     wrong: "this.child?.hasPrinted ||",
-    test: "test/testing/programs.ci.test.ts",
+    test: "test/testing/conformance/child-process.ci.test.ts",
     name: "banner",
   },
 ];

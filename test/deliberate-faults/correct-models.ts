@@ -2,7 +2,7 @@
 import type { CaughtByTest } from "./fault.ts";
 
 const BUILDS = "test/modelling/define/builds.ci.test.ts";
-const SEND_ORDER = "test/modelling/define/send-order.ci.test.ts";
+const SEND_ORDER = "test/modelling/actors/send-order.ci.test.ts";
 
 export const correctModelFaults: readonly CaughtByTest[] = [
   {
@@ -66,7 +66,7 @@ export const correctModelFaults: readonly CaughtByTest[] = [
     file: "src/base/rewrite/effects.ts",
     right: '"source" in each || ',
     wrong: "",
-    test: "test/check/silent/idle-checks.ci.test.ts",
+    test: "test/base/rewrite/ineffective-checks.ci.test.ts",
     name: "correct properties get none",
   },
   {

@@ -1,7 +1,7 @@
 /** Faults in the rules by which decision diagrams decide liveness. Most would turn a violation into a pass. */
 import type { CaughtByTest } from "./fault.ts";
 
-const test = "test/search/liveness/engines.ci.test.ts";
+const test = "test/search/analysis/liveness/engines.ci.test.ts";
 const DIRECTORY = "src/search/engine/diagrams/liveness";
 
 export const diagramLivenessFaults: readonly CaughtByTest[] = [

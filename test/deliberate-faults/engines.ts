@@ -17,7 +17,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/search/engine/diagrams/store.ts",
     right: "this.words[a + CLOSURE] === a && this.words[b + CLOSURE] === b",
     wrong: "this.words[a + CLOSURE] === a || this.words[b + CLOSURE] === b",
-    test: "test/search/engine/diagram-store.test.ts",
+    test: "test/search/engine/diagrams/store.test.ts",
     name: "a union is closed only if",
   },
   {
@@ -25,7 +25,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/search/engine/diagrams/store.ts",
     right: "else this.cache.fill(0);",
     wrong: "",
-    test: "test/search/engine/diagram-store.test.ts",
+    test: "test/search/engine/diagrams/store.test.ts",
     name: "invalidates cached results",
   },
   {
@@ -40,7 +40,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/search/engine/evaluation/evaluator.ts",
     right: "if (this.visiblePlaces?.has(number) === false) this.hiddenPlace ??= number;",
     wrong: "",
-    test: "test/search/engine/diagrams.ci.test.ts",
+    test: "test/search/engine/diagrams/diagrams.ci.test.ts",
     name: "reads only in some states",
   },
   {
@@ -48,7 +48,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/search/engine/diagrams/progress.ts",
     right: "store.minus(others, exempt)",
     wrong: "others",
-    test: "test/search/engine/diagrams.ci.test.ts",
+    test: "test/search/engine/diagrams/diagrams.ci.test.ts",
     name: "need not reach the goal",
   },
   {
@@ -64,7 +64,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     right:
       "this.fallback = { decided: new Map(this.decided), checked, untimed, isViolated, end: this.sets.work + allowance };",
     wrong: "",
-    test: "test/search/engine/known-violations.ci.test.ts",
+    test: "test/search/engine/diagrams/known-violations.ci.test.ts",
     name: "the known run is reported:",
   },
   {
@@ -88,7 +88,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/tools/mutants/source/mutators.ts",
     right: "code + text.slice(syntax.end)",
     wrong: "code + text.slice(syntax.end - 1)",
-    test: "test/tools/mutants/mutators.ci.test.ts",
+    test: "test/tools/mutants/source/mutators.ci.test.ts",
     name: "stays valid with probes",
   },
   {
@@ -96,7 +96,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/commands/shared/cli/options.ts",
     right: 'isText: options.reporters.includes("text")',
     wrong: 'isText: options.reporters.includes("text"), strict: options.strict && options.reporters.includes("text")',
-    test: "test/commands/same-exit-code.full.test.ts",
+    test: "test/commands/check/same-exit-code.full.test.ts",
     name: "a small check with the flaw",
   },
   {
@@ -191,7 +191,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/modelling/actors/layers.ts",
     right: "!hasDelay && !disconnects",
     wrong: "components.length === 0",
-    test: "test/search/engine/split-inboxes.test.ts",
+    test: "test/search/engine/diagrams/split-inboxes.test.ts",
     name: "an inbox stays split",
   },
   {
@@ -199,7 +199,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/search/engine/diagrams/levels.ts",
     right: "level === all.at(-1) || ",
     wrong: "",
-    test: "test/search/engine/split-inboxes.test.ts",
+    test: "test/search/engine/diagrams/split-inboxes.test.ts",
     name: "that the trial runs missed",
   },
   {
@@ -207,7 +207,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/search/engine/diagrams/changes.ts",
     right: "needsMessage ? [] : expandWithInbox([])",
     wrong: "[]",
-    test: "test/search/engine/split-inboxes.test.ts",
+    test: "test/search/engine/diagrams/split-inboxes.test.ts",
     name: "an inbox stays split",
   },
   {
@@ -215,7 +215,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/search/engine/operations.ts",
     right: " && update.drops === undefined",
     wrong: "",
-    test: "test/search/engine/split-inboxes.test.ts",
+    test: "test/search/engine/diagrams/split-inboxes.test.ts",
     name: "an inbox stays split",
   },
   {

@@ -1,7 +1,7 @@
 /** Faults in liveness, mostly in `eventuallyAlways`. Each is caught by a test that runs on every commit. */
 import type { CaughtByTest } from "./fault.ts";
 
-const test = "test/search/liveness/eventually-always.ci.test.ts";
+const test = "test/search/analysis/liveness/eventually-always.ci.test.ts";
 
 export const livenessFaults: readonly CaughtByTest[] = [
   {
@@ -9,7 +9,7 @@ export const livenessFaults: readonly CaughtByTest[] = [
     file: "src/search/analysis/liveness/fair-components.ts",
     right: "for (const event of neglected) open.assume([event]);",
     wrong: "open.assume([...neglected]);",
-    test: "test/search/liveness/engines.ci.test.ts",
+    test: "test/search/analysis/liveness/engines.ci.test.ts",
     name: "every strongly fair step",
   },
   {

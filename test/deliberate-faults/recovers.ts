@@ -1,8 +1,8 @@
 /** Faults in `recovers`. Each is caught by a test that runs on every commit. */
 import type { CaughtByTest } from "./fault.ts";
 
-const RULES = "test/random/recovery/continuation.ci.test.ts";
-const HABITS = "test/random/recovery/habits.ci.test.ts";
+const RULES = "test/random/recovery/fault-free-runs.ci.test.ts";
+const HABITS = "test/random/recovery/protocol-idioms.ci.test.ts";
 const METHODS = "test/random/recovery/methods.ci.test.ts";
 
 export const recoveryFaults: readonly CaughtByTest[] = [

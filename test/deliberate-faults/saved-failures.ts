@@ -1,8 +1,8 @@
 /** Faults that let a saved failure pass after a change. */
 import type { CaughtByTest } from "./fault.ts";
 
-const test = "test/commands/renames.ci.test.ts";
-const UNREPLAYED = "test/commands/unreplayed.ci.test.ts";
+const test = "test/job/saved/renamed.ci.test.ts";
+const UNREPLAYED = "test/job/saved/unreplayed.ci.test.ts";
 
 export const savedFailureFaults: readonly CaughtByTest[] = [
   {

@@ -1,7 +1,7 @@
 /** Faults in the simulator. */
 import type { CaughtByTest } from "./fault.ts";
 
-const test = "test/random/simulate/simulator.ci.test.ts";
+const test = "test/random/simulate/simulator/simulator.ci.test.ts";
 
 export const simulatorFaults: readonly CaughtByTest[] = [
   {
@@ -25,7 +25,7 @@ export const simulatorFaults: readonly CaughtByTest[] = [
     file: "src/random/simulate/simulator/run.ts",
     right: "live.hasMessageObservers && hasManyDisturbances(timeline.conditions)",
     wrong: "false",
-    test: "test/random/simulate/sampled-observers.ci.test.ts",
+    test: "test/random/simulate/simulator/sampled-observers.ci.test.ts",
     name: "after the careful ones",
   },
   {
@@ -113,7 +113,7 @@ export const simulatorFaults: readonly CaughtByTest[] = [
     file: "src/random/simulate/plan.ts",
     right: "if (simulator === undefined) return;",
     wrong: "if (run >= 0) return;",
-    test: "test/random/simulate/whole-runs.ci.test.ts",
+    test: "test/random/simulate/simulator/whole-runs.ci.test.ts",
     name: "finds a late deadlock",
   },
   {
@@ -121,7 +121,7 @@ export const simulatorFaults: readonly CaughtByTest[] = [
     file: "src/random/simulate/simulator/simulator.ts",
     right: "this.hasGivenUp = true;",
     wrong: "",
-    test: "test/random/simulate/whole-runs.ci.test.ts",
+    test: "test/random/simulate/simulator/whole-runs.ci.test.ts",
     name: "has given up",
   },
   {
@@ -129,7 +129,7 @@ export const simulatorFaults: readonly CaughtByTest[] = [
     file: "src/random/simulate/simulator/live-system.ts",
     right: "if (activity.hasEqualOptions)",
     wrong: "if (false)",
-    test: "test/random/simulate/whole-runs.ci.test.ts",
+    test: "test/random/simulate/simulator/whole-runs.ci.test.ts",
     name: "a choice among equal options",
   },
   {
@@ -137,7 +137,7 @@ export const simulatorFaults: readonly CaughtByTest[] = [
     file: "src/random/simulate/simulator/timeline.ts",
     right: "if (conditions.partition > 0) {",
     wrong: "if (false) {",
-    test: "test/random/simulate/whole-runs.ci.test.ts",
+    test: "test/random/simulate/simulator/whole-runs.ci.test.ts",
     name: "spends a partition budget",
   },
 ];

@@ -106,7 +106,7 @@ export const verdictFaults: readonly CaughtByTest[] = [
     file: "src/base/rewrite/later-uses.ts",
     right: "isDiscarded(stack) || !this.mayBeUsed(call, new Set())",
     wrong: "false",
-    test: "test/check/silent/unlisted-properties.ci.test.ts",
+    test: "test/search/analysis/unlisted-properties.ci.test.ts",
     name: "a property that nothing lists is named",
   },
   {
@@ -114,7 +114,7 @@ export const verdictFaults: readonly CaughtByTest[] = [
     file: "src/commands/shared/session/session.ts",
     right: "[...listEmittedWarnings(), ...warnings]",
     wrong: "listEmittedWarnings()",
-    test: "test/commands/unlisted.ci.test.ts",
+    test: "test/commands/shared/loading/unlisted-models.ci.test.ts",
     name: "warns of an unlisted model",
   },
   {
@@ -122,7 +122,7 @@ export const verdictFaults: readonly CaughtByTest[] = [
     file: "src/commands/shared/session/skips.ts",
     right: "&& isOfCommand;",
     wrong: "&& isOfCommand && declaresRuns(entry.model);",
-    test: "test/commands/variants.ci.test.ts",
+    test: "test/commands/shared/loading/model-with-set.ci.test.ts",
     name: "without declared runs",
   },
   {

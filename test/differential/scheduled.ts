@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import * as fc from "fast-check";
 import { check } from "synod";
 import { METHODS, type MethodName } from "../../src/check/shares.ts";
-import { withTurns } from "../check/turns.ts";
+import { withTurns } from "../check/forced-turns.ts";
 import { summaryOf } from "./diagrams.ts";
 import { about, type Plan } from "./subjects.ts";
 

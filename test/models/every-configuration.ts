@@ -1,7 +1,7 @@
 /** Searches each configuration with one engine, and compares the result with its pin. A sample gets both engines. */
 import { check, type Model } from "synod";
 import { expect, test } from "vitest";
-import { expectPicturesOfViolations } from "../report/pictures.ts";
+import { expectPicturesOfViolations } from "../report/page/expect-page-data.ts";
 import type { Pinned } from "./pinned.ts";
 import { expectSameAnswer } from "./same-answer.ts";
 

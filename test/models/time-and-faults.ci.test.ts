@@ -4,9 +4,9 @@ import { leaderElection } from "synod/models/leader-election";
 import { etcdReorderedAppends, natsTruncatedLog } from "synod/models/published";
 import { describe, expect, test } from "vitest";
 import { lease } from "../fixtures/lease.ts";
-import { fischer } from "../modelling/faults/fischer.ts";
-import { twins } from "../modelling/faults/twins.ts";
-import { watchdog } from "../modelling/faults/watchdog.ts";
+import { fischer } from "../modelling/actors/fischer.ts";
+import { twins } from "../modelling/actors/twins.ts";
+import { watchdog } from "../modelling/actors/watchdog.ts";
 import { expectHeld, expectViolated } from "./verdicts.ts";
 
 describe("a lease of 9.5 s against promises of 10 s", () => {

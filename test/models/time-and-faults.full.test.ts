@@ -3,7 +3,7 @@ import { raftPartialPartition } from "synod/models/published";
 import { describe, expect, test } from "vitest";
 import { lease } from "../fixtures/lease.ts";
 import { leaseInTicks } from "../fixtures/lease-in-ticks.ts";
-import { unsyncedAcceptor } from "../modelling/faults/unsynced-acceptor.ts";
+import { unsyncedAcceptor } from "../modelling/actors/unsynced-acceptor.ts";
 import { expectHeld, expectViolated } from "./verdicts.ts";
 
 describe("a lease of 9.5 s against promises of 10 s", () => {

@@ -2,7 +2,7 @@
  * Decides a liveness property on a graph by brute force. An infinite run takes some strongly connected set of steps
  * infinitely often, so this tries every set of steps. It computes no components and shares no code with the engine.
  */
-import { type Arrow, dutyOf, type Fairness, type Graph } from "../search/liveness/graphs.ts";
+import { type Arrow, dutyOf, type Fairness, type Graph } from "../search/analysis/liveness/graphs.ts";
 
 export function isKept(graph: Graph, fairness: Fairness): boolean {
   const steps = realSteps(graph);

@@ -41,7 +41,7 @@ const runs: readonly (readonly [what: string, args: readonly string[]])[] = [
   ["random runs with a liveness violation", ["simulate", fixture("key.ts"), "--set", "serves=last", "--seed", "1"]],
   ["terminal states left undecided by a bound", ["check", fixture("relay.ts")]],
   ["random runs that wait", ["simulate", fixture("key.ts"), "--seed", "1", "--runs", "20"]],
-  ["runs with omissions", ["check", join(root, "test/commands/unchecked.fixture.ts")]],
+  ["runs with omissions", ["check", join(root, "test/report/unchecked.fixture.ts")]],
   ["a list with liveness properties", ["list", fixture("key.ts")]],
   ["a bound that stops time", ["check", fixture("stopped.ts")]],
   ["a bound that may stop time", ["check", fixture("stopped.ts"), "--set", "accepted=true"]],

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { projectsIn } from "../../commands/watched-project.ts";
+import { projectsIn } from "../../commands/entry/watched-project.ts";
 import { temporaryFolder } from "../../support/folder.ts";
 import { root } from "../../support/started.ts";
 

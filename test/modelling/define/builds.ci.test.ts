@@ -21,7 +21,7 @@ import { schedules } from "synod/fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { ROUND_LENGTH } from "../../../src/random/simulate/runner.ts";
 import { simulateInTurns } from "../../../src/random/simulate/simulate.ts";
-import type { Loose } from "../../check/silent/tally.ts";
+import type { Loose } from "../../search/analysis/tally.ts";
 import { temporaryFolder } from "../../support/folder.ts";
 import { run } from "../../support/run-cli.ts";
 

@@ -7,8 +7,8 @@ import { IndependentRuns } from "../../../src/random/simulate/independent-runs.t
 import { RandomRunner } from "../../../src/random/simulate/runner.ts";
 import { key } from "../../fixtures/key.ts";
 import { isKept } from "../../oracle/liveness.ts";
-import { type Arrow, FAIRNESS, type Graph, modelOf } from "../../search/liveness/graphs.ts";
-import { knownGraphs } from "../../search/liveness/known-graphs.ts";
+import { type Arrow, FAIRNESS, type Graph, modelOf } from "../../search/analysis/liveness/graphs.ts";
+import { knownGraphs } from "../../search/analysis/liveness/known-graphs.ts";
 
 const broken = async (settings: Parameters<typeof key>[0]) => {
   const { verdict, failures } = await simulate(key(settings), { seed: 1, runs: 60, depth: 200 });

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
-import { gitProject } from "../../commands/git-project.ts";
+import { gitProject } from "../../support/git-project.ts";
 import { root } from "../../support/started.ts";
 import { executablePath, Screen } from "./browser.ts";
 

@@ -7,7 +7,7 @@ import { primaryBackup } from "../../../models/primary-backup/index.ts";
 import { raft } from "../../../models/raft/index.ts";
 import { replicatedLog } from "../../../models/replicated-log/index.ts";
 import { renderRunPage } from "../../../src/report/page/page.ts";
-import { broken, CHECK } from "../../commands/broken-counter.ts";
+import { broken, CHECK } from "../../commands/shared/revision/broken-counter.ts";
 import { adders } from "../../fixtures/adders.ts";
 import { hostile } from "../../fixtures/hostile.ts";
 import { reads, till } from "../../fixtures/stale.ts";

@@ -1,0 +1,107 @@
+// The configurations of a job take turns.
+
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { TurnScheduler } from "../../../src/commands/check/turns.ts";
+import type { JobItem } from "../../../src/job/job-item.ts";
+import type { EngineOutcome } from "../../../src/job/result/outcome.ts";
+import { SECOND } from "../../../src/search/engine/costs.ts";
+import { temporaryFolder } from "../../support/folder.ts";
+import { run } from "../../support/run-cli.ts";
+
+/** A configuration makes so many runs, or searches for so many seconds of work. */
+type Part = { name: string; runs?: number; seconds?: number; hasFailure?: boolean };
+
+/** Asks for each answer in turn, and returns the runs and the seconds of search in the order of their execution. */
+async function workOf(parts: readonly Part[], isFree = (_at: number) => true): Promise<string[]> {
+  const log: string[] = [];
+  const turns = new TurnScheduler(parts as unknown as JobItem[], {
+    signal: new AbortController().signal,
+    isFree,
+    onEarlyEnd() {},
+    async check(at, { signal, pause, afterTurn }) {
+      const { name, runs = 0, seconds = 0, hasFailure = false } = parts[at] as Part;
+      for (let made = 1; made <= runs; made++) {
+        log.push(name);
+        if (made < runs) await pause?.(made, Number.POSITIVE_INFINITY);
+      }
+      for (let left = seconds; left > 0 && !signal.aborted; left--) {
+        log.push(name);
+        await afterTurn?.({ work: SECOND, hasFailure });
+      }
+      return { result: { name: signal.aborted ? "interrupted" : name } } as EngineOutcome;
+    },
+  });
+  for (const [at, { name }] of parts.entries()) expect((await turns.runUntilDone(at)).result.name).toBe(name);
+  return log;
+}
+
+const countOf = (name: string, log: readonly string[]) => log.filter((each) => each === name).length;
+
+test("every configuration makes its first run early, however many the others have", async () => {
+  const log = await workOf([
+    { name: "many", runs: 1000 },
+    { name: "few", runs: 2 },
+    { name: "one", runs: 1 },
+  ]);
+  expect([log.indexOf("few"), log.indexOf("one")]).toEqual([5, 6]);
+  expect(log).toHaveLength(1003);
+});
+
+test("a short search does not wait for the runs or for a long search, which starts again after them", async () => {
+  const log = await workOf([
+    { name: "runs", runs: 64 },
+    { name: "long", seconds: 30 },
+    { name: "short", seconds: 3 },
+  ]);
+  expect(countOf("runs", log.slice(0, log.indexOf("short")))).toBe(33);
+  expect(countOf("short", log)).toBe(3);
+  expect(log.slice(log.lastIndexOf("runs") + 1)).toEqual(new Array(30).fill("long"));
+});
+
+test("a search that has found a failure is not stopped", async () => {
+  const log = await workOf([
+    { name: "runs", runs: 64 },
+    { name: "search", seconds: 30, hasFailure: true },
+  ]);
+  expect([countOf("search", log), log.at(-1)]).toEqual([30, "runs"]);
+});
+
+test("a configuration that another thread has begun gets no turn", async () => {
+  const parts = [
+    { name: "first", runs: 8 },
+    { name: "second", runs: 8 },
+  ];
+  expect((await workOf(parts, () => false)).indexOf("second")).toBe(8);
+});
+
+describe("synod check", () => {
+  const folder = temporaryFolder("turns");
+  const fixture = join(import.meta.dirname, "../../fixtures/late-configuration.ts");
+  writeFileSync(join(folder, "job.ts"), `export * from ${JSON.stringify(fixture)};\n`);
+
+  async function reportOf(...args: string[]) {
+    const { code, stdout } = await run(folder, ["check", "job.ts", "--workers", "1", "--reporter", "json", ...args]);
+    return { code, ...JSON.parse(stdout) };
+  }
+
+  test.each([
+    ["second", "violation", 1],
+    ["second", "exception", 2],
+    ["search", "violation", 1],
+    ["search", "exception", 2],
+  ])("--bail stops at the %s configuration's %s, before the first has ended", async (where, bug, code) => {
+    const report = await reportOf("--bail", "--set", `where=${where}`, "--set", `bug=${bug}`);
+    expect(report.code).toBe(code);
+    expect(report.notChecked).toContain("job/first");
+    expect(report.notChecked).not.toContain(where === "search" ? "job" : "job/second");
+  });
+
+  test("turns do not change what a configuration finds", async () => {
+    const { simulations } = await reportOf();
+    const { stdout } = await run(folder, ["check", "job.ts/second", "--workers", "1", "--reporter", "json"]);
+    const { runs, steps, inPlace } = JSON.parse(stdout).simulations[0];
+    expect(simulations).toContainEqual(expect.objectContaining({ name: "job/second", runs, steps, inPlace }));
+  });
+});

@@ -1,0 +1,85 @@
+// `synod merge` gives no pass to shards that do not belong together, or that did not pass on their own machines.
+import { createHash } from "node:crypto";
+import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, expect, test, vi } from "vitest";
+import { temporaryFolder } from "../../../support/folder.ts";
+import { run } from "../../../support/run-cli.ts";
+
+const temp = temporaryFolder("mismatched-shards");
+
+const EDITED = join(import.meta.dirname, "../../../fixtures/edited.ts");
+const RUNS = ["--seed", "1", "--runs", "512", "--depth", "5"];
+const SHARDED = {
+  check: { args: ["check", EDITED], prefix: "" },
+  simulate: { args: ["simulate", `${EDITED}/edited/`, ...RUNS], prefix: "simulate-" },
+  mutants: { args: ["mutants", "primary-backup", "--only", "seeded", "--workers", "1"], prefix: "mutants-" },
+};
+
+afterEach(() => vi.unstubAllEnvs());
+
+/** Runs two shards in a new project. `between` changes the project before the second one. */
+async function twoShards(command: keyof typeof SHARDED, between = (_folder: string) => {}) {
+  const folder = mkdtempSync(join(temp, "project-"));
+  const { args, prefix } = SHARDED[command];
+  await run(folder, [...args, "--shard", "1/2"]);
+  between(folder);
+  const second = await run(folder, [...args, "--shard", "2/2"]);
+  const files = [`reports/${prefix}shard-1-of-2.json`, `reports/${prefix}shard-2-of-2.json`] as const;
+  const merge = (...options: readonly string[]) => run(folder, ["merge", ...files, ...options]);
+  return { folder, files, second, merge };
+}
+
+/** Rewrites a shard file as a release of Synod that recorded no build would have written it. */
+function backdate(path: string, tool: string): void {
+  const { digest: _, build: __, ...contents } = JSON.parse(readFileSync(path, "utf8"));
+  const shard = { ...contents, tool };
+  const digest = createHash("sha256").update(JSON.stringify(shard)).digest("hex");
+  writeFileSync(path, JSON.stringify({ ...shard, digest }));
+}
+
+const OTHER_BUILD = { code: 2, stderr: expect.stringContaining("were written by different builds of Synod") };
+
+test.each(["check", "simulate", "mutants"] as const)(
+  "released shards of %s merge with each other, but not with those of another build or version",
+  async (command) => {
+    const { folder, files, merge } = await twoShards(command);
+    const [first, second] = [join(folder, files[0]), join(folder, files[1])];
+    const { tool } = JSON.parse(readFileSync(first, "utf8"));
+    backdate(first, tool);
+    expect(await merge()).toMatchObject(OTHER_BUILD);
+    expect(await merge("--partial")).toMatchObject(OTHER_BUILD);
+    backdate(second, tool);
+    expect(await merge()).toMatchObject({ code: 0, stderr: "" });
+    backdate(second, "synod 0.1.0");
+    expect(await merge()).toMatchObject(OTHER_BUILD);
+  },
+);
+
+test.each(["parameters", "properties", "witnesses", "actions", "expected violations"])(
+  "rejects a simulation whose model had other %s in one shard",
+  async (edit) => {
+    const { merge } = await twoShards("simulate", () => vi.stubEnv("EDIT", edit));
+    for (const options of [[], ["--partial"]])
+      expect(await merge(...options)).toMatchObject({
+        code: 2,
+        stderr: expect.stringContaining(`simulated different versions of edited: the ${edit} differ`),
+      });
+  },
+);
+
+test.each([
+  ["check", []],
+  ["simulate", []],
+  ["simulate", ["--partial"]],
+] as const)("reports a shard's error that belongs to no configuration: %s %j", async (command, options) => {
+  const { folder, second, merge } = await twoShards(command, (project) => {
+    mkdirSync(join(project, "traces"));
+    writeFileSync(join(project, "traces/damaged.json"), "{");
+  });
+  expect(second.code).toBe(2);
+  const { code, stderr } = await merge(...options, "--reporter", "text,json");
+  expect(stderr).toBe(second.stderr.replace(":", " in shard 2/2:"));
+  expect(code).toBe(2);
+  expect(JSON.parse(readFileSync(join(folder, `reports/${command}.json`), "utf8")).verdict).toBe("error");
+});

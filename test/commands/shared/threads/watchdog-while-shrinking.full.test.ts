@@ -1,0 +1,29 @@
+// A call that never returns during shrinking does not hide the failure. These tests wait for real timers.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { temporaryFolder } from "../../../support/folder.ts";
+import { synod } from "../../../support/started.ts";
+
+const folder = temporaryFolder("endless-shrinking");
+const MODEL = "test/fixtures/endless-shortcut.ts";
+const NOTE = /error while shrinking: action add-a has not returned after \d+ s/;
+
+const simulate = (...more: readonly string[]) =>
+  synod("simulate", MODEL, "--seed", "1", "--strategy", "uniform", "--out", folder, ...more);
+
+test("reports the violation as it was found", async () => {
+  const { code, stdout, stderr } = await simulate("--shrink-time", "1", "--reporter", "text,json");
+  expect([code, stderr]).toEqual([1, ""]);
+  expect(stdout).toMatch(/✗ low .*a is 3.*shortcut\.low\.random\.json/s);
+  expect(stdout).toMatch(NOTE);
+  const [failure] = JSON.parse(readFileSync(join(folder, "simulate.json"), "utf8")).models[0].failures;
+  expect(failure.shrunk).toMatchObject({ steps: failure.steps, trace: failure.trace, isShortest: false });
+});
+
+test("an exception stays the reported error", async () => {
+  const { code, stdout, stderr } = await simulate("--set", "throws=true", "--time", "2");
+  expect(code).toBe(2);
+  expect(stderr).toMatch(/^error SYN010 in shortcut: .*a is full/);
+  expect(stdout).toMatch(NOTE);
+});

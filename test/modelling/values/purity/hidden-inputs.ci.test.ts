@@ -1,0 +1,341 @@
+// What a model reads from outside its state gets a warning, even if no audit sees a different result.
+import { generateKeySync, randomUUID } from "node:crypto";
+import { uptime } from "node:os";
+import { gzip, gzipSync } from "node:zlib";
+import * as fc from "fast-check";
+import {
+  actorSystem,
+  always,
+  bag,
+  check,
+  defineModel,
+  defineNode,
+  defineObjectNode,
+  flag,
+  simulate,
+  transitionSystem,
+  violation,
+} from "synod";
+import { schedules } from "synod/fast-check";
+import { afterEach, describe, expect, test, vi } from "vitest";
+import { modelOf } from "../../../support/model-of.ts";
+
+afterEach(() => {
+  vi.useRealTimers();
+  vi.restoreAllMocks();
+});
+
+type Place = "build" | "initial" | "guard" | "handler" | "observer" | "property";
+type Model = Parameters<typeof check>[0];
+
+const anything = always("anything", () => undefined);
+
+/** Returns a model that calls a function in one place, and ignores its result. */
+function createCalling(place: Place, call: () => unknown): Model {
+  const callIn = (here: Place) => void (here === place && call());
+  function build() {
+    callIn("build");
+    const node = defineNode<{ count: number }, never>({
+      name: "node",
+      initial: () => callIn("initial") ?? { count: 0 },
+      on: {},
+      actions: {
+        go: {
+          enabled: ({ count }) => callIn("guard") ?? count < 2,
+          run(self, { record }) {
+            callIn("handler");
+            self.count++;
+            record("gone");
+          },
+        },
+      },
+    });
+    const observers = { seen: { initial: 0, observe: (seen: number) => callIn("observer") ?? seen + 1 } };
+    const system = actorSystem({ nodes: { node: [node] }, network: bag({ noop: "leave" }), observers });
+    return { system, properties: [always("holds", () => callIn("property"))] };
+  }
+  return defineModel({ name: "calling", about: "calls a function", build })();
+}
+
+function createObjectModel(run: () => unknown, fake: ("clock" | "random")[] = []): Model {
+  const node = defineObjectNode({
+    name: "node",
+    fake,
+    create: () => ({ result: "" }),
+    view: (held: { result: string }) => ({ ...held }),
+    on: {},
+    actions: {
+      go: {
+        enabled: ({ result }) => result === "",
+        run(held, { advanceClock }) {
+          if (fake.includes("clock")) advanceClock(86_400_000);
+          held.result = String(run());
+        },
+      },
+    },
+  });
+  const system = actorSystem({ nodes: { node: [node] }, network: bag({ noop: "consume" }) });
+  return modelOf(system, anything);
+}
+
+async function listWarnings(name: string, checking: ReturnType<typeof check> | ReturnType<typeof simulate>) {
+  const { namedWarnings = [] } = await checking;
+  return namedWarnings.filter((each) => each.name === name);
+}
+
+describe("clock-or-random", () => {
+  const listCalls = (model: Model) => listWarnings("clock-or-random", check(model));
+
+  test("is not raised for a clock that the application reads while it formats a stack", async () => {
+    const { prepareStackTrace } = Error;
+    Error.prepareStackTrace = (error, frames) => Date.now() && prepareStackTrace(error, frames);
+    try {
+      const warnings = await listCalls(createCalling("handler", () => Math.random()));
+      expect(warnings).toMatchObject([{ message: expect.stringContaining("calls Math.random") }]);
+    } finally {
+      Error.prepareStackTrace = prepareStackTrace;
+    }
+  });
+
+  describe.each<Place>(["build", "initial", "guard", "handler", "observer", "property"])("in the %s", (place) => {
+    const create = () => createCalling(place, () => randomUUID());
+    const message = /calls crypto\.randomUUID at \S+hidden-inputs\.ci\.test\.ts:\d+, .*; use `choose`/;
+
+    test.each<[string, (model: Model) => Parameters<typeof listWarnings>[1]]>([
+      ["an explicit search", (model) => check(model, { engine: "explicit" })],
+      ["a search with diagrams", (model) => check(model, { engine: "diagrams" })],
+      ["random runs", (model) => simulate(model, { runs: 2, seed: 1 })],
+    ])("is noticed by %s", async (_, examine) => {
+      const warnings = await listWarnings("clock-or-random", examine(create()));
+      expect(warnings).toMatchObject([{ message: expect.stringMatching(message) }]);
+    });
+
+    test("is noticed by schedules", async () => {
+      await expect(async () =>
+        fc.sample(schedules(create(), { strict: true }), { seed: 1, numRuns: 3 }),
+      ).rejects.toThrow(message);
+    });
+  });
+
+  test.each<[string, () => unknown]>([
+    ["Date.now", () => Date.now()],
+    ["new Date()", () => new Date()],
+    ["Math.random", () => Math.random()],
+    ["performance.now", () => performance.now()],
+    ["performance.timeOrigin", () => performance.timeOrigin],
+    ["process.uptime", () => process.uptime()],
+    ["os.uptime", () => uptime()],
+    ["Intl.DateTimeFormat.format", () => new Intl.DateTimeFormat("en").format()],
+    ["Intl.DateTimeFormat.formatToParts", () => new Intl.DateTimeFormat("en").formatToParts()],
+    ["crypto.generateKeySync", () => generateKeySync("hmac", { length: 64 })],
+  ])("names %s", async (source, call) => {
+    expect(await listCalls(createCalling("handler", call))).toMatchObject([
+      { subject: expect.stringContaining(`hidden-inputs.ci.test.ts: ${source} `) },
+    ]);
+  });
+
+  test("is noticed in the initial state of a bare system, and in an action of a transition system", async () => {
+    const initial = () => ({ isRare: Math.random() === 0.5 });
+    const node = defineNode<object, never>({ name: "node", initial, on: {} });
+    const actors = actorSystem({ nodes: { node: [node] }, network: bag({ noop: "leave" }) });
+    expect(await listCalls(modelOf(actors, anything))).toHaveLength(1);
+    const actions = [{ name: "go", reads: [], next: initial }];
+    expect(await listCalls(modelOf(transitionSystem({ initial: { isRare: true }, actions }), anything))).toHaveLength(
+      1,
+    );
+  });
+
+  test("is noticed in one late step of a long run", async () => {
+    const node = defineNode<{ count: number }, never>({
+      name: "node",
+      initial: () => ({ count: 0 }),
+      on: {},
+      actions: { tick: { run: (self) => void (++self.count === 1500 && Date.now()) } },
+    });
+    const system = actorSystem({ nodes: { node: [node] }, network: bag({ noop: "leave" }) });
+    const running = simulate(modelOf(system, anything), { runs: 4, seed: 1, depth: 2000 });
+    expect(await listWarnings("clock-or-random", running)).toHaveLength(1);
+  });
+
+  test("spares given dates, the console and fixed stubs", async () => {
+    const format = () => new Intl.DateTimeFormat("en").format(new Date(0));
+    expect(await listCalls(createCalling("handler", format))).toEqual([]);
+    expect(await listCalls(createCalling("handler", () => [console.time("t"), console.timeEnd("t")]))).toEqual([]);
+    vi.useFakeTimers({ toFake: ["Date"] });
+    vi.spyOn(Math, "random").mockReturnValue(0.5);
+    expect(await listCalls(createCalling("handler", () => [Date.now(), new Date(), Math.random()]))).toEqual([]);
+  });
+
+  test("suggests the missing fake to an object", async () => {
+    const warnings = await listCalls(createObjectModel(() => void [Date.now(), Math.random()], ["clock"]));
+    expect(warnings).toMatchObject([{ message: expect.stringContaining('add `fake: ["random"]` to its node') }]);
+  });
+
+  test("`fake` covers the less common sources", async () => {
+    const seen = new Set<string>();
+    const read = () => {
+      const date = new Intl.DateTimeFormat("en-CA", { timeZone: "UTC" }).format();
+      seen.add(`${date} ${process.uptime()} ${performance.timeOrigin + performance.now() - Date.now()}`);
+      return generateKeySync("hmac", { length: 64 }).export().toString("hex");
+    };
+    expect(await listCalls(createObjectModel(read, ["clock", "random"]))).toEqual([]);
+    expect([...seen]).toEqual(["2025-01-02 86401 0"]);
+  });
+});
+
+describe("deferred-work", () => {
+  const listWork = (run: () => unknown) => listWarnings("deferred-work", check(createObjectModel(() => void run())));
+  // biome-ignore lint/suspicious/noThenProperty: a lazy query has this form
+  const query: unknown = { then() {} };
+  const { fromAsync } = Array as { fromAsync?: (items: unknown[]) => unknown };
+
+  test.each<[string, () => unknown]>([
+    ["a thenable", () => Promise.resolve(query)],
+    ["a resolved thenable", () => new Promise((resolve) => resolve(query))],
+    ["a returned thenable", async () => query],
+    ["compression", () => gzip("entry", () => {})],
+  ])("includes %s", async (_, run) => {
+    expect(await listWork(run)).not.toEqual([]);
+  });
+
+  test.runIf(fromAsync)("includes Array.fromAsync", async () => {
+    expect(await listWork(() => fromAsync?.([1]))).not.toEqual([]);
+  });
+
+  test("excludes promises without a callback, and synchronous compression", async () => {
+    expect(await listWork(() => [Promise.resolve(1), new Promise(() => {}), (async () => 1)(), gzipSync("")])).toEqual(
+      [],
+    );
+  });
+});
+
+test("getOrInsert cannot change a stored Map", async () => {
+  const system = transitionSystem({ initial: { table: new Map() }, actions: [] });
+  const inserts = always<{ table: Map<string, number> }>("inserts", ({ table }) =>
+    table.getOrInsert("key", 1) === 1 ? undefined : violation("another value"),
+  );
+  await expect(check(modelOf(system, inserts))).rejects.toMatchObject({ code: "SYN011" });
+});
+
+let requests = 0;
+let firstCount: number | undefined;
+let calls = 0;
+let limit = 0;
+let isCareful = false;
+let table: number[] | undefined;
+let squares: number[] | undefined;
+
+const store: { owner?: number } = {};
+const tally = { calls: 0 };
+const locks = new Map<string, number>();
+const jobs = [1];
+const cache = new Map<number, number>();
+const switches = [{ isOn: true }];
+const lamps = new Map([["hall", { isOn: true }]]);
+const digits = new Uint8Array(1);
+const templates = [{ isOn: true }];
+
+const isRare = () => ++requests % 1e9 === 0;
+
+function getSquares() {
+  if (squares) return squares;
+  squares = [0, 1, 4];
+  return squares;
+}
+
+function setLimit(wanted: number) {
+  limit = wanted;
+}
+
+function createCounter(mayGo: (count: number) => boolean) {
+  const next = ({ count }: { count: number }) => (count < 2 && mayGo(count) ? { count: count + 1 } : undefined);
+  const system = transitionSystem({ initial: { count: 0 }, actions: [{ name: "go", reads: ["count"], next }] });
+  return { system, properties: [anything] };
+}
+
+describe("module-variable", () => {
+  const parameters = { careful: flag({ default: false, about: "whether to take care" }) };
+  const about = { name: "variables", about: "uses module variables", parameters };
+  const listVariables = async (model: Model) =>
+    (await listWarnings("module-variable", check(model))).map(({ subject }) => subject?.split(": ")[1]);
+
+  test("a step assigns one through a helper", async () => {
+    const model = defineModel({ ...about, build: () => createCounter(() => !isRare()) })();
+    const message = /changes the module variable requests at \S+hidden-inputs\.ci\.test\.ts:\d+/;
+    expect(await listVariables(model)).toEqual(["requests"]);
+    expect(await listWarnings("module-variable", simulate(model, { runs: 1, seed: 1 }))).toMatchObject([
+      { message: expect.stringMatching(message) },
+    ]);
+    expect(() => schedules(model, { strict: true })).toThrow(message);
+  });
+
+  test("a step of a bare system keeps an argument in one", async () => {
+    const { system } = createCounter((count) => {
+      firstCount ??= count;
+      return firstCount >= 0;
+    });
+    expect(await listVariables(modelOf(system, anything))).toEqual(["firstCount"]);
+  });
+
+  test("a step changes the object in one, but may count its calls or fill a cache", async () => {
+    const { system } = createCounter((count) => {
+      store.owner ??= count;
+      if (!locks.has("door")) locks.set("door", count);
+      const job = jobs.shift() ?? 0;
+      if (!cache.has(count)) cache.set(count, count * 2);
+      tally.calls++;
+      return store.owner + job + Number(cache.get(count)) >= 0;
+    });
+    expect((await listVariables(modelOf(system, anything))).sort()).toEqual(["jobs", "locks", "store"]);
+  });
+
+  test("a step changes a part of the object in one, but may change a copy", async () => {
+    const { system } = createCounter((count) => {
+      const first = switches[count * 0] as { isOn: boolean };
+      first.isOn = true;
+      (lamps.get("hall") as { isOn: boolean }).isOn = true;
+      digits[0] = 0;
+      const copy = { ...templates[0] };
+      copy.isOn = false;
+      return switches.length + lamps.size + digits.length > 0;
+    });
+    expect((await listVariables(modelOf(system, anything))).sort()).toEqual(["digits", "lamps", "switches"]);
+  });
+
+  test("only some builds set one", async () => {
+    const model = defineModel({
+      ...about,
+      build({ careful }) {
+        if (careful) isCareful = true;
+        return createCounter(() => !isCareful);
+      },
+    });
+    expect(await listVariables(model())).toEqual(["isCareful"]);
+  });
+
+  test("every build may set one, also on each branch or through a helper", async () => {
+    const model = defineModel({
+      ...about,
+      build({ careful }) {
+        setLimit(careful ? 1 : 2);
+        if (careful) isCareful = true;
+        else isCareful = false;
+        return createCounter((count) => count < limit || isCareful);
+      },
+    });
+    expect(await listVariables(model())).toEqual([]);
+  });
+
+  test("lazy values, counters for a test and local variables are harmless", async () => {
+    function mayGo(count: number) {
+      calls++;
+      table ??= [0, 1, 2];
+      let requests = count;
+      requests++;
+      return table.includes(requests) && getSquares().length > 0;
+    }
+    calls = 0;
+    expect(await listVariables(defineModel({ ...about, build: () => createCounter(mayGo) })())).toEqual([]);
+    expect(calls).toBeGreaterThan(0);
+  });
+});
