@@ -60,7 +60,7 @@ const projects: readonly Settings[] = [
     exclude: ["test/**/*.{ci,ci.isolated,full}.test.ts"],
     // These tests never wait, and each further worker would load and optimize the sources again. Vitest allows another
     // number of workers only in a group of its own.
-    maxWorkers: availableParallelism(),
+    maxWorkers: Math.min(2, availableParallelism()),
     sequence: { groupOrder: 1 },
   }),
 ];

@@ -1,62 +1,47 @@
-// Long simulations give the same runs and the same failure with any number of threads.
-import { mkdtempSync, readdirSync, readFileSync } from "node:fs";
+// `synod simulate --workers` produces the same runs, output and saved files with any number of threads.
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { simulate } from "synod";
 import { expect, test } from "vitest";
-import { basicPaxos } from "../../models/basic-paxos/index.ts";
-import { ROUND_LENGTH } from "../../src/random/simulate/runner.ts";
+import { bundled } from "../support/bundled.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../support/folder.ts";
-import { seedWhere } from "../support/seeds.ts";
 import { synod } from "../support/started.ts";
 
 const folder = temporaryFolder("simulate-workers", IN_REPOSITORY);
 
-/** Returns the normalized JSON report, the saved traces, and the threads that performed the runs. */
-async function simulated(workers: number, ...words: string[]) {
-  const out = mkdtempSync(join(folder, "run-"));
-  const common = ["--workers", String(workers), "--reporter", "json", "--out", out, "--quiet"];
-  const { code, stdout } = await synod("simulate", ...words, ...common);
-  const document = JSON.parse(stdout, (key, value) =>
-    ["timings", "seconds", "memory", "evaluations", "trace"].includes(key) ? undefined : value,
-  );
-  const threads = document.models.map(({ engine }: { engine?: { threads: number } }) => engine?.threads);
-  for (const model of document.models) delete model.engine;
-  const traces = readdirSync(out, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map(({ name, parentPath }) => [name, readFileSync(join(parentPath, name), "utf8")]);
-  return { found: { code, document, traces }, threads };
+test("reports a reducer's exception the same way as a single thread", async () => {
+  const faulty = await bundled(new URL("../fixtures/faulty.ts", import.meta.url), folder, [/^synod/]);
+  const words = [faulty, "--set", "fault=throws", "--runs", "600", "--seed", "1"];
+  const { code, stderr } = await synod("simulate", ...words, "--workers", "1", "--out", folder);
+  expect(stderr).toContain("SYN010");
+  expect(await synod("simulate", ...words, "--workers", "2", "--out", folder)).toMatchObject({ code, stderr });
+});
+
+// The worker has the slow second draw, which fails, while the command's thread goes on to the third, which throws.
+test.each(["a step", "build"])("an exception in %s of a later draw does not hide a violation", async (place) => {
+  const file = join(folder, `later-${place.length}.js`);
+  writeFileSync(
+    file,
+    `import { always, defineModel, integer, transitionSystem, violation } from "synod";
+const parameters = { n: integer({ about: "a number", default: 0, min: 0, max: 20 }) };
+const DRAWN = Array.from({ length: 20 }, (_, at) => at + 1);
+const [FIRST, SECOND] = [20, 17];
+const configurations = [{ name: "drawn", about: "any number", runs: 4, draw: { n: DRAWN } }];
+function build({ n }) {
+  const isLater = ![0, 1, FIRST, SECOND].includes(n);
+  const next = ({ count }) => {
+    if (n === SECOND) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+    if (isLater) throw new Error("a later draw");
+    return count < 5 ? { count: count + 1 } : undefined;
+  };
+  if (isLater && ${place === "build"}) throw new Error("a later draw");
+  const system = transitionSystem({ initial: { count: 0 }, actions: [{ name: "add", reads: ["count"], next }] });
+  const small = always("small", ({ count }) => (n === SECOND && count > 3 ? violation("big") : undefined));
+  return { system, properties: [small] };
 }
-
-/** Use enough runs of the correct model for every thread to get some. */
-const RUNS = 1500;
-
-test("produces the same runs and stops at the same failure with one or several threads", async () => {
-  // The failure must come after two rounds, so that several threads participate.
-  const seed = await seedWhere(async (seed) => {
-    const { asExpected, runs } = await simulate(basicPaxos.configured("adopt-lowest"), { seed, runs: RUNS, depth: 20 });
-    return asExpected && runs > 2 * ROUND_LENGTH;
-  });
-  const words = [
-    "basic-paxos/adopt-lowest",
-    "two-phase-commit/",
-    "--seed",
-    String(seed),
-    "--runs",
-    String(RUNS),
-    "--depth",
-    "20",
-    "--coverage",
-  ];
-  const { found, threads } = await simulated(1, ...words);
-  expect(threads).toEqual([1, 1]);
-  expect(found.document.models[0]).toMatchObject({ verdict: "violated", asExpected: true });
-  expect(found.document.models[0].runs).toBeGreaterThan(2 * ROUND_LENGTH);
-  expect(found.document.models[1].runs).toBe(RUNS);
-  expect(found.traces.length).toBe(2);
-  for (const workers of [2, 4]) {
-    const again = await simulated(workers, ...words);
-    expect(again.found).toEqual(found);
-    expect(again.threads[1]).toBe(workers);
-    expect(again.threads[0]).toBeGreaterThan(1);
+export default defineModel({ name: "later", about: "counts", parameters, configurations, build });`,
+  );
+  for (const workers of ["1", "2"]) {
+    const words = [`${file}/drawn`, "--seed", "1", "--shrink-time", "0", "--workers", workers, "--out", folder];
+    expect(await synod("simulate", ...words)).toMatchObject({ code: 1, stdout: expect.stringContaining("✗ small") });
   }
 });

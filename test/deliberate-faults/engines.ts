@@ -183,7 +183,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/base/warning.ts",
     right: "? named.message : formatWarningLabel(named)",
     wrong: "? named.message : named.name",
-    test: "test/modelling/define/accepted-warnings.test.ts",
+    test: "test/modelling/define/accepted-warnings.ci.test.ts",
     name: "leaves that about another",
   },
   {
@@ -191,7 +191,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/modelling/actors/layers.ts",
     right: "!hasDelay && !disconnects",
     wrong: "components.length === 0",
-    test: "test/search/engine/diagrams/split-inboxes.test.ts",
+    test: "test/search/engine/diagrams/split-inboxes.ci.test.ts",
     name: "an inbox stays split",
   },
   {
@@ -199,7 +199,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/search/engine/diagrams/levels.ts",
     right: "level === all.at(-1) || ",
     wrong: "",
-    test: "test/search/engine/diagrams/split-inboxes.test.ts",
+    test: "test/search/engine/diagrams/split-inboxes.ci.test.ts",
     name: "that the trial runs missed",
   },
   {
@@ -207,7 +207,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/search/engine/diagrams/changes.ts",
     right: "needsMessage ? [] : expandWithInbox([])",
     wrong: "[]",
-    test: "test/search/engine/diagrams/split-inboxes.test.ts",
+    test: "test/search/engine/diagrams/split-inboxes.ci.test.ts",
     name: "an inbox stays split",
   },
   {
@@ -215,7 +215,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/search/engine/operations.ts",
     right: " && update.drops === undefined",
     wrong: "",
-    test: "test/search/engine/diagrams/split-inboxes.test.ts",
+    test: "test/search/engine/diagrams/split-inboxes.ci.test.ts",
     name: "an inbox stays split",
   },
   {

@@ -15,7 +15,7 @@ import { protocolFaults } from "./protocols.ts";
 import { logFaults } from "./replicated-log.ts";
 import { logExtensionFaults } from "./replicated-log-extensions.ts";
 
-/** test/starter/replication.ci.test.ts violates each of these. */
+/** test/starter/replication.full.test.ts violates each of these. */
 const GUARANTEES = library.replicatedStateMachine().properties.map(({ name }) => name);
 
 /** No bundled model uses these. test/properties/ has states that violate them. */

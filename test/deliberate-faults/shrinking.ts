@@ -55,7 +55,7 @@ export const shrinkingFaults: readonly CaughtByTest[] = [
     file: "src/random/shrink/detours.ts",
     right: "at = lastVisit;",
     wrong: "at = Math.min(at, lastVisit);",
-    test: "test/random/shrink/detours.test.ts",
+    test: "test/random/shrink/detours.ci.test.ts",
     name: "the parts between equal states",
   },
   {
@@ -63,7 +63,7 @@ export const shrinkingFaults: readonly CaughtByTest[] = [
     file: "src/random/shrink/passes.ts",
     right: "const REMOVAL_WORK = 0.5 * SECOND;",
     wrong: "const REMOVAL_WORK = 500 * SECOND;",
-    test: "test/random/shrink/detours.test.ts",
+    test: "test/random/shrink/detours.ci.test.ts",
     name: "the search gets its turn",
   },
   {
@@ -135,7 +135,7 @@ export const shrinkingFaults: readonly CaughtByTest[] = [
     file: "src/random/shrink/shrink.ts",
     right: "deadline.isOver() || passes.totalWork > allowance.remaining",
     wrong: "deadline.isOver() || passes.totalWork < allowance.remaining",
-    test: "test/random/shrink/seeded-bugs.test.ts",
+    test: "test/random/shrink/seeded-bugs.ci.test.ts",
     name: "shrinks to a near-minimal length",
   },
 ];

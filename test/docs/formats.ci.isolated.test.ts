@@ -64,7 +64,7 @@ test("every reporter and format is documented", () => {
 
 test("every symbol in the text output is documented", () => {
   const transcripts = ["check", "failure", "limits"].map((name) =>
-    readFileSync(join(import.meta.dirname, `../commands/${name}.md`), "utf8"),
+    readFileSync(join(import.meta.dirname, `../commands/transcripts/${name}.md`), "utf8"),
   );
   const printed = transcripts.flatMap((text) =>
     [...text.matchAll(/^```console\n(.*?)^```/gms)].map(([, shown]) => shown),

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { rerun } from "../commands/transcripts/transcript.ts";
+import { rerun } from "../support/transcript.ts";
 
 test("torture.md matches the CLI output", async () => {
   const path = join(import.meta.dirname, "log/torture/torture.md");

@@ -1,5 +1,5 @@
 // Cases with known answers for time, disks, partitions and choices. Each threshold is checked on both sides. The cases
-// for refinement are in test/models/refinements.ci.test.ts.
+// for refinement are in test/models/refinements.full.test.ts.
 import { leaderElection } from "synod/models/leader-election";
 import { etcdReorderedAppends, natsTruncatedLog } from "synod/models/published";
 import { describe, expect, test } from "vitest";

@@ -13,13 +13,6 @@ import { evaluateAtEnd, replay } from "../support/steps.ts";
 const root = join(import.meta.dirname, "../..");
 const broken = primaryBackup({ backups: 3 });
 
-test("a correct model holds in all runs", async () => {
-  await fc.assert(
-    fc.property(schedules(basicPaxos()), ({ holds, failure }) => holds && failure === undefined),
-    { seed: 1 },
-  );
-});
-
 test("a failing property prints the shrunk trace instead of a list of numbers", async () => {
   const details = await detailsOf(
     fc.property(schedules(broken), ({ holds }) => holds),

@@ -29,7 +29,15 @@ test.each(FLAWS)("a small check with the flaw %s has the same exit code with eve
   await expectSameExitCode({ ...check, isStrict: true }, withWorkers(REPORTS, 2), out);
 });
 
-// `npm run test:ci` has the misspelt field.
+test("a text report and JSON have the same exit code under a memory limit", async () => {
+  const check = { counters: 8, top: 8, flaw: "misspelt", at: 11, memory: "220M", isStrict: true } as const;
+  const variants = [
+    ["--reporter", "text", "--workers", "2"],
+    ["--reporter", "json", "--workers", "1"],
+  ];
+  await expectSameExitCode(check, variants, out);
+});
+
 test.each([
   { flaw: "none", top: 8, at: 10, memory: "220M", workers: 1 },
   { flaw: "overflow", top: 8, at: 14, memory: "300M", workers: 2 },

@@ -7,8 +7,8 @@ import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
 import { bundled } from "../../support/bundled.ts";
 import { IN_REPOSITORY, temporaryFolder } from "../../support/folder.ts";
-import { freeEndpoints } from "../../support/ports.ts";
 import { run } from "../../support/run-cli.ts";
+import { page, writeExamples } from "./guide-examples.ts";
 
 const folder = temporaryFolder("docs", IN_REPOSITORY);
 const servers: ChildProcess[] = [];
@@ -19,10 +19,7 @@ afterAll(() => {
 const programOf = (name: string) => bundled(pathToFileURL(join(folder, name)), folder, [/^synod/]);
 
 test("servers started from any directory sell a seat once, change membership and write valid journals", async () => {
-  const page = readFileSync(join(import.meta.dirname, "../../../docs/extras/replicated-log.md"), "utf8");
-  const endpoints = await freeEndpoints(4);
-  for (const [, name = "", code = ""] of page.matchAll(/^```ts file=(\S+)\n(.*?)^```$/gms))
-    writeFileSync(join(folder, name), code.replace(/\[.*740.*\]/, JSON.stringify(endpoints)));
+  await writeExamples(folder);
   const server = await programOf("server.ts");
   for (const self of ["0", "1", "2", "3"])
     servers.push(spawn(process.execPath, [server, self, "--create"], { stdio: "inherit" }));
@@ -44,11 +41,5 @@ test("servers started from any directory sell a seat once, change membership and
     ...[0, 1, 2, 3].map((self) => `data/${self}/journal.ndjson`),
   ]);
   expect(text).toMatch(/^✓ data\/0\/journal.ndjson and 3 more\n {4}all \d+ lines are steps of replicated-log\n/);
-  expect(code).toBe(0);
-});
-
-test("the log survives `synod torture`", async () => {
-  const { text, code } = await run(folder, ["torture", "torture.ts"]);
-  expect(text).toMatch(/✓ .* the history is linearizable\n.*✓ all .* lines are steps of replicated-log\n$/s);
   expect(code).toBe(0);
 });

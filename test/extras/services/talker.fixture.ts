@@ -1,4 +1,4 @@
-/** The server that the flows of flows.ci.test.ts call. */
+/** The server that the flows of flows.full.test.ts call. */
 import { defineProcess, Failure, later } from "synod/services";
 
 export const server = defineProcess({

@@ -38,7 +38,7 @@ test.each<[keyof typeof synod, ...unknown[]]>([
   expect(() => (Reflect.get(synod, name) as (...args: unknown[]) => unknown)(...args)).toThrow(
     expect.objectContaining({
       code: "SYN006",
-      message: expect.stringMatching(new RegExp(`^${name} at form\\.test\\.ts:\\d+ needs `)),
+      message: expect.stringMatching(new RegExp(`^${name} at node-definition\\.test\\.ts:\\d+ needs `)),
       hint: expect.stringContaining(`Write it as in: ${name}(`),
     }),
   );

@@ -25,7 +25,7 @@ export async function expectToHoldInRuns(name: string, set: object, runs: number
   expect(witnesses).toMatchObject([{ name: "refines-state-machine-advances", run: expect.any(Number) }]);
 }
 
-/** The bugs that are tried on every commit. The full suite tries the others. */
+/** The bugs that are quick to find. large-state-machine.full.test.ts tries the others. */
 export const quickBugs = [
   "half-is-enough",
   "executes-over-a-gap",

@@ -1,4 +1,4 @@
-// Bytes of another realm, and bytes that are views of a larger buffer. Like bytes.ci.isolated.test.ts, this is
+// Bytes of another realm, and bytes that are views of a larger buffer. Like bytes.full.test.ts, this is
 // isolated.
 import { runInNewContext } from "node:vm";
 import {

@@ -2,7 +2,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { applyEdits } from "../../edits/paxos-edits.ts";
 import { paxosProject } from "./project.ts";
 
 const SCAFFOLDING = /^(?:bounds|cluster|any-log|model|view|lemmas|takeovers|efficiency|termination)\.ts$/;
@@ -22,14 +21,6 @@ test("its protocol has at most 850 lines, and only the import paths change", asy
   expect(JSON.parse(read("../package.json")).devDependencies).toHaveProperty("fast-check");
 });
 
-test("the project passes a small search, and fails with quorums of one", async () => {
-  const { synod } = await paxosProject();
-  expect(synod("check", "paxos/model.ts", "--set", "requests=1", "--strict")).toMatchObject({ status: 0 });
-  const { status, stdout } = synod("check", "paxos/pipelining", "--set", "quorum=1");
-  expect(stdout).toContain("✗ agreement");
-  expect(status).toBe(1);
-});
-
 test("it mentions no file that it lacks, and its script runs the commands of its workflow", async () => {
   const { folder } = await paxosProject();
   const read = (path: string) => readFileSync(join(folder, path), "utf8");
@@ -40,15 +31,4 @@ test("it mentions no file that it lacks, and its script runs the commands of its
   expect(commands).toHaveLength(3);
   for (const command of commands)
     expect(read(".github/workflows/synod.yml").replace(" --time 10m", "")).toContain(command.replace(" --bail", ""));
-});
-
-test("a search says what it leaves out, and a lemma says what it is", async () => {
-  const { folder, synod } = await paxosProject();
-  expect(synod("check", "paxos/burst").stdout).toContain(
-    "not covered: a third server; a second client; leader changes",
-  );
-  applyEdits(folder, [{ file: "replica.ts", right: '["promised", "votes"]', wrong: '["votes"]' }]);
-  expect(synod("check", "paxos/crash").stdout).toMatch(
-    /✗ promises-are-kept.*\n +the promise of epoch \d+ is taken back \(edit this lemma/s,
-  );
 });

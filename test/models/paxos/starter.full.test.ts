@@ -84,3 +84,22 @@ test.each(Object.entries(breakingLemmas))(
     expect(stdout).toContain(`✗ ${lemma} `);
   },
 );
+
+test("the project passes a small search, and fails with quorums of one", async () => {
+  const { synod } = await paxosProject();
+  expect(synod("check", "paxos/model.ts", "--set", "requests=1", "--strict")).toMatchObject({ status: 0 });
+  const { status, stdout } = synod("check", "paxos/pipelining", "--set", "quorum=1");
+  expect(stdout).toContain("✗ agreement");
+  expect(status).toBe(1);
+});
+
+test("a search says what it leaves out, and a lemma says what it is", async () => {
+  const { folder, synod } = await paxosProject();
+  expect(synod("check", "paxos/burst").stdout).toContain(
+    "not covered: a third server; a second client; leader changes",
+  );
+  applyEdits(folder, [{ file: "replica.ts", right: '["promised", "votes"]', wrong: '["votes"]' }]);
+  expect(synod("check", "paxos/crash").stdout).toMatch(
+    /✗ promises-are-kept.*\n +the promise of epoch \d+ is taken back \(edit this lemma/s,
+  );
+});

@@ -1,5 +1,5 @@
 // The rules by which a system goes on once the faults are over, and what `recovers` concludes from that.
-import { type AboutRecovery, check, eventually, recovers, type System, scenario, set, violation } from "synod";
+import { type AboutRecovery, check, eventually, recovers, type System, set, violation } from "synod";
 import { describe, expect, test } from "vitest";
 import { counters } from "../../search/engine/counters.ts";
 import { modelOf } from "../../support/model-of.ts";
@@ -174,18 +174,6 @@ describe("the verdict", () => {
       disrupt: { after: 10, run: (_, { reached }) => reached("terms") },
     });
     expect(await resultOf(system, (state) => countIn(state) > 1)).toMatchObject({ status: "unknown" });
-  });
-
-  test("is undecided if the deadline is too many steps away", async () => {
-    const system = ticker({
-      gossip: { after: 1, run: (self, { choose }) => void Object.assign(self, { count: choose([0, -1]) }) },
-      tick: { after: 1e9, run: (self) => void Object.assign(self, { count: 1 }) },
-    });
-    const model = modelOf(
-      system,
-      recovers("progress", (state) => countIn(state as never) > 0),
-    );
-    expect(() => scenario(model, "").violated).toThrow("100,000 steps");
   });
 
   test("needs no deadline if the states are exhausted", async () => {

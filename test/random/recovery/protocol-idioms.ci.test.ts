@@ -1,54 +1,25 @@
 // Backoff, random retries, bounded clients and outages give `recovers` neither false alarms nor false passes.
 
-import {
-  type AboutRecovery,
-  actorSystem,
-  bag,
-  check,
-  defineNode,
-  eventually,
-  recovers,
-  type System,
-  simulate,
-} from "synod";
+import { bag, check, eventually, recovers, simulate } from "synod";
 import { describe, expect, test } from "vitest";
 import { FILE_LAYOUT, TEST_LAYOUT } from "../../../src/report/parts/layout.ts";
 import { renderTrace } from "../../../src/report/parts/trace-text.ts";
 import { formatAssumptions } from "../../../src/report/result-summary.ts";
 import { modelOf } from "../../support/model-of.ts";
-import { countIn, isDone, service, ticker } from "./clusters.ts";
-
-type Goal<State> = Parameters<typeof recovers<State>>[1];
-
-const checked = <State>(system: System<State>, goal: Goal<State>, options?: AboutRecovery<State>) =>
-  check(modelOf(system, recovers("progress", goal, options)));
-
-async function resultOf<State>(system: System<State>, goal: Goal<State>, options?: AboutRecovery<State>) {
-  return (await checked(system, goal, options)).properties[0];
-}
-
-const HELD = { status: "held" };
-const VIOLATED = { status: "violated" };
-const STUCK = { counterexample: { evidence: { details: { isStuckForGood: true } } } };
-
-type Counter = { count: number; isDone: boolean };
-type Note = { readonly type: "note"; readonly number?: number };
-type Parts = Partial<Parameters<typeof defineNode<Counter, Note>>[0]>;
-
-/** Without a timeout in the budget, only the fault-free run fires the timers. */
-function cluster(parts: readonly Parts[], more: object = { faults: { timeout: 0 } }) {
-  const initial = () => ({ count: 0, isDone: false });
-  const node = parts.map((each) => defineNode<Counter, Note>({ name: "node", initial, on: {}, ...each }));
-  return actorSystem({ nodes: { node }, network: bag({ noop: "leave" }), ...more });
-}
-
-type State = { readonly nodes: { readonly node: readonly Counter[] } };
-const someIsDone = ({ nodes }: State) => nodes.node.some((each) => each.isDone);
-const countUp = (self: Counter) => void self.count++;
-const finish = (self: Counter) => void Object.assign(self, { isDone: true });
-const heartbeat = (run: NonNullable<Parts["timers"]>[string]["run"]): Parts => ({
-  timers: { beat: { after: 50, run } },
-});
+import { isDone, service } from "./clusters.ts";
+import {
+  checked,
+  cluster,
+  countUp,
+  finish,
+  HELD,
+  heartbeat,
+  type Parts,
+  resultOf,
+  STUCK,
+  someIsDone,
+  VIOLATED,
+} from "./idiomatic-nodes.ts";
 
 describe("chance", () => {
   /** Each of its states starts another series of random numbers. */
@@ -121,34 +92,10 @@ describe("beside heartbeats", () => {
     expect(await resultOf(cluster([idle, report, backoff(30)]), someIsDone)).toMatchObject(VIOLATED);
   });
 
-  test("that count, backoff still ends in a verdict", async () => {
-    expect(await resultOf(cluster([heartbeat(countUp), backoff(18)]), someIsDone)).toMatchObject(HELD);
-    expect(await resultOf(cluster([heartbeat(countUp), backoff(30)]), someIsDone)).toMatchObject(VIOLATED);
-  });
-
-  test("that feed it only now and then, a watchdog is not fired by skipping time", async () => {
-    const system = ticker({
-      beat: {
-        after: 1,
-        run(self, { resetTimer }) {
-          self.count = (self.count + 1) % 50;
-          if (self.count === 0) resetTimer("watchdog");
-        },
-      },
-      watchdog: { after: 500, run: (_, { reached }) => reached("fired") },
-    });
-    expect(await resultOf(system, (state) => countIn(state) < 0)).toMatchObject(STUCK);
-  });
-
   const sending = heartbeat((_, { send }) => send("node 1", { type: "note" }));
   const sleeper = (needed: number): Parts => ({
     timers: { wake: { after: 10_000, enabled: ({ count }) => count === 0, run: countUp } },
     on: { note: (self) => void (self.count > 0 && ++self.count === needed && finish(self)) },
-  });
-
-  test("ignored messages do not hide a stall", async () => {
-    const deaf: Parts = { timers: { retry: { after: 10_000, run() {} } }, on: { note() {} } };
-    expect(await resultOf(cluster([sending, deaf]), someIsDone)).toMatchObject(STUCK);
   });
 
   test("a goal is not reached by losing deferred messages", async () => {

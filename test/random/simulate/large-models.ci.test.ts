@@ -1,75 +1,11 @@
 // Random runs of a model whose values never repeat, so that nearly every step runs a reducer.
 
-import {
-  actorSystem,
-  always,
-  alwaysEach,
-  bag,
-  defineNode,
-  ModelError,
-  type Property,
-  simulate,
-  step,
-  transitionSystem,
-  violation,
-} from "synod";
+import { actorSystem, always, alwaysEach, bag, defineNode, step, transitionSystem, violation } from "synod";
 import { expect, test } from "vitest";
 import { RandomRunner } from "../../../src/random/simulate/runner.ts";
 import { sameInAllModes } from "../../differential/random-runs.ts";
 import { replay } from "../../support/steps.ts";
-
-interface Peer {
-  digest: number;
-  heard: number;
-  name: string;
-  extra?: unknown;
-}
-type Gossip = { type: "gossip"; digest: number };
-
-const PEERS = 6;
-
-/** Every peer passes on a digest of what it has heard, so about thirty messages are in flight at all times. */
-function gossip(also: (self: Peer) => void = () => {}) {
-  const peer = defineNode<Peer, Gossip>({
-    name: "peer",
-    initial: (index) => ({ digest: index, heard: 0, name: `peer ${index}` }),
-    start: ({ digest }, { broadcast }) => broadcast("peer", { type: "gossip", digest }),
-    on: {
-      gossip(self, { digest }, { from, send }) {
-        self.digest = (31 * self.digest + digest + 1) % 1_000_003;
-        self.heard++;
-        also(self);
-        send(from, { type: "gossip", digest: self.digest });
-      },
-    },
-  });
-  return actorSystem({ nodes: { peer: Array.from({ length: PEERS }, () => peer) }, network: bag({ noop: "leave" }) });
-}
-type State = ReturnType<ReturnType<typeof gossip>["state"]>;
-
-const named = always<State>("named", ({ nodes }) => (nodes.peer[0]?.name ? undefined : violation("no name")));
-
-function simulated(system: ReturnType<typeof gossip>, properties: readonly Property<State>[] = [named], runs = 100) {
-  return simulate(
-    { name: "gossip", parameters: {}, system, properties, acceptWarnings: { "constant-field: named": "names stay" } },
-    { seed: 1, runs, depth: 100, strategy: "uniform" },
-  );
-}
-
-/** Returns a function that starts to store random numbers after so many calls, when the first audited runs are over. */
-function impureAfter(calls: number) {
-  let left = calls;
-  return (self: Peer) => {
-    if (--left < 0) self.extra = Math.random();
-  };
-}
-
-test("a step runs one reducer, however many events are pending", async () => {
-  let calls = 0;
-  const { steps, verdict } = await simulated(gossip(() => void calls++));
-  expect({ steps, verdict }).toEqual({ steps: 10_000, verdict: "no-failure" });
-  expect(calls).toBeLessThan(1.2 * steps);
-});
+import { gossip, named, type Peer, type State, simulated } from "./unrepeating-model.ts";
 
 test("a property, or one of its members, runs again only if something that it read has changed", async () => {
   const counts = alwaysEach<State, Peer>(
@@ -82,19 +18,6 @@ test("a property, or one of its members, runs again only if something that it re
   expect(ofNamed).toBeLessThan(5);
   expect(ofCounts).toBeGreaterThan(0.8 * steps);
   expect(ofCounts).toBeLessThan(1.2 * steps);
-});
-
-test.each(["uniform", "guided"])("the memoised results of %s runs stay near their limit", (strategy) => {
-  const maxBytes = 2e6;
-  const runner = new RandomRunner({ system: gossip(), properties: [named] }, { strategy, depth: 20, maxBytes });
-  let total = 0;
-  for (let run = 0; runner.checked.steps < 6000; run++) {
-    const before = runner.checked.walk.bytes;
-    runner.play(run);
-    total += Math.max(0, runner.checked.walk.bytes - before);
-    expect(runner.checked.walk.bytes).toBeLessThan(1.5 * maxBytes);
-  }
-  expect(total).toBeGreaterThan(2 * maxBytes);
 });
 
 test.each([
@@ -116,27 +39,6 @@ test("a property that changes the state is an error in an unaudited run too", ()
   const sorting = always<State>("sorts", ({ nodes }) => void (nodes.peer[0]?.extra as number[] | undefined)?.sort());
   const runner = new RandomRunner({ system, properties: [sorting] }, { strategy: "uniform", audit: "none" });
   expect(() => runner.play(0)).toThrow("property sorts changes the state");
-});
-
-test("an exception in an unaudited run comes with the run that leads to it", async () => {
-  const system = gossip(({ digest, heard }) => {
-    if (heard > 5 && digest % 5000 === 0) throw new Error("unlucky");
-  });
-  const error = await simulated(system, [named], 1000).catch((thrown) => thrown);
-  expect(error).toBeInstanceOf(ModelError);
-  expect(error.run.random.run).toBeGreaterThan(10);
-  expect(error.run.steps.at(-1).throws).toBe("unlucky");
-});
-
-test("the sampled audit finds a reducer that becomes impure late", async () => {
-  const system = gossip(impureAfter(5000));
-  await expect(simulated(system, [named], 400)).rejects.toMatchObject({ code: "SYN013" });
-});
-
-test("a failure that an impure reducer causes in an unaudited run is an error, not a violation", async () => {
-  const system = gossip(impureAfter(5000));
-  const plain = always<State>("plain", ({ nodes }) => (nodes.peer[0]?.extra ? violation("extra") : undefined));
-  await expect(simulated(system, [plain])).rejects.toMatchObject({ code: "SYN013" });
 });
 
 test("a transition system holds equal members of a Set, and equal keys of a Map, only once", () => {

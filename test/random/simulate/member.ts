@@ -1,4 +1,4 @@
-/** A worker thread for parallel.ci.test.ts. It joins a simulation of basic Paxos and can be made to crash. */
+/** A worker thread for parallel.full.test.ts. It joins a simulation of basic Paxos and can be made to crash. */
 import { basicPaxos } from "../../../models/basic-paxos/index.ts";
 import { runChunkWorker } from "../../../src/random/simulate/driver.ts";
 

@@ -71,7 +71,7 @@ test("reports an invalid condition in one sentence", async () => {
 test("saves a condition as an equivalent property and witness", async () => {
   const source = await exportFrom(explorer, DIFFER);
   // The snapshot file is type-checked, as it would be in a user's project.
-  await expect(`${IGNORED}${source}`).toMatchFileSnapshot("../fixtures/kept-condition.ts");
+  await expect(`${IGNORED}${source}`).toMatchFileSnapshot("../../fixtures/kept-condition.ts");
   const { properties } = await check({ ...model, properties: [property] });
   expect(properties[0]?.counterexample?.steps).toHaveLength(4);
   expect(await check({ ...model, properties: [witness] })).toMatchObject({ verdict: "held" });

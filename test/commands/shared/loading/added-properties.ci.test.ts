@@ -1,59 +1,10 @@
 // `--with FILE` adds properties to a model, and `synod.models` may list several files.
-import { spawnSync } from "node:child_process";
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { IN_REPOSITORY, temporaryFolder } from "../../../support/folder.ts";
-import { run } from "../../../support/run-cli.ts";
-import { root } from "../../../support/started.ts";
-
-const parent = temporaryFolder("with", IN_REPOSITORY);
-const fixture = (name: string) =>
-  `export * from ${JSON.stringify(join(import.meta.dirname, "../../../fixtures", name))};`;
-
-const IMPORTS = 'import { always, alwaysEach, leadsTo, sometimes, violation } from "synod";\n';
-const invariant = (name: string, isBad: string) =>
-  `always("${name}", ({ nodes }) => (${isBad} ? violation("${name} fails") : undefined))`;
-const IS_ACTIVE = '({ phase }) => phase === "waiting" || phase === "holding"';
-/** With the seeded bug, it fails as soon as the second request arrives: two steps before mutual exclusion does. */
-const EARLY = `always("one-grant", ({ nodes, network }) =>
-  network.ofType("grant").length + nodes.client.filter(({ phase }) => phase === "holding").length > 1
-    ? violation("two grants") : undefined)`;
-const WRONG = invariant("one-at-a-time", `nodes.client.filter(${IS_ACTIVE}).length > 1`);
-
-let projects = 0;
-
-/** Creates a project with the lock model and these files, and returns a function that runs a command in it. */
-function projectWith(files: Readonly<Record<string, string>>, models: unknown = "./lock.ts") {
-  const folder = join(parent, String(projects++));
-  mkdirSync(join(folder, "node_modules"), { recursive: true });
-  symlinkSync(join(import.meta.dirname, "../../../.."), join(folder, "node_modules/synod"));
-  const all = { "lock.ts": fixture("lock.ts"), "package.json": JSON.stringify({ synod: { models } }) };
-  for (const [name, text] of Object.entries(all)) writeFileSync(join(folder, name), text);
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), IMPORTS + text);
-  const synod = (line: string, ...more: string[]) =>
-    run(folder, [...line.split(" "), ...more], { env: { COLUMNS: "200" } });
-  return Object.assign(synod, { folder });
-}
-
-const replayIn = (text: string) => /synod (replay \S+\.json.*)/.exec(text)?.[1] ?? "no command";
+import { EARLY, fixture, IMPORTS, invariant, projectWith, replayIn, WRONG } from "./added-property-files.ts";
 
 describe("check", () => {
-  test.each(["explicit", "diagrams"])("keeps the configurations and their expectations (%s)", async (engine) => {
-    const synod = projectWith({ "mine.ts": `export const mine = ${EARLY};` });
-    const { code, stdout } = await synod(`check --with mine.ts --engine ${engine} --reporter json`);
-    const results = JSON.parse(stdout).models.map((each: { name: string; properties: Record<string, string>[] }) => [
-      each.name,
-      each.properties.find(({ name }) => name === "one-grant")?.status,
-    ]);
-    expect(results).toEqual([
-      ["lock", "held"],
-      ["lock/three", "held"],
-      ["lock/double-grant", "violated"],
-    ]);
-    expect(code).toBe(0);
-  });
-
   test("takes arrays, a default function of the parameters and several files, and ignores other exports", async () => {
     const synod = projectWith({
       "a.ts": `export const a = ${invariant("a", "false")};
@@ -102,22 +53,6 @@ describe("check", () => {
     expect(result.warnings).toEqual([expect.stringContaining("--with ignores forSize in mine.ts")]);
   });
 
-  test("in CommonJS, does not blame a file for the properties of a module that it imports", () => {
-    const { folder } = projectWith({
-      "shared.ts": `export const most = 9; export const other = ${invariant("other", "false")};`,
-      "mine.ts": `import { most } from "./shared.js"; export const mine = ${invariant("mine", "most < 0")};`,
-    });
-    // Only a process of its own uses `require`.
-    const command = [
-      join(root, "dist/cli.cjs"),
-      ..."check raft/ --set servers=1 --with mine.ts --workers 1".split(" "),
-    ];
-    writeFileSync(join(folder, "package.json"), "{}");
-    const { stdout } = spawnSync(process.execPath, command, { cwd: folder, encoding: "utf8" });
-    expect(stdout).toContain("    added by mine.ts:\n    ✓ mine\n    from the model:\n");
-    expect(stdout).not.toContain("other");
-  });
-
   test("needs the name of a model if the project has several", async () => {
     const synod = projectWith({ "mine.ts": `export const mine = ${EARLY};` }, ["./lock.ts", "synod/models/raft"]);
     expect((await synod("check --with mine.ts")).stderr).toContain("--with needs the name of a model");
@@ -130,19 +65,6 @@ describe("check", () => {
 
 describe("traces", () => {
   const files = { "my file.ts": `export const mine = ${WRONG};`, "mine.ts": `export const mine = ${WRONG};` };
-
-  test.each(["check lock/", "simulate lock/ --seed 1", "check lock.ts/three"])(
-    "of %s replay as printed",
-    async (line) => {
-      const synod = projectWith(files);
-      const command = replayIn((await synod(`${line} --with mine.ts`)).text);
-      for (const name of ["replay", "shrink", "explain"]) {
-        const { code, stdout } = await synod(command.replace("replay", name));
-        expect(stdout).toContain("one-at-a-time fails");
-        expect(code).toBe(name === "explain" ? 0 : 1);
-      }
-    },
-  );
 
   test("quote the file, and name it if a replay lacks the option", async () => {
     const synod = projectWith(files);
@@ -214,28 +136,6 @@ describe("mutants", () => {
     expect(code).toBe(1);
   });
 
-  test.each([
-    [
-      "a witness that is missed",
-      'sometimes("third", ({ nodes }) => nodes.client[2]?.phase === "done")',
-      "",
-      "never reached in lock",
-    ],
-    ["an invariant without members", 'alwaysEach("none", () => [], () => undefined)', "", "holds in 0 of 2 sound"],
-    ["a trigger that never fires", 'leadsTo("idle", () => false, () => false)', "", "holds in 0 of 2 sound"],
-    [
-      "a witness beyond a limit",
-      'sometimes("late", () => false)',
-      " --max-states 5",
-      "no verdict for lock (state limit)",
-    ],
-    ["a state limit", EARLY, " --max-states 30", "no verdict for lock (state limit), lock/three"],
-  ])("is inconclusive with %s", async (_, property, more, message) => {
-    const { code, text } = await worthOf(`export const mine = ${property};`, more);
-    expect(text).toContain(message);
-    expect(code).toBe(3);
-  });
-
   test("is inconclusive if no sound configuration is selected", async () => {
     const synod = projectWith({ "mine.ts": `export const mine = ${EARLY};` });
     const { code, text } = await synod("mutants lock/double-grant --with mine.ts");
@@ -261,21 +161,6 @@ describe("mutants", () => {
     for (const part of [1, 2]) await synod(`mutants lock --with mine.ts --shard ${part}/2`);
     const merged = await synod("merge reports/mutants-shard-1-of-2.json reports/mutants-shard-2-of-2.json");
     expect(merged.text).toBe(whole.text);
-  });
-
-  test("checks source mutants with the added properties", async () => {
-    const counter = `import { defineModel, transitionSystem } from "synod";
-      const next = ({ count }) => (count < 2 ? { count: count + 1 } : undefined);
-      export const counter = defineModel({ name: "counter", about: "counts", build: () => ({
-        system: transitionSystem({ initial: { count: 0 }, actions: [{ name: "up", reads: ["count"], next }] }),
-        properties: [always("is-a-number", ({ count }) => (Number.isNaN(count) ? violation("NaN") : undefined))],
-      }) });`;
-    const mine = 'export const mine = always("small", ({ count }) => (count > 2 ? violation("large") : undefined));';
-    const synod = projectWith({ "counter.ts": counter, "mine.ts": mine });
-    const caughtBy = async (more: string) =>
-      (await synod(`mutants counter.ts --only source --reporter json${more}`)).stdout;
-    expect(await caughtBy("")).not.toContain('"small"');
-    expect(await caughtBy(" --with mine.ts")).toContain('"by": "small"');
   });
 });
 
@@ -328,7 +213,6 @@ describe("synod.models", () => {
 
 describe("an added property with the name of a bundled one", () => {
   const SMALL = "check paxos/ --set servers=2 --set requests=1 --set timeouts=1 --property agreement --workers 1";
-  const BROKEN = `${SMALL.replace("requests=1", "requests=2")} --set quorum=1`;
   const HAS_PROMISED = "nodes.server[1].promised > 0";
   const NEAR = "check --near reports/traces/paxos.agreement.json";
   const projectWhere = (isBad: string) =>
@@ -371,16 +255,6 @@ describe("an added property with the name of a bundled one", () => {
     const synod = projectWith({ "mine.ts": `export default ${WRONG};`, "moved.ts": moved });
     const { text } = await synod("check lock/ --with mine.ts");
     expect((await synod(replayIn(text).replace("--with mine.ts", "moved.ts"))).code).toBe(1);
-  });
-
-  test("it does not make an earlier failure of the bundled one pass", async () => {
-    const synod = projectWhere("false");
-    const { text } = await synod(`${BROKEN} --save`);
-    for (const command of [replayIn(text), NEAR]) {
-      const again = await synod(`${command} --with mine.ts`);
-      expect([again.code, again.text]).toEqual([1, expect.stringContaining("agreement (bundled)")]);
-    }
-    expect((await synod(`${BROKEN} --with mine.ts`)).text).not.toContain("no longer violates");
   });
 });
 
@@ -433,23 +307,6 @@ describe("a trace of a property that has a namesake", () => {
     );
   });
 
-  test("a stale one is reported under the present name of its property only", async () => {
-    const withRuns = (model: string) =>
-      model
-        .replace("default: 1", "default: 3")
-        .replace("build });", 'build, configurations: [{ name: "runs", about: "", runs: 2 }] });');
-    const synod = projectOf(withRuns(counter()));
-    expect((await synod("check --save")).code).toBe(1);
-    edit(
-      synod,
-      withRuns(counter("count", "0")).replaceAll("nodes.node", "nodes.peer").replace("{ node: [", "{ peer: ["),
-    );
-    const simulate = "simulate edited.ts --runs 2 --seed 1 --with mine.ts --strict --property";
-    const { code, text } = await synod(simulate, "agreement (bundled)");
-    expect([code, text]).toEqual([2, expect.stringContaining("stale-trace")]);
-    expect((await synod(simulate, "agreement")).text).not.toContain("can no longer be replayed");
-  });
-
   test("if the user's saved run violates the bundled property, the new trace is the bundled one's", async () => {
     const synod = projectOf(counter(), BOTH_FAIL);
     expect((await synod("check --set top=3 --with mine.ts --property agreement --save")).code).toBe(1);
@@ -483,23 +340,5 @@ describe("a trace of a property that has a namesake", () => {
     edit(synod, counter("advance"));
     const { code, text } = await synod(`shrink ${TRACE} edited.ts --with mine.ts`);
     expect([code, text]).toEqual([2, expect.stringContaining("SYN022")]);
-  });
-
-  test.each([
-    ["check", "check stricter.ts", []],
-    ["explore", "explore stricter.ts --text", ["1", `save ${TRACE}`]],
-  ])("%s marks that of a property from withProperties", async (_, command, typed) => {
-    const synod = projectOf(counter(), "nodes.node[0].n > 0");
-    const stricter = `import counter from "./model.ts";
-      import mine from "./mine.ts";
-      export default counter.withProperties(mine);`;
-    writeFileSync(join(synod.folder, "stricter.ts"), stricter);
-    async function* lines() {
-      yield* typed;
-    }
-    await run(synod.folder, command.split(" "), { lines });
-    expect((await synod(`replay ${TRACE} stricter.ts`)).code).toBe(1);
-    const { code, text } = await synod(`replay ${TRACE} model.ts`);
-    expect([code, text]).toEqual([2, expect.stringContaining("no property agreement (added)")]);
   });
 });

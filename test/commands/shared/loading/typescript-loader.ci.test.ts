@@ -1,28 +1,11 @@
 // How the commands load a project. Each project here exports a limit, which is 2 only if it is loaded correctly.
-import { chmodSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { type Files, gitProject } from "../../../support/git-project.ts";
+import { configure, expectBothToLoad, FIELD, MODEL, reexport, TWO } from "./limit-project.ts";
 
-const MODEL = `import { always, defineModel, transitionSystem, violation } from "synod";
-import { limit } from "./limit.js";
-if (limit !== 2) throw new Error("the limit is " + limit);
-const next = ({ n }) => (n < limit ? { n: n + 1 } : undefined);
-export default defineModel({ name: "counter", about: "counts", build: () => ({
-  system: transitionSystem({ initial: { n: 0 }, actions: [{ name: "add", reads: ["n"], next }] }),
-  properties: [always("small", ({ n }) => (n <= 2 ? undefined : violation("too large")))],
-}) });
-`;
-
-const TWO = "export const limit: number = 2;";
 const COMMONJS = '{ "type": "commonjs" }';
-const reexport = (specifier: string) => `export { limit } from "${specifier}";`;
-const configure = (compilerOptions: object, more = {}) => JSON.stringify({ compilerOptions, ...more });
-
-/** A field without a value emits no code up to the target es2021. With a later one, it is reset to undefined. */
-const FIELD = `class Settings { constructor(given: object) { Object.assign(this, given); } }
-class Limits extends Settings { most?: number; }
-export const limit = new Limits({ most: 2 }).most;`;
 
 const OWN_TSCONFIG = {
   "tsconfig.json": configure({ target: "es2022" }),
@@ -103,62 +86,11 @@ const PROJECTS: Readonly<Record<string, Files>> = {
   "JSON without an attribute": { "limit.ts": reexport("./limit.json"), "limit.json": '{ "limit": 2 }' },
 };
 
-async function expectBothToLoad({ synod }: ReturnType<typeof gitProject>, model: string, env = {}) {
-  expect(await synod(["check", model], env)).toMatchObject({ code: 0, stderr: "" });
-  const mutated = await synod(["mutants", model, "--mutate", `${model}:4`, "--workers", "1"], env);
-  expect(mutated).toMatchObject({ code: 0, stderr: "", stdout: expect.stringContaining("6 mutants: 4 caught") });
-}
-
 describe("check and mutants load", () => {
   test.each(Object.entries(PROJECTS))("%s", async (_, files) => {
     await expectBothToLoad(gitProject({ "model.ts": MODEL, ...files }), "model.ts");
   });
-
-  test("TypeScript from a model in JavaScript", async () => {
-    const limit = "enum Limit { Most = 2 }\nexport const limit = Limit.Most;";
-    const files = { "model.mjs": MODEL.replace("limit.js", "limit.ts"), "limit.ts": limit };
-    await expectBothToLoad(gitProject(files), "model.mjs");
-  });
-
-  test("the export conditions that Node was given", async () => {
-    const project = gitProject({
-      "model.ts": MODEL,
-      "limit.ts": reexport("engine"),
-      "engine/package.json": '{ "type": "module", "exports": { "source": "./index.ts", "default": "./absent.js" } }',
-      "engine/index.ts": TWO,
-    });
-    project.link("node_modules/engine", "../engine");
-    await expectBothToLoad(project, "model.ts", { NODE_OPTIONS: "--conditions=source" });
-  });
 });
-
-test("a tsconfig with a merge conflict is refused", async () => {
-  const files = { "tsconfig.json": '{ "extends": "./base.json" }', "base.json": '{\n<<<<<<< HEAD\n"files": [] }' };
-  const { synod, folder } = gitProject({ "model.ts": MODEL, "limit.ts": TWO, ...files });
-  const stderr = expect.stringContaining(`${join(folder, "base.json")}:2`);
-  expect(await synod(["check", "model.ts"])).toMatchObject({ code: 2, stderr });
-});
-
-test("a syntax error names its file and line", async () => {
-  const { synod, folder } = gitProject({ "model.ts": MODEL, "limit.ts": "\nexport const = 2;" });
-  expect((await synod(["check", "model.ts"])).stderr).toContain(`${join(folder, "limit.ts")}:2:`);
-});
-
-test.each(["module", "commonjs"])(
-  "an error in TypeScript of type %s has its line under a JavaScript model",
-  async (type) => {
-    const { synod } = gitProject({
-      "model.mjs": MODEL.replace('{ limit } from "./limit.js"', '{ limit, add } from "./lib/limit.ts"').replace(
-        "n + 1",
-        "add()",
-      ),
-      "lib/package.json": JSON.stringify({ type }),
-      "lib/limit.ts": `${TWO}\nexport function add(): never {\n  throw new Error("cannot add");\n}`,
-    });
-    const { stdout, stderr } = await synod(["check", "model.mjs"]);
-    expect(stdout + stderr).toContain(`${join("lib", "limit.ts")}:3`);
-  },
-);
 
 describe("the cache of compiled files", () => {
   async function createCachedProject() {
@@ -171,29 +103,6 @@ describe("the cache of compiled files", () => {
   }
   /** With this environment, only files from the cache can be loaded. */
   const WITHOUT_COMPILER = { ESBUILD_BINARY_PATH: "/dev/null", ESBUILD_WORKER_THREADS: "0" };
-
-  test("saves the compiler's work until a file or its options change", async () => {
-    const { write, check } = await createCachedProject();
-    expect(await check(WITHOUT_COMPILER)).toBe(0);
-    write({ "tsconfig.json": configure({ target: "es2022" }) });
-    expect(await check()).toBe(2);
-    write({ "limit.ts": TWO });
-    expect(await check()).toBe(0);
-  });
-
-  test("replaces an entry whose write was interrupted", async () => {
-    const { cache, check } = await createCachedProject();
-    for (const name of readdirSync(cache))
-      writeFileSync(join(cache, name), readFileSync(join(cache, name)).subarray(0, 100));
-    expect([await check(), await check(WITHOUT_COMPILER)]).toEqual([0, 0]);
-  });
-
-  test("is emptied when it is full", async () => {
-    const { cache, check } = await createCachedProject();
-    for (let at = 0; at < 4000; at++) writeFileSync(join(cache, String(at)), "");
-    expect(await check()).toBe(0);
-    expect(readdirSync(cache)).toHaveLength(3);
-  });
 
   test.skipIf(process.platform === "win32")("is private, and is not used if others can write to it", async () => {
     const { cache, check } = await createCachedProject();

@@ -1,4 +1,4 @@
-/** The flows of flows.ci.test.ts. */
+/** The flows of flows.full.test.ts. */
 import { at, call, connected, Failure, type Scope, sleep, within } from "synod/services";
 import type { server } from "../talker.fixture.ts";
 

@@ -1,4 +1,4 @@
-/** The flows of parts.ci.test.ts. */
+/** The flows of parts.full.test.ts. */
 import { at, call, type defineCache, type defineLock, type defineQueue, Failure, storeAt } from "synod/services";
 
 export interface Tables {

@@ -1,16 +1,12 @@
 // The simulator takes the same steps as the checked walk, and leaves every verdict to it.
-
-import * as fc from "fast-check";
 import {
   actorSystem,
   always,
   bag,
-  check,
   defineNode,
   endsOnlyWhen,
   fifo,
   type Property,
-  schedules,
   set,
   simulate,
   sometimes,
@@ -27,74 +23,15 @@ import type { LiveNode, LiveTrigger } from "../../../../src/random/simulate/simu
 import { LiveSystem } from "../../../../src/random/simulate/simulator/live-system.ts";
 import type { Packet } from "../../../../src/random/simulate/simulator/packets.ts";
 import { Random } from "../../../../src/random/walk/random.ts";
-import { summariseResult } from "../../../../src/report/result-summary.ts";
-import { describeLostShortcuts, describeStepSampling } from "../../../../src/report/shortcuts.ts";
+import { describeLostShortcuts } from "../../../../src/report/shortcuts.ts";
 import { compareSimulated } from "../../../differential/simulated-runs.ts";
 import { IN_DOUBT } from "../../../support/doubts.ts";
 import { modelOf } from "../../../support/model-of.ts";
+import { type Log, large, overflowing, type Peer, peers, shorterThan, type View, writers } from "./simulated-models.ts";
 
-type Peer = { log: number[]; copy: number[]; seen: Map<number, { times: number }>; mark?: number | undefined };
-type Log = { type: "log"; log: number[] };
-type View = { nodes: { peer: readonly Peer[] } };
-
-/** Its handlers have the habits that go wrong on mutable objects, unless those are copied. */
-function peers({ network = bag({ noop: "leave" }), onLog = (_: Peer) => {}, timeouts = 9 } = {}) {
-  const peer = defineNode<Peer, Log, { length: number }>({
-    name: "peer",
-    initial: () => ({ log: [], copy: [], seen: new Map() }),
-    durable: ["log"],
-    timers: {
-      append: {
-        run(self, { broadcast, index }) {
-          self.log.push(index);
-          broadcast("peer", { type: "log", log: self.log });
-        },
-      },
-    },
-    actions: {
-      alias: { run: (self) => void Object.assign(self, { copy: self.log, mark: undefined }) },
-    },
-    on: {
-      log(self, { log }, { record, choose }) {
-        onLog(self);
-        if (log.length < self.log.length) return;
-        const seen = self.seen.get(log.length);
-        if (seen === undefined) self.seen.set(log.length, { times: 1 });
-        else seen.times++;
-        self.log = log;
-        if (log.length === 2) self.mark = choose([1, 2]);
-        record({ length: log.length });
-      },
-    },
-  });
-  const lengths = {
-    initial: new Set<object>(),
-    observe: (old: Set<object>, event: object) => new Set([...old, event]),
-  };
-  const faults = { timeout: timeouts, restart: 2, ...(network.kind !== "set" && { loss: 2, duplication: 2 }) };
-  return actorSystem({ nodes: { peer: [peer, peer, peer] }, network, faults, observers: { lengths } });
-}
-
-const shorterThan = (limit: number) =>
-  always<View>("short", ({ nodes }) =>
-    nodes.peer.some(({ log }) => log.length >= limit) ? violation("long") : undefined,
-  );
 const remembers = step<View>("remembers", (before, after) =>
   (after.nodes.peer[1]?.seen.size ?? 0) < (before.nodes.peer[1]?.seen.size ?? 0) ? violation("forgot") : undefined,
 );
-const large = (onLog?: (self: Peer) => void) =>
-  modelOf(peers({ timeouts: 60, ...(onLog && { onLog }) }), shorterThan(99));
-
-/** Its invariant fails once in a while, but only on the simulator's live states, which are not frozen. */
-function overflowing(timeouts = 60) {
-  let calls = 0;
-  const isLive = ({ nodes }: View) => !Object.isFrozen(nodes);
-  // The intervals grow, so that a repeated run never fails in the same step.
-  const flaky = always<View>("short", (state) =>
-    isLive(state) && Number.isInteger(Math.sqrt(++calls)) ? violation("long") : undefined,
-  );
-  return modelOf(peers({ timeouts }), flaky);
-}
 
 const SIMULATED = { seed: 1, runs: 2, strategy: "in-place" };
 
@@ -115,45 +52,10 @@ test.each([
   expect([...seen]).toEqual(expect.arrayContaining([kind, "restart", "short", "remembers", "quiet"]));
 });
 
-/** It announces each write before or after it has synced it, and a peer keeps the highest announcement. */
-function writers(unsynced: "prefix" | "subset", order: "early" | "late" = "late") {
-  const writer = defineNode<{ log: number[]; count: number; heard: number }, { type: "wrote"; count: number }>({
-    name: "writer",
-    initial: () => ({ log: [], count: 0, heard: 0 }),
-    durable: ["log", "count"],
-    unsynced,
-    timers: {
-      write: {
-        run(self, { broadcast, sync, choose }) {
-          self.log.push(choose([1, 2]));
-          const message = { type: "wrote", count: ++self.count } as const;
-          if (order === "early") broadcast("writer", message);
-          sync();
-          if (order === "late") broadcast("writer", message);
-          self.log.push(0);
-        },
-      },
-    },
-    on: { wrote: (self, { count }) => ({ ...self, heard: Math.max(self.heard, count) }) },
-  });
-  const faults = { timeout: 60, restart: { times: 4, disconnects: true }, loss: 2, duplication: 2 };
-  const system = actorSystem({ nodes: { writer: [writer, writer] }, network: fifo(), faults });
-  const kept = always<ReturnType<typeof system.state>>("kept", ({ nodes: { writer } }) =>
-    (writer[0]?.heard ?? 0) > (writer[1]?.count ?? 0) ? violation("an announced write is gone") : undefined,
-  );
-  return modelOf(system, kept);
-}
-
 test.each(["prefix", "subset"] as const)("disks (%s) and connections agree with the walk", (unsynced) => {
   const seen = [...compareSimulated(writers(unsynced), 1, { runs: 80 })];
   expect(seen).toEqual(expect.arrayContaining(["within", "lost", "reset", "chose", "lose", "duplicate"]));
   expect(seen).not.toContain("kept");
-});
-
-test("it finds a crash between a message and its sync", () => {
-  // The next write hides the violation, so only about one run in 70 samples it. This tries up to 1,000.
-  const finds = (seed: number) => compareSimulated(writers("prefix", "early"), seed, { runs: 50 }).has("kept");
-  expect(Array.from({ length: 20 }, (_, seed) => seed).some(finds)).toBe(true);
 });
 
 test("of equal messages on two connections, the younger one is duplicated", () => {
@@ -212,24 +114,6 @@ test("a handler that changes its message is an error, and no other receiver sees
 
 test("Paxos takes the same steps", () => {
   expect(compareSimulated(paxos.configured("large"), 1, { runs: 4, depth: 60 })).toContain("timeout");
-});
-
-test("a pass counts its runs too, and they leave the other runs as they are", async () => {
-  const acceptWarnings = { "shared-object": "other tests need the alias" };
-  const result = await simulate({ ...large(), acceptWarnings }, { seed: 1, runs: 6 });
-  const [usual, without] = [false, true].map((skipsSimulator) => {
-    const runner = new RandomRunner(large(), { seed: 1, skipsSimulator });
-    // The first run also repeats a simulated one.
-    runner.play(0);
-    const before = runner.checked.steps;
-    for (let run = 1; run < 6; run++) runner.play(run);
-    return { steps: runner.checked.steps - before, simulated: runner.simulatorTotals.extent.runs };
-  });
-  const { runs = 0 } = result.inPlace ?? {};
-  expect(without).toEqual({ steps: usual?.steps, simulated: 0 });
-  expect(runs).toBeGreaterThan(0);
-  expect(summariseResult(result).words).toBe(`no failure in ${6 + runs} runs`);
-  expect(describeStepSampling([result])).toBe("");
 });
 
 test("a model that cannot use it is told why", async () => {
@@ -345,18 +229,6 @@ test("a small model gets none", async () => {
   expect(result.inPlace).toBeUndefined();
 });
 
-test("a round has the same simulated runs after other rounds", () => {
-  const [first, second] = [[], [0, 1, 2, 3]].map((earlier) => {
-    const runner = new RandomRunner(large(), { seed: 1, audit: "none" });
-    for (const run of earlier) runner.play(run);
-    const { steps } = runner.simulatorTotals.extent;
-    for (let run = ROUND_LENGTH; run < ROUND_LENGTH + 6; run++) runner.play(run);
-    return runner.simulatorTotals.extent.steps - steps;
-  });
-  expect(first).toBeGreaterThan(0);
-  expect(second).toBe(first);
-});
-
 test("a violation is reported with its trace and its strategy", async () => {
   const { failures } = await simulate(modelOf(peers(), shorterThan(6)), { seed: 1, runs: 1, strategy: "in-place" });
   expect(failures).toMatchObject([{ run: 1, strategy: "in-place", counterexample: { property: "short" } }]);
@@ -389,11 +261,6 @@ test("a suspect run that does not replay is a warning, in any shard", async () =
   expect(mergeShardResults([first, second]).namedWarnings).toContainEqual(unconfirmed);
 });
 
-test("a property whose run does not replay leaves the others their runs", async () => {
-  const { inPlace } = await simulate(overflowing(), { seed: 1, runs: 5, strategy: "in-place" });
-  expect(inPlace?.runs).toBeGreaterThan(10);
-});
-
 test("a limit that strikes while a failure is being confirmed does not lose it", () => {
   const isOver = () => runner.checked.steps > 0;
   const runner: RandomRunner<View> = new RandomRunner<View>(modelOf(peers(), shorterThan(2)), {
@@ -401,23 +268,6 @@ test("a limit that strikes while a failure is being confirmed does not lose it",
     isOver,
   });
   expect(runner.play(0)).toBe("violated");
-});
-
-test("a check reports a suspect run that does not replay", async () => {
-  const stop = new AbortController();
-  const { namedWarnings } = await check(overflowing(), {
-    signal: stop.signal,
-    onProgress: ({ guided }) => void ((guided?.runs ?? 0) > 8 && stop.abort()),
-  });
-  expect(namedWarnings?.map(({ name }) => name)).toContain("unconfirmed-run");
-});
-
-test("schedules fail on a suspect run that does not replay", async () => {
-  // Without a verdict, the preliminary simulation goes on for long, so the model is small.
-  const model = { ...overflowing(3), acceptWarnings: { "shared-object": "it is the cause" } };
-  await expect(async () => fc.sample(schedules(model), { seed: 1, numRuns: 400 })).rejects.toThrow(
-    "[unconfirmed-run: short]",
-  );
 });
 
 test("guided runs say when they are cut off", async () => {

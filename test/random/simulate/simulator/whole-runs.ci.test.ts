@@ -19,7 +19,6 @@ import { describe, expect, test } from "vitest";
 import { describeStepSampling } from "../../../../src/report/shortcuts.ts";
 import { IN_DOUBT } from "../../../support/doubts.ts";
 import { modelOf } from "../../../support/model-of.ts";
-import { seeds } from "../../../support/seeds.ts";
 import { backupIn, primaryIn, type Stream, stream } from "../stream.ts";
 
 const unless = (isFine: boolean) => (isFine ? undefined : violation("broken"));
@@ -54,22 +53,6 @@ describe.each([
     const result = await simulate(stream({ ...kind, bug: "random" }, positive), { seed: 1 });
     expect(result).toMatchObject({ ...IN_DOUBT, namedWarnings: [{ name: "clock-or-random" }] });
   });
-});
-
-test("the end of a run is found beyond the simulator's first limit, and beyond its fault-free phase", async () => {
-  for (const options of [
-    { entries: 1500, at: 1490 },
-    { entries: 900, at: 890, isTimed: true },
-  ])
-    expect((await simulate(stream({ ...options, bug: "stall" }, ends), { seed: 1 })).verdict).toBe("violated");
-});
-
-test("a bug that ends only some runs early is found, although the longest run is a healthy one", async () => {
-  for (const seed of seeds(3)) {
-    const options = { bug: "abort", runs: 2 } as const;
-    expect((await simulate(stream(options, ends), { seed })).failures).toMatchObject([{ run: 1 }]);
-    expect((await simulate(stream(options, positive), { seed })).warnings.join()).toContain("snapshto");
-  }
 });
 
 test("a model without declared runs has the end of a long run checked too", async () => {

@@ -8,7 +8,7 @@ import { root, watching } from "../../../support/started.ts";
 
 const createModel = (name: string, next: string, check = "if (n > 500) return violation(String(n));") => `
 import { always, defineModel, integer, transitionSystem, violation } from "synod";
-import { next } from "../../${next}";
+import { next } from "./${next}";
 export const model = defineModel({
   name: "${name}",
   about: "counts",

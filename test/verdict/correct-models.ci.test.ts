@@ -5,7 +5,7 @@ import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, parse } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
-import { temporaryFolder } from "../../support/folder.ts";
+import { temporaryFolder } from "../support/folder.ts";
 
 type Property = { readonly name: string; readonly status: string };
 type Result = {
@@ -15,7 +15,7 @@ type Result = {
   readonly inconclusive?: { readonly kind: string };
 };
 
-const REPOSITORY = join(import.meta.dirname, "../../..");
+const REPOSITORY = join(import.meta.dirname, "../..");
 
 /** Runs the built CLI in a process of its own, so that Node loads the files instead of Vitest. */
 function check(project: string, args: readonly string[]) {
@@ -29,7 +29,7 @@ describe.each([
   { directory: "esm", base: "./base.mjs", manifest: { type: "module" } },
   { directory: "commonjs", base: "./base.cjs", manifest: {} },
 ])("$directory", ({ directory, base, manifest }) => {
-  const source = join(import.meta.dirname, directory);
+  const source = join(import.meta.dirname, "correct-models", directory);
   const project = temporaryFolder(`correct-${directory}`);
 
   beforeAll(() => {

@@ -183,7 +183,7 @@ describe("SYN013 of an object", () => {
       const error = await run(model()).catch((thrown) => thrown);
       expect(error).toMatchObject({ code: "SYN013", hint: expect.stringContaining(hint) });
       expect(error.message).toMatch(/edit.* in (?:stamps|fakeRandom)/);
-      expect(error.details[0]).toContain(`${source} is called at test/modelling/objects/fakes.ci.isolated.test.ts:`);
+      expect(error.details[0]).toContain(`${source} is called at test/modelling/objects/fakes.full.test.ts:`);
     });
   });
 

@@ -9,12 +9,12 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { type Ran, run } from "../../support/run-cli.ts";
-import { settledForAnySeed } from "../../support/settled.ts";
+import { type Ran, run } from "./run-cli.ts";
+import { settledForAnySeed } from "./settled.ts";
 
 type Environment = Readonly<Record<string, string>>;
 
-const fixtures = join(import.meta.dirname, "../../fixtures");
+const fixtures = join(import.meta.dirname, "../fixtures");
 
 /**
  * Runs a transcript and returns it with the actual output. Files that import `synod` need a `near` that resolves it.
