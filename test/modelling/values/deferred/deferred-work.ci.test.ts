@@ -74,7 +74,7 @@ function objectModel(work: Work, more = {}): Checkable {
 const labelsOf = async (model: Checkable) =>
   ((await check(model)).namedWarnings ?? []).map(({ name, subject }) => `${name}: ${subject}`);
 
-const WARNING = /leaves .* behind at test\/modelling\/values\/deferred\/deferred-work\.ci\.test\.ts:\d+/;
+const WARNING = /leaves .* behind at\s+test\/modelling\/values\/deferred\/deferred-work\.ci\.test\.ts:\d+/;
 
 afterEach(() => void vi.useRealTimers());
 
