@@ -9,7 +9,7 @@ const leaf = fc.oneof(
   fc.string({ maxLength: 3 }),
 );
 
-/** Avoids equal Set elements and equal Map keys, which have no mathematical meaning. See canonical-values.ci.test.ts. */
+/** Avoids equal Set elements and equal Map keys, which have no mathematical meaning. */
 const { node } = fc.letrec<{ node: Value }>((tie) => ({
   node: fc.oneof(
     { depthSize: "small", maxDepth: 3, withCrossShrink: true },

@@ -47,6 +47,23 @@ describe("the disk", () => {
     expect(returned[0]?.parts.filter((part) => disk.parts.includes(part))).toEqual([]);
   });
 
+  test("shares no object within a Map with the node", async () => {
+    type Entry = { term: number };
+    const returned: unknown[] = [];
+    const read = (saved: Map<string, Entry>) => {
+      returned.push(saved.get("state"));
+      return saved.get("state")?.term ?? 0;
+    };
+    const written: unknown[] = [];
+    const write = (term: number) => {
+      written.push({ term });
+      return new Map([["state", written.at(-1) as Entry]]);
+    };
+    await conforms(ballot(), storing(write, read), FEW);
+    expect(returned).not.toEqual([]);
+    expect(returned.filter((each) => written.includes(each))).toEqual([]);
+  });
+
   test("refuses private fields only if the node fails without them", async () => {
     class Disk {
       readonly term: number;
@@ -77,6 +94,15 @@ describe("the disk", () => {
       expect(line).toContain(`"saved":${json}}`);
     },
   );
+});
+
+test("the right message to the wrong receiver is a departure", async () => {
+  class AsksOneVoter extends Candidate {
+    override ask() {
+      return [0, 0].map(() => this.platform.send("voter 0", { type: "ask", term: this.term }));
+    }
+  }
+  expect((await errorOf(implementedBy(AsksOneVoter))).message).toContain("voter 1");
 });
 
 describe("a pass", () => {

@@ -105,6 +105,11 @@ test("the suggested command includes the skipped searches", async () => {
   expect((await synod(`check ${rest}`)).code).toBe(1);
 });
 
+test("the suggested command is as strict as the given one", async () => {
+  const { synod } = counting({ name: "far", set: { limit: 5 } }, DRAWN);
+  expect((await synod("check model.ts --set step=1 --strict")).stdout).toMatch(/model\.ts\/.* --strict$/m);
+});
+
 test("a `possible` that only the runs have is said to need a search", async () => {
   const { synod } = counting({ name: "" }, { ...DRAWN, set: { limit: 9 } });
   expect((await synod("check model.ts --property ends")).stderr).toMatch(/SYN025.*need a search/s);
