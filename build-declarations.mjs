@@ -15,8 +15,9 @@ function runCompiler(...args) {
 
 function listReachable() {
   const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-  const patterns = Object.values(exports).flatMap(({ types }) => types ?? []);
-  const entries = globSync(patterns, { cwd: root });
+  // Start from the sources, since the declarations of a deleted model would match the pattern of its types.
+  const patterns = Object.values(exports).flatMap((entry) => entry["synod-source"] ?? []);
+  const entries = globSync(patterns, { cwd: root }).map((path) => join("dist/types", path.replace(/ts$/, "d.ts")));
   const listed = runCompiler("--listFilesOnly", "--ignoreConfig", "--module", "nodenext", ...entries);
   return new Set(listed.split(/\r?\n/).map((path) => resolve(root, path)));
 }

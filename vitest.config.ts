@@ -84,6 +84,8 @@ export default defineConfig({
       GITHUB_EVENT_NAME: "",
       // Naming the code of a failure takes a process, which would compile the sources again. Its tests switch it on.
       SYNOD_NO_SOURCE: "1",
+      // Keep the files of temporary projects out of the developer's own cache.
+      XDG_CACHE_HOME: `${import.meta.dirname}/node_modules/.cache`,
     },
     // Server and browser tests mostly wait, so one worker per core would leave some cores idle.
     maxWorkers: availableParallelism() + 1,

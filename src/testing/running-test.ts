@@ -6,7 +6,7 @@ import type { Engine, NearOption, Reduce } from "../check/options.ts";
 import { SynodError } from "../errors.ts";
 import type { ResolvedLimits } from "../search/engine/limits.ts";
 
-/** The subset of Vitest's task type that Synod uses. The fields are optional because they vary between versions. */
+/** The subset of Vitest's task type that Synod uses. A matcher that is called outside a test has none of it. */
 export interface RunningTest {
   readonly name?: string;
   readonly file?: { readonly filepath: string };
@@ -16,8 +16,8 @@ export interface RunningTest {
   promises?: Promise<unknown>[];
   readonly result?: { readonly startTime?: number; readonly state?: string } | undefined;
   readonly context?: {
-    readonly signal?: AbortSignal;
-    readonly annotate?: (message: string, type: string, attachment?: Attachment) => Promise<unknown>;
+    readonly signal: AbortSignal;
+    readonly annotate: (message: string, type: string, attachment?: Attachment) => Promise<unknown>;
   };
 }
 
@@ -92,7 +92,7 @@ export const attach = (test: RunningTest, message: string, path: string) =>
 /** Adds a note to the test, which the verbose reporter and the reports for CI show. */
 export async function annotate({ context }: RunningTest, message: string, attachment?: Attachment): Promise<void> {
   try {
-    await context?.annotate?.(escapeWorkflowCommands(message), "notice", attachment);
+    await context?.annotate(escapeWorkflowCommands(message), "notice", attachment);
   } catch {
     // The test has already finished.
   }

@@ -104,7 +104,7 @@ export const engineFaults: readonly CaughtByTest[] = [
     file: "src/tools/mutants/recording.ts",
     right: "if (!this.isInbox.includes(true)) return false;",
     wrong: "",
-    test: "test/tools/mutants/claims.ci.test.ts",
+    test: "test/tools/mutants/reported-mutants.ci.test.ts",
     name: "is not said of a durable field",
     needsBuild: true,
   },

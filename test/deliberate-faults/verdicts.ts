@@ -98,7 +98,7 @@ export const verdictFaults: readonly CaughtByTest[] = [
     file: "src/search/analysis/conclusion.ts",
     right: "withdrawUnevaluatedPasses(found, system.initial.length)",
     wrong: "found",
-    test: "test/verdict/overlooked.ci.isolated.test.ts",
+    test: "test/verdict/ignored-properties.ci.isolated.test.ts",
     name: "is no pass",
   },
   {

@@ -11,7 +11,7 @@ test("torture.md matches the CLI output", async () => {
 
 test("docs/extras/trace-validation.md matches the CLI output", async () => {
   const path = join(import.meta.dirname, "../../docs/extras/trace-validation.md");
-  // follow/guide.test.ts runs the section on histories.
+  // follow/guide.ci.test.ts runs the section on histories.
   const [logs = "", histories = ""] = readFileSync(path, "utf8").split(/(?=^## Recorded histories$)/m);
   const actual = await rerun(logs.replaceAll("$ npx synod ", "$ synod "), import.meta.dirname);
   await expect(actual.replaceAll("$ synod ", "$ npx synod ") + histories).toMatchFileSnapshot(path);

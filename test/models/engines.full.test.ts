@@ -1,4 +1,4 @@
-// Both engines must give the same answer on one configuration of each model. The full suite compares some more.
+// Both engines must give the same answer on one configuration of each model. other-models.full.test.ts has more.
 import { test } from "vitest";
 import { models } from "../../models/index.ts";
 import { expectSameAnswer } from "./same-answer.ts";

@@ -9,9 +9,6 @@ import { ended, root } from "./started.ts";
 
 export type Files = Readonly<Record<string, string>>;
 
-/** All projects share it, since a command that finds nothing in its caches takes much longer. */
-const CACHE = join(root, "node_modules/.cache");
-
 /** Creates an ESM project in which Synod is installed. It is removed after the test. */
 export function gitProject(files: Files = {}) {
   const home = realpathSync(mkdtempSync(join(tmpdir(), "synod-git-")));
@@ -55,7 +52,7 @@ function projectIn(home: string, folder: string) {
   const start = (args: readonly string[], { cwd = ".", ...more }: NodeJS.ProcessEnv = {}) =>
     spawn(process.execPath, [join(root, "dist/cli.cjs"), ...args], {
       cwd: join(folder, cwd),
-      env: { ...env, COLUMNS: "80", TMPDIR: temporary, XDG_CACHE_HOME: CACHE, ...more },
+      env: { ...env, COLUMNS: "80", TMPDIR: temporary, XDG_CACHE_HOME: process.env.XDG_CACHE_HOME, ...more },
     });
   const synod = (...args: Parameters<typeof start>) => ended(start(...args));
   return { folder, temporary, write, link, git, commit, start, synod };

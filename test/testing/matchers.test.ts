@@ -121,7 +121,7 @@ describe("resolving the property argument", () => {
   });
 });
 
-// How much of a test's timeout a search may use, and the fallbacks for Vitest versions that expose less information.
+// How much of a test's timeout a search may use.
 describe("the time budget of a search", () => {
   test("reserves a quarter of the remaining time, and at least half a second", () => {
     expect(computeSearchSeconds({ timeout: 5000 }, 0)).toBe(3.75);
@@ -139,13 +139,12 @@ describe("the time budget of a search", () => {
     expect(computeSearchSeconds({ timeout: Number.POSITIVE_INFINITY }, 0)).toBe(Number.POSITIVE_INFINITY);
   });
 
-  test("does not fail if Vitest cannot attach files, or can no longer do so", async () => {
+  test("attaching a file does not fail outside a test, or after it", async () => {
     await attach({}, "a trace", "a.json");
-    await attach({ context: {} }, "a trace", "a.json");
     const annotate = () => {
       throw new Error("the test is over");
     };
-    await attach({ context: { annotate } }, "a trace", "a.json");
+    await attach({ context: { annotate, signal: new AbortController().signal } }, "a trace", "a.json");
   });
 });
 

@@ -1,4 +1,4 @@
-// Runs as fast-check values. They replay from its seed, and print as a trace on failure. See also shrinking.test.ts.
+// Runs as fast-check values. They replay from its seed, and print as a trace on failure. See shrinking.ci.test.ts.
 import { join } from "node:path";
 import * as fc from "fast-check";
 import { always, canonicalText, type Run, schedules, sometimes, transitionSystem } from "synod";

@@ -43,7 +43,7 @@ test.each([
   { flaw: "overflow", top: 8, at: 14, memory: "300M", workers: 2 },
   { flaw: "discarded", top: 7, at: 10, memory: "220M", workers: 2 },
   { flaw: "excused", top: 7, at: 5, memory: "260M", workers: 1 },
-] as const)("so does a large check with the flaw $flaw in $memory", ({ workers, ...check }) =>
+] as const)("a large check with the flaw $flaw in $memory has the same exit code too", ({ workers, ...check }) =>
   expectSameExitCode({ ...check, counters: 8, isStrict: true }, withWorkers(GROUPS, workers), out),
 );
 

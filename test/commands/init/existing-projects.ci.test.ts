@@ -190,6 +190,15 @@ describe("the file patterns", () => {
     expect(await initIn(files)).toMatchObject({ test: path, remarks: [] });
   });
 
+  test("a Vitest from a catalog has the installed version", async () => {
+    const files = {
+      "vitest.config.ts": 'export default { test: { include: ["src/**/*.test.ts"] } };',
+      "node_modules/vitest/package.json": { version: "5.0.0" },
+      "packages/a/package.json": { scripts: { test: "vitest run" }, devDependencies: { vitest: "catalog:" } },
+    };
+    expect(await initIn(files, { directory: "packages/a" })).toMatchObject({ test: "protocols/lock.test.ts" });
+  });
+
   test.each([
     ["^4.1.0", "src/protocols/lock.test.ts"],
     ["^5.0.0", "protocols/lock.test.ts"],

@@ -17,7 +17,7 @@ interface Run {
 
 /**
  * A uniqueness check sees changes that are not in the snapshot, and PostgreSQL does not track it as a read. A
- * transaction can therefore see both a deleted row and its own row with the same key (see store.test.ts).
+ * transaction can therefore see both a deleted row and its own row with the same key (see store.ci.test.ts).
  */
 function hasReusedKey({ open }: Store): boolean {
   return Object.values(open).some(({ writes, old }) =>

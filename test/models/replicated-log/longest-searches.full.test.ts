@@ -1,4 +1,4 @@
-// The two longest searches of the replicated log. The others are in the full suite.
+// The two longest searches of the replicated log. The others are in configurations.full.test.ts.
 import { check } from "synod";
 import { expect, test } from "vitest";
 import { replicatedLog } from "../../../models/replicated-log/index.ts";

@@ -10,7 +10,7 @@ test.each(bugs.filter(({ name }) => rare.includes(name)))("$name is found in 100
   expectFoundIn(100_000, build),
 );
 
-// Few runs suffice, because exhaustive search covers these. The others are in random-schedules.test.ts.
+// Few runs suffice, since a search covers these. The others are in test/models/random-schedules.full.test.ts.
 test.each(configurations.filter(({ isBug, simulateOnly }) => !isBug && !simulateOnly))(
   "finds no failure in $name",
   ({ build }) => expectNoFailureIn(4, build),

@@ -26,3 +26,11 @@ export async function expectBothToLoad({ synod }: ReturnType<typeof gitProject>,
   const mutated = await synod(["mutants", model, "--mutate", `${model}:4`, "--workers", "1"], env);
   expect(mutated).toMatchObject({ code: 0, stderr: "", stdout: expect.stringContaining("6 mutants: 4 caught") });
 }
+
+export const OWN_TSCONFIG = {
+  "tsconfig.json": configure({ target: "es2022" }),
+  "limit.ts": reexport("./lib/index.js"),
+  "lib/tsconfig.json": configure({ target: "es2020", paths: { "@field": ["./field.ts"] } }),
+  "lib/index.ts": reexport("@field"),
+  "lib/field.ts": FIELD,
+};

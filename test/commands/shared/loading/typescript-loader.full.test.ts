@@ -1,11 +1,87 @@
-// Loading JavaScript, export conditions and broken files, and the cache of compiled files.
+// Loading projects of every module system and layout, broken files, and the cache of compiled files.
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { gitProject } from "../../../support/git-project.ts";
-import { configure, expectBothToLoad, FIELD, MODEL, reexport, TWO } from "./limit-project.ts";
+import { type Files, gitProject } from "../../../support/git-project.ts";
+import { configure, expectBothToLoad, FIELD, MODEL, OWN_TSCONFIG, reexport, TWO } from "./limit-project.ts";
+
+const COMMONJS = '{ "type": "commonjs" }';
+
+const PROJECTS: Readonly<Record<string, Files>> = {
+  "a file with its own options and aliases in CommonJS": { ...OWN_TSCONFIG, "package.json": COMMONJS },
+  "a referenced tsconfig": {
+    "tsconfig.json": configure({}, { files: [], references: [{ path: "./tsconfig.lib.json" }] }),
+    "tsconfig.lib.json": configure({ target: "es2020" }, { include: ["limit.ts"] }),
+    "limit.ts": FIELD,
+  },
+  "a file that its nearest tsconfig leaves out": {
+    "tsconfig.json": configure({ target: "es2020" }),
+    "limit.ts": reexport("./lib/field.js"),
+    "lib/tsconfig.json": configure({ target: "es2022" }, { include: ["test"] }),
+    "lib/field.ts": FIELD,
+  },
+  "a tsconfig with a byte order mark, comments and a trailing comma": {
+    "tsconfig.json":
+      '\ufeff// Options\r\n{ "extends": "./empty.json", "compilerOptions": { "target": "es2020", /**/ } }',
+    "empty.json": "// Nothing yet.",
+    "limit.ts": FIELD,
+  },
+  "strict mode in CommonJS": {
+    "package.json": COMMONJS,
+    "limit.ts": "export const limit = (function (this: unknown) { return this; })() === undefined ? 2 : 0;",
+  },
+  "decorators on parameters": {
+    "tsconfig.json": configure({ experimentalDecorators: true }),
+    "limit.ts": `let most = 0;
+      const inject = () => { most = 2; };
+      class Limits { constructor(@inject readonly given: number) {} }
+      export const limit = most;`,
+  },
+  "import.meta.resolve": {
+    "limit.txt": "2",
+    "limit.ts": `import { readFileSync } from "node:fs";
+      export const limit = Number(readFileSync(new URL(import.meta.resolve("./limit.txt")), "utf8"));`,
+  },
+  "__dirname, import.meta and require of TypeScript in imported CommonJS": {
+    "limit.ts": reexport("./lib"),
+    "lib/package.json": COMMONJS,
+    "lib/index.ts": 'export * from "./sum.js";',
+    "lib/sum.ts": `import "synod";
+      const folder = __dirname;
+      const { one } = require("./one");
+      export const limit = one + Number(folder.endsWith("lib") && import.meta.url.endsWith("/lib/sum.ts"));`,
+    "lib/one.ts": "export const one: number = 1;",
+  },
+  "CommonJS that is both imported and required": {
+    "limit.ts": `import first from "./shared.cjs"; import { second } from "./other.cjs";
+      export const limit = first === second ? 2 : 0;`,
+    "shared.cts": "export default {};",
+    "other.cts": 'exports.second = require("./shared.cjs").default;',
+  },
+  "JavaScript with exports in a CommonJS project": {
+    "package.json": COMMONJS,
+    "limit.js": reexport("./two"),
+    "two.ts": TWO,
+  },
+  "a re-exported type in CommonJS": {
+    "package.json": COMMONJS,
+    "limit.ts": 'import { limit, Limit } from "./two"; export { limit, Limit };',
+    "two.ts": `${TWO} export type Limit = number;`,
+  },
+  "a subpath import that names the compiled file": {
+    "package.json": '{ "type": "module", "imports": { "#two": "./two.js" } }',
+    "limit.ts": reexport("#two"),
+    "two.ts": TWO,
+  },
+  "TypeScript beside its outdated output": { "limit.ts": TWO, "limit.js": "export const limit = 1;" },
+  "JSON without an attribute": { "limit.ts": reexport("./limit.json"), "limit.json": '{ "limit": 2 }' },
+};
 
 describe("check and mutants load", () => {
+  test.each(Object.entries(PROJECTS))("%s", async (_, files) => {
+    await expectBothToLoad(gitProject({ "model.ts": MODEL, ...files }), "model.ts");
+  });
+
   test("TypeScript from a model in JavaScript", async () => {
     const limit = "enum Limit { Most = 2 }\nexport const limit = Limit.Most;";
     const files = { "model.mjs": MODEL.replace("limit.js", "limit.ts"), "limit.ts": limit };

@@ -1,4 +1,4 @@
-// Nightly runs: only the merged result decides on what depends on coverage, and searched configurations are skipped.
+// Nightly runs: only the merged result decides on what depends on coverage.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";

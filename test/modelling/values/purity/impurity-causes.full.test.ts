@@ -52,7 +52,7 @@ describe.each([
     const { message, details = [] } = await errorOf(examine(model));
     const [place, one, other] = details;
     expect(message).toContain(`with another result of ${source}, it produced two different values in id`);
-    expect(Number(/impurity-causes\.ci\.test\.ts:(\d+)$/.exec(place ?? "")?.[1])).toBeLessThan(47);
+    expect(Number(/impurity-causes\.full\.test\.ts:(\d+)$/.exec(place ?? "")?.[1])).toBeLessThan(47);
     expect([one, other]).toEqual([expect.stringMatching(/^one result: id = ./), expect.stringMatching(/^the other: /)]);
     expect(one?.split("=")[1]).not.toBe(other?.split("=")[1]);
   });
@@ -170,6 +170,6 @@ describe("a transition system", () => {
     );
     const { message, details } = await errorOf(check(modelOf(system, property)));
     expect(message).toContain(cause);
-    expect(details?.at(-1)).toMatch(/^defined at .*impurity-causes\.ci\.test\.ts:\d+$/);
+    expect(details?.at(-1)).toMatch(/^defined at .*impurity-causes\.full\.test\.ts:\d+$/);
   });
 });
