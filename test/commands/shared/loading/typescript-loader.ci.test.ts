@@ -1,5 +1,5 @@
 // How the commands load a project. Each project here exports a limit, which is 2 only if it is loaded correctly.
-import { chmodSync, statSync } from "node:fs";
+import { chmodSync, existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { gitProject } from "../../../support/git-project.ts";
@@ -44,6 +44,12 @@ describe("the cache of bytecode", () => {
     expect(await check()).toMatchObject({ code: 0, stderr: expect.stringMatching(ACCEPTED) });
     write({ "limit.ts": TWO.replace("2", "3") });
     expect(await check()).toMatchObject({ code: 2 });
+  });
+
+  test("is not put in the project by a relative XDG_CACHE_HOME", async () => {
+    const { folder, check } = createProject();
+    expect(await check({ XDG_CACHE_HOME: "cache" })).toMatchObject({ code: 0 });
+    expect(existsSync(join(folder, "cache"))).toBe(false);
   });
 
   test("is not used while a tool measures coverage", async () => {
