@@ -12,7 +12,8 @@ const define = (check, initial = { n: 0 }) => defineModel({ name: "counter", abo
 }) });
 exports.synod = synod;
 exports.correct = define(({ n }) => (n > 2 ? violation("too large") : undefined));
-exports.forgetful = define(({ n }) => { if (n > 1) violation("too large"); });
+// Nothing in this source shows the mistake. Only the count of violations does, which both copies must share.
+exports.forgetful = define(({ n }) => [n].flatMap((each) => each > 1 && Reflect.apply(violation, null, ["large"])).at(1));
 exports.dated = define(() => undefined, { n: new Date(0) });
 `;
 

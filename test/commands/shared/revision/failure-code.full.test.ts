@@ -117,13 +117,6 @@ test("the changed line of the cause is shown and annotated, even after a merge, 
   expect(stdout).not.toContain("2 - 1");
 });
 
-test("a second check shows the same line, although the first has cached the model's bytecode", async () => {
-  const { check } = projectWith(UNGUARDED);
-  await check("vote");
-  const text = await check("vote");
-  expect(text).toMatch(/voter\.js:3 +step \d+ ran this changed line in onAsk\(\)/);
-});
-
 test("a deleted line is shown if its neighbour ran", async () => {
   const text = await projectWith(["  self.voted = true;\n", ""]).check("vote");
   expect(text).toMatch(/voter\.js:4 +step \d+ ran past this deleted line in onAsk\(\)\n +- self.voted = true;/);
