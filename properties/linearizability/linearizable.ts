@@ -20,8 +20,9 @@ export interface HistoryView<Call, Result> {
 }
 
 /**
- * Returns an invariant that the history is linearizable with respect to `object`. It is vacuous unless some
- * result reveals the state. For an actor system, use `linearizability`, which also keeps the history.
+ * Returns an invariant that the history is linearizable with respect to `object`. It is vacuous unless a call that
+ * changes the state has a result, and some result reveals the state. For an actor system, use `linearizability`, which
+ * also keeps the history.
  *
  * Time and memory grow with the number of possible orders, which in the worst case is exponential in the number of
  * concurrent operations. If a history reaches one of the limits, the property throws SYN025.
@@ -54,7 +55,7 @@ export function linearizable<State, Call, Result>(
     },
   );
   return Object.assign(invariant, {
-    emptyReason: "no client records a result that depends on another call, as a read does on a write",
+    emptyReason: "no client records a result that depends on another call with a result, as a read does on a write",
   });
 }
 
@@ -76,7 +77,7 @@ const MAX_TRIED_CALLS = 32;
 
 /**
  * Returns whether some result would be wrong in one of the states that the calls lead through. The acknowledgements of
- * writes alone fit every order, and so do reads alone.
+ * writes alone fit every order. Reads alone are never stale, since a write without a result may take effect late.
  */
 function revealsState<State, Call, Result>(
   completed: readonly CallWithResult<Call, Result>[],
@@ -86,6 +87,7 @@ function revealsState<State, Call, Result>(
   const contradicts = (state: State) =>
     completed.some((each) => !sameValue(tryCall(state, each.call)?.result, each.result));
   let state = object.initial;
+  if (completed.every(({ call }) => sameValue((tryCall(state, call) ?? { state }).state, state))) return false;
   for (const { call } of completed.slice(0, MAX_TRIED_CALLS)) {
     if (contradicts(state)) return true;
     state = (tryCall(state, call) ?? { state }).state;

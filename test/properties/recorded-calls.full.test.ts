@@ -259,6 +259,7 @@ describe("a model whose clients do not wait", () => {
       expect(await check(broken, options)).toMatchObject({ verdict: "violated" });
       expect(await check(createRegister({ omits: ["read", "written"] }), options)).toMatchObject(vacuous);
       expect(await check(createRegister({ omits: ["read"] }), options)).toMatchObject(vacuous);
+      expect(await check(createRegister({ omits: ["written"], losesWrites: true }), options)).toMatchObject(vacuous);
     },
   );
 
@@ -271,6 +272,7 @@ describe("a model whose clients do not wait", () => {
     expect(await simulate(createRegister(), options)).toMatchObject({ verdict: "no-failure" });
     expect(await simulate(broken, options)).toMatchObject({ verdict: "violated" });
     expect(await simulate(createRegister({ omits: ["read"] }), options)).toMatchObject(vacuous);
+    expect(await simulate(createRegister({ omits: ["written"] }), options)).toMatchObject(vacuous);
   });
 
   test("gets them from the matchers, in the user's words", async () => {

@@ -135,6 +135,19 @@ test("a check of a model whose history stays empty is vacuous", async () => {
   expect(inconclusive).toMatchObject({ kind: "vacuous", witnesses: ["linearizable"] });
 });
 
+test("a check of a model whose writes have no results is vacuous", async () => {
+  const write = { call: { kind: "write", value: "A" }, after: 0 } as const;
+  const read = { call: { kind: "read" }, result: { kind: "read", value: "A" }, after: 0, until: 0 } as const;
+  const system = transitionSystem({ initial: { history: { "client 0": [write, read] } }, actions: [] });
+  const { inconclusive } = await check({
+    name: "reads",
+    parameters: {},
+    system,
+    properties: [linearizable(register(""))],
+  });
+  expect(inconclusive).toMatchObject({ kind: "vacuous", witnesses: ["linearizable"] });
+});
+
 test("rejects a quorum size that is not an integer", () => {
   const votes = [{ acceptor: "acceptor 0", epoch: 0, value: "a" }];
   expect(() => chosenBy(votes, undefined as never)).toThrow(error("SYN006", "quorum cannot be undefined"));
