@@ -43,7 +43,7 @@ export const conformanceFaults: readonly CaughtByTest[] = [
     name: "a send after",
   },
   {
-    what: "a send before the save goes unmentioned",
+    what: "a send before the save passes",
     file: "src/testing/conformance/in-process.ts",
     right: "to !== self) this",
     wrong: "false) this",

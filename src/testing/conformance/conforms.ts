@@ -47,9 +47,9 @@ const SHRINK_SECONDS = 20;
  *
  * Resolves to what the runs have exercised. Rejects with SYN040 for a departure, which has been shrunk and saved; with
  * SYN041 if a handler, timer or action of the role never ran; with SYN039 if a step hangs; with SYN025 if a limit ends
- * the runs early; and with SYN006 for a model that cannot be driven.
+ * the runs early, or a step sends before it saves; and with SYN006 for a model that cannot be driven.
  *
- * The summary also notes what was seen but not compared, such as a send before a save.
+ * The summary also notes what was seen but not compared, such as a save during `stop`.
  */
 export async function conforms(
   model: AnyModel,

@@ -35,7 +35,7 @@ export interface HostOutput {
 }
 
 export interface ImplementationHost {
-  /** What the implementation has done outside its steps that fails the test. */
+  /** What the implementation has done that is no departure, but keeps the test from passing. */
   readonly warnings: readonly string[];
   /** Rejects with a Misbehaviour if the step fails. */
   takeStep(input: HostInput): Promise<HostOutput>;

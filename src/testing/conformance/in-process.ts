@@ -63,9 +63,9 @@ export class InProcessHost implements ImplementationHost {
   private readonly incarnations = new Map<Address, NodeIncarnation>();
   /** The options that the model has chosen in the current step, and that the node has not yet requested. */
   private choices: Value[] = [];
-  /** The name of the current step, and the type of the first message that it has sent to another node. */
+  /** The name of the current step, and the types of the messages that it has sent to other nodes. */
   private stepName = "";
-  private firstSent: string | undefined;
+  private sentTypes: string[] = [];
   private current: ActiveHostStep | undefined;
   /** The first thing that a node has done outside its own steps. */
   private strayWork: string | undefined;
@@ -85,7 +85,7 @@ export class InProcessHost implements ImplementationHost {
     if (!("isSameStep" in input)) {
       this.choices = [...(input.chose ?? [])];
       this.stepName = getStepName(input);
-      this.firstSent = undefined;
+      this.sentTypes = [];
     }
     this.current = { life, output };
     try {
@@ -176,16 +176,13 @@ export class InProcessHost implements ImplementationHost {
         const step = this.findActiveStep(life, "sends");
         if (step === undefined) return;
         step.output.sent.push({ to, message: copyPlainData(message) });
-        if (to !== self) this.firstSent ??= message?.type;
+        if (to !== self) this.sentTypes.push(message?.type);
       },
       save: (value) => {
         const step = this.findActiveStep(life, "saves");
         if (step === undefined) return;
         const copy = copySavedValue(value);
-        // Saving a change after a send is risky, since a crash may come in between. It only gets a remark, because a
-        // correct implementation may save at the end of each step.
-        if (this.firstSent !== undefined && !isDeepStrictEqual(copy, life.saved))
-          this.remarks.add(`${this.stepName} sends ${this.firstSent} before it saves; no crash in between was tested`);
+        if (!isDeepStrictEqual(copy, life.saved)) this.warnAboutEarlySends();
         life.saved = copy;
         step.output.save = copy;
       },
@@ -196,6 +193,18 @@ export class InProcessHost implements ImplementationHost {
       },
     };
     return this.implementation.create(platform);
+  }
+
+  /**
+   * Warns about the messages that precede a save, since the model's step is atomic and no crash comes in between. That
+   * is no departure, because some messages promise nothing about the disk.
+   */
+  private warnAboutEarlySends(): void {
+    for (const type of this.sentTypes) {
+      const sentence = `${this.stepName} sends ${type} before it saves, and a crash in between is never tested`;
+      const warning = createWarning("send-before-save", [this.implementation.role, this.stepName, type], sentence);
+      if (!this.warnings.includes(warning)) this.warnings.push(warning);
+    }
   }
 
   /**

@@ -125,11 +125,17 @@ describe("a pass", () => {
     expect((await conforms(ballot(), { role: "candidate", create }, FEW)).summary).toContain("none ever saved");
   });
 
-  test("mentions a send before the save, unless that changes nothing", async () => {
+  test("is withheld for a send before the save, unless that changes nothing or is accepted", async () => {
     class SavesLate extends SavesAgain {
       override persist() {}
     }
-    expect(await summaryOf(SavesLate)).toContain("campaign sends ask before it saves");
+    const label = "send-before-save: candidate: campaign: ask";
+    expect(await summaryOf(SavesLate).catch((thrown) => thrown)).toMatchObject({
+      code: "SYN025",
+      message: expect.stringContaining(`[${label}]`),
+    });
+    const accepting = { ...ballot(), acceptWarnings: { [label]: "a request promises nothing" } };
+    expect((await conforms(accepting, implementedBy(SavesLate), FEW)).runs).toBe(40);
     expect(await summaryOf(SavesAgain)).not.toContain("note:");
     expect(process.emitWarning).not.toHaveBeenCalled();
   });
