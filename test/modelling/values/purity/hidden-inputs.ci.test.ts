@@ -235,6 +235,44 @@ const lamps = new Map([["hall", { isOn: true }]]);
 const digits = new Uint8Array(1);
 const templates = [{ isOn: true }];
 
+const leaders = new Map<number, number>();
+const byField: Record<number, number> = {};
+const byLoop = new Map<number, number>();
+const nested = new Map<number, Map<number, number>>();
+const sums = new Map<string, number>();
+const products: Record<number, number[]> = {};
+
+interface Election {
+  readonly epoch: number;
+  readonly members: readonly number[];
+}
+
+/** Each of these caches omits the members from its key. */
+function chooseByEpoch(election: Election): number {
+  const { epoch, members } = election;
+  const lowest = Math.min(...members);
+  byField[election.epoch] ??= election.members.length;
+  let highest = 0;
+  for (const member of members) if (member > highest) highest = member;
+  if (!byLoop.has(epoch)) byLoop.set(epoch, highest);
+  return leaders.getOrInsertComputed(epoch, () => lowest) + Number(byField[epoch]) + Number(byLoop.get(epoch));
+}
+
+function chooseByAll({ epoch, members }: Election, offset: number): number {
+  const key = `${epoch} ${members.join()}`;
+  let sum = sums.get(key);
+  if (sum === undefined) {
+    sum = members.reduce((total, member) => total + member, epoch);
+    sums.set(key, sum);
+  }
+  if (!nested.has(epoch)) nested.set(epoch, new Map());
+  const ofEpoch = nested.get(epoch);
+  if (!ofEpoch?.has(offset)) ofEpoch?.set(offset, epoch + offset);
+  products[epoch] ??= [];
+  products[epoch][offset] ??= epoch * offset;
+  return sum + offset;
+}
+
 const isRare = () => ++requests % 1e9 === 0;
 
 function getSquares() {
@@ -300,6 +338,16 @@ describe("module-variable", () => {
       return switches.length + lamps.size + digits.length > 0;
     });
     expect((await listVariables(modelOf(system, anything))).sort()).toEqual(["digits", "lamps", "switches"]);
+  });
+
+  test("a step fills a cache whose key does not determine the value", async () => {
+    const { system } = createCounter((count) => chooseByEpoch({ epoch: 1, members: [count] }) >= 0);
+    expect((await listVariables(modelOf(system, anything))).sort()).toEqual(["byField", "byLoop", "leaders"]);
+  });
+
+  test("the key of a cache may be computed, or have several levels", async () => {
+    const { system } = createCounter((count) => chooseByAll({ epoch: 1, members: [count] }, count) >= 0);
+    expect(await listVariables(modelOf(system, anything))).toEqual([]);
   });
 
   test("only some builds set one", async () => {
