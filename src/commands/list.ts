@@ -6,7 +6,7 @@ import { toPrintable, wrapIndented } from "../report/parts/layout.ts";
 import { EXIT } from "./shared/cli/exit.ts";
 import { createLayout, type Invocation } from "./shared/cli/terminal.ts";
 import { listDistinctModels, loadEntries } from "./shared/loading/selection.ts";
-import { findUnlistedModels } from "./shared/loading/unlisted-models.ts";
+import { warnAboutUnlistedFiles } from "./shared/loading/unlisted-models.ts";
 
 export async function listCommand(invocation: Invocation): Promise<number> {
   const { folder, stdout, stderr, options } = invocation;
@@ -16,7 +16,7 @@ export async function listCommand(invocation: Invocation): Promise<number> {
   else if (options.words.length > 0 || options.verbose)
     stdout.write(`${models.map((model) => renderModelDetails(model, layout)).join("\n\n")}\n`);
   else stdout.write(`${renderModelOverview(models, layout)}\n`);
-  const warnings = findUnlistedModels(folder, options).map((each) => `warning: ${toPrintable(each, 1000)}`);
+  const warnings = warnAboutUnlistedFiles(folder, options).map((each) => `warning: ${toPrintable(each, 1000)}`);
   if (warnings.length > 0)
     (options.isText ? stdout : stderr).write(
       `\n${wrapIndented(warnings, layout.width, layout.style.yellow, 0).join("\n")}\n`,

@@ -48,6 +48,11 @@ export class LaterUseAnalyser {
     return call !== undefined && (isDiscarded(stack) || !this.mayBeUsed(call, new Set()));
   }
 
+  /** Returns whether nothing uses the result of a call that has not run, not even through the function around it. */
+  isUnusedCode(call: AstPath): boolean {
+    return !this.mayBeUsed(call, new Set(), true);
+  }
+
   /**
    * Returns the call of a stack that is at the top level of the file. It need not be the last frame, since a compiler
    * may wrap the whole file in a function.

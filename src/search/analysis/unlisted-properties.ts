@@ -1,20 +1,22 @@
 /**
- * Warns about a property that the user has defined but never added to a model, so that it is never checked. It
- * considers the model's file, the `invariants` file that `synod init` creates, and each imported file of the project
- * that supplies a listed property or an unused import. Any other file may be a library, whose properties need not all
- * be used.
+ * Warns about forgotten properties. The rule is that a property which a file defines must be listed by some model, or
+ * have another use in the source, as in a test. The check of a model applies it to the model's file and to those that
+ * it imports. A command on the whole project also applies it to the files beside them (unlisted-models.ts).
  */
 
-import { basename } from "node:path";
-import { dedupe } from "../../base/lists.ts";
-import { LaterUseAnalyser } from "../../base/rewrite/later-uses.ts";
+import { basename, dirname } from "node:path";
+import type { Node } from "@babel/types";
+import { dedupe, includesName } from "../../base/lists.ts";
 import {
-  collectWithImports,
-  listNeedlessImports,
-  mayHaveScript,
-  mayUse,
-  readSourceText,
-} from "../../base/rewrite/source-files.ts";
+  type AstPath,
+  findAstPaths,
+  findNodes,
+  isCall,
+  isFunction,
+  listChainNames,
+} from "../../base/rewrite/ast-path.ts";
+import { contains, LaterUseAnalyser } from "../../base/rewrite/later-uses.ts";
+import { collectWithImports, loadSyntaxTree, mayLoad, readSourceText } from "../../base/rewrite/source-files.ts";
 import { isDiscarded } from "../../base/rewrite/value-flow.ts";
 import {
   isLoadedFromProject,
@@ -36,24 +38,22 @@ import { type Checkable, listKnownProperties } from "../../modelling/define/mode
 interface UnlistedProperty {
   readonly property: PropertyIdentity;
   readonly file: string;
+  /** The call that would create it, if that has not run. */
+  readonly call?: AstPath;
 }
 
 const unlistedCache = new WeakMap<LazyCallStack, readonly UnlistedProperty[]>();
-/** The file in which a property was found to have a later use. Finding one may mean reading the whole project. */
-const usedLaterIn = new WeakMap<PropertyIdentity, string>();
+/** The files in which a property or its call has a later use. Finding one may mean reading the whole project. */
+const usedLaterIn = new WeakMap<PropertyIdentity | Node, Set<string>>();
 
 export function warnAboutUnlistedProperties<State>(model: Checkable<State>): string[] {
   const { definedAt, asBuilt } = model;
   if (definedAt === undefined) return [];
   const listed = [...listKnownProperties(model), ...(asBuilt?.properties ?? [])];
   const warnings = unlistedCache
-    .getOrInsertComputed(definedAt, () => [...findUnlisted(model, listed), ...findUnloaded(definedAt)])
+    .getOrInsertComputed(definedAt, () => findUnlisted(listFilesOfModel(definedAt), listed))
     .filter(({ property }) => !isAmong(listed, property))
-    .map(({ property: { name }, file }) => {
-      const where = hasInvariantList(file) ? "its list of invariants" : "the properties of the model";
-      const sentence = `${basename(file)} defines property ${name}, but it is never checked; add it to ${where}`;
-      return createWarning("unchecked-property", [name], sentence);
-    });
+    .map(createUnlistedWarning);
   const ofBuild = model.created
     ?.filter((each) => !isAmong(listed, each) && isDropped(each))
     .map(({ name }) =>
@@ -66,6 +66,20 @@ export function warnAboutUnlistedProperties<State>(model: Checkable<State>): str
   return dedupe(warnings.concat(ofBuild ?? []));
 }
 
+/** Warns about the properties in some files, except for the files that the check of a loaded model examines. */
+export function warnAboutPropertiesIn(files: readonly string[]): string[] {
+  const examined = loadedDefinitions.models.flatMap(({ definedAt }) => listFilesOfModel(definedAt));
+  const others = files.filter((file) => !examined.includes(file));
+  return dedupe(others.flatMap((file) => findUnlisted([file], [])).map(createUnlistedWarning));
+}
+
+function createUnlistedWarning({ property: { name }, file }: UnlistedProperty): string {
+  const hasList = /^export const invariants\b/m.test(readSourceText(file));
+  const where = hasList ? "its list of invariants" : "the properties of the model";
+  const sentence = `${basename(file)} defines property ${name}, but it is never checked; add it to ${where}`;
+  return createWarning("unchecked-property", [name], sentence);
+}
+
 /** Returns whether `build` drops a property. One that it merely does not list may be meant for other values. */
 const isDropped = ({ definedAt }: PropertyMetadata): boolean =>
   isLoadedFromProject(definedAt) && isDiscarded(listDefiningSites(definedAt));
@@ -73,31 +87,43 @@ const isDropped = ({ definedAt }: PropertyMetadata): boolean =>
 const isAmong = (listed: readonly PropertyMetadata[], property: PropertyIdentity): boolean =>
   listUnusedNames([property], listed).length === 0;
 
-const hasInvariantList = (file: string): boolean =>
-  /^invariants\.[mc]?[jt]s$/.test(basename(file)) && /^export const invariants\b/m.test(readSourceText(file));
+/** Returns the file of a model, followed by the files of the project from which more than types are imported. */
+function listFilesOfModel(definedAt: LazyCallStack | undefined): string[] {
+  if (!listStackFiles(definedAt).some(isProjectFile)) return [];
+  const own = (definedAt?.() ?? []).map(({ file }) => file).filter(isProjectFile);
+  const files = collectWithImports(own.slice(0, 1), isProjectFile);
+  return files.filter((file) => file === own[0] || files.some((importer) => mayLoad(importer, file)));
+}
 
 /**
  * Returns the properties that are not `listed`, have no other use in the source, and belong to no other configuration.
  * Each of these three tests costs more than the one before, and most models need only the first.
  */
-function findUnlisted<State>({ definedAt }: Checkable<State>, listed: readonly PropertyMetadata[]): UnlistedProperty[] {
-  const missing = findMissing(definedAt, listed).filter(({ property, file }) => usedLaterIn.get(property) !== file);
+function findUnlisted(files: readonly string[], listed: readonly PropertyMetadata[]): UnlistedProperty[] {
+  const getUsingFiles = ({ property, call }: UnlistedProperty) =>
+    usedLaterIn.getOrInsert(call?.[0] ?? property, new Set());
+  const missing = [...findCreated(files, listed), ...findUncreated(files, listed)].filter(
+    (each) => !getUsingFiles(each).has(each.file),
+  );
   if (missing.length === 0) return [];
 
-  const ownFile = listStackFiles(definedAt).find(isProjectFile) ?? "";
-  const models = loadedDefinitions.models.filter((each) => listStackFiles(each.definedAt).includes(ownFile));
+  const models = loadedDefinitions.models.filter(({ definedAt, addedAt }) =>
+    [definedAt, addedAt].flatMap(listStackFiles).some((file) => files.includes(file)),
+  );
   const findUnused = (used: readonly PropertyMetadata[]) => {
     // The statement that creates a model, or a property that is used, may have wrapped other properties in it.
     const roots = [...models.flatMap((each) => [each.definedAt, each.addedAt]), ...used.map((each) => each.definedAt)];
     const uses = new Map<string, LaterUseAnalyser>();
-    return missing.filter(({ property, file }) => {
+    return missing.filter(({ property, file, call }) => {
+      if (isAmong(used, property)) return false;
       const laterUses = uses.getOrInsertComputed(file, () => new LaterUseAnalyser(file, roots.map(listDefiningSites)));
-      return !isAmong(used, property) && laterUses.isUnused(listDefiningSites(property.definedAt));
+      if (call === undefined) return laterUses.isUnused(listDefiningSites(property.definedAt));
+      return laterUses.isUnusedCode(call) && ![...loadedDefinitions.properties, ...used].some(isCreatedBy(call, file));
     });
   };
   // Second test: drop the properties that the source uses after their definition.
   const candidates = findUnused([]);
-  for (const each of missing) if (!candidates.includes(each)) usedLaterIn.set(each.property, each.file);
+  for (const each of missing) if (!candidates.includes(each)) getUsingFiles(each).add(each.file);
   if (candidates.length === 0) return [];
 
   // Third test: drop those that another configuration lists. Nobody has asked for these configurations, so it is no
@@ -108,40 +134,53 @@ function findUnlisted<State>({ definedAt }: Checkable<State>, listed: readonly P
   return findUnused([...listed, ...inOtherConfigurations]);
 }
 
-/** Matches an exported property. It captures the names of the variable and of the property. */
-const EXPORTED_PROPERTY =
-  /^export const (\w+)[^=]*=\s*(?:always|step|eventually|leadsTo|endsOnlyWhen|possible|recovers|refines|sometimes)(?:Each|Always|Eventually)?(?:<.*>)?\(\s*["']([^"'\n]+)/gm;
-
-/**
- * Returns the properties that the model's file imports, but that nothing uses. TypeScript removes such an import, so
- * the property may never be created.
- */
-function findUnloaded(definedAt: LazyCallStack): UnlistedProperty[] {
-  const imports = listStackFiles(definedAt).filter(isProjectFile).slice(0, 1).flatMap(listNeedlessImports);
-  return imports.flatMap(({ file, name: variable }) => {
-    const text = readSourceText(file);
-    const name = text.matchAll(EXPORTED_PROPERTY).find(([, each]) => each === variable)?.[2];
-    const isCreated = loadedDefinitions.properties.some((each) => listStackFiles(each.definedAt).includes(file));
-    if (name === undefined || isCreated || mayHaveScript(file, (script) => mayUse(script, file, variable))) return [];
-    return { property: { name }, file };
-  });
-}
-
-/** Returns the properties that the model's file or its files of properties have created, apart from the listed ones. */
-function findMissing(definedAt: LazyCallStack | undefined, listed: readonly PropertyMetadata[]): UnlistedProperty[] {
+/** Returns the properties that some files have created while they were loading, apart from the listed ones. */
+function findCreated(files: readonly string[], listed: readonly PropertyMetadata[]): UnlistedProperty[] {
   const missing = loadedDefinitions.properties.filter((property) => !isAmong(listed, property));
-  if (missing.length === 0 || !listStackFiles(definedAt).some(isProjectFile)) return [];
-  const ownFiles = (definedAt?.() ?? [])
-    .map(({ file }) => file)
-    .filter(isProjectFile)
-    .slice(0, 1);
-  const files = collectWithImports(ownFiles, isProjectFile);
-  const needless = files.flatMap(listNeedlessImports).map(({ file }) => file);
-  const suppliers = [...listed.map((each) => listStackFiles(each.definedAt)[0]), ...needless];
-  const propertyFiles = files.filter((file) => suppliers.includes(file) || hasInvariantList(file));
-  return dedupe([...ownFiles, ...propertyFiles]).flatMap((file) =>
+  return files.flatMap((file) =>
     missing
       .filter((each) => each.definedAt?.().some((site) => site.file === file))
       .map((property) => ({ property, file })),
   );
 }
+
+const CONSTRUCTOR =
+  "(?:always|step|eventually|leadsTo|endsOnlyWhen|possible|recovers|refines|sometimes)(?:Each|Always|Eventually)?";
+/** Matches the start of a call that may create a property, and captures its name if that is a literal. */
+const CONSTRUCTOR_CALL = new RegExp(`\\b${CONSTRUCTOR}(?:(?:<.*?>)?\\(\\s*(?:["']([^"'\\n]+))?|<)`, "g");
+const CONSTRUCTOR_NAME = new RegExp(`^${CONSTRUCTOR}$`);
+
+/**
+ * Returns the properties that only the source shows: those in a function that has not been called, or in a file that
+ * was not loaded. Functions count only beside the first file, since a library elsewhere may offer more than is needed.
+ */
+function findUncreated(files: readonly string[], listed: readonly PropertyMetadata[]): UnlistedProperty[] {
+  return files.flatMap((file) => {
+    const text = readSourceText(file);
+    if (text.matchAll(CONSTRUCTOR_CALL).every(([, name = ""]) => includesName(listed, name))) return [];
+    const isBeside = dirname(file) === dirname(files[0] ?? "");
+    return findConstructorCalls(loadSyntaxTree(file)).flatMap((call) => {
+      const [first] = isCall(call[0]) ? call[0].arguments : [];
+      if (first === undefined || (!isBeside && call.some(isFunction))) return [];
+      const name = first.type === "StringLiteral" ? first.value : text.slice(Number(first.start), Number(first.end));
+      // A property without a call stack is compared only by its name.
+      const property = { name, definedAt: () => [] };
+      return isAmong(listed, property) ? [] : { property, file, call };
+    });
+  });
+}
+
+function findConstructorCalls(tree: Node | undefined): AstPath[] {
+  const imported = findNodes(tree, (node) => node.type === "ImportDeclaration")
+    .filter(({ source }) => source.value === "synod")
+    .flatMap(({ specifiers }) => specifiers.map(({ local }) => local.name));
+  return findAstPaths(tree, (node) => {
+    const names = isCall(node) ? listChainNames(node.callee) : [];
+    return imported.includes(names[0] ?? "") && CONSTRUCTOR_NAME.test(names.at(-1) ?? "");
+  });
+}
+
+const isCreatedBy =
+  ([call]: AstPath, file: string) =>
+  ({ definedAt }: PropertyMetadata): boolean =>
+    (definedAt?.() ?? []).slice(0, 1).some((site) => site.file === file && contains(call, site));

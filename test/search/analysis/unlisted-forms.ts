@@ -11,7 +11,7 @@ export interface Form {
   readonly build?: string;
   /** Statements at the end of invariants.ts. */
   readonly list?: string;
-  /** Statements at the end of rules.ts, which exports the property `rule`. */
+  /** Statements at the end of rules.ts, which exports the property `rule` if the form mentions that. */
   readonly rules?: string;
   /** The text of model.test.ts. */
   readonly test?: string;
@@ -64,6 +64,12 @@ export const UNLISTED: Readonly<Record<string, Form>> = {
   },
   "a bare statement in `build`": { build: `${P};` },
   "an array in `build` that nothing lists": { build: `const more = [${P}];` },
+  "a function that would create it": { before: `export const create = () => ${P};` },
+  "a function in invariants.ts that would create it": { list: `export function create() { return [${P}]; }` },
+  "a file from which a helper is imported": {
+    before: 'import { names } from "./rules.ts";\nassert(names);',
+    rules: `export const names = [rule];\nexport const p = ${P};`,
+  },
   alwaysEach: { before: 'export const p = alwaysEach("p", (state) => [state], isSmall);' },
 };
 
@@ -133,9 +139,17 @@ export const USED: Readonly<Record<string, Form>> = {
     listed: "...groups.flatMap((group) => group(limit))",
   },
   "created in `build` for other values": { build: `const more = [${P}];`, listed: "...(limit > 5 ? more : [])" },
-  "in a library from which a helper is imported": {
-    before: 'import { names } from "./rules.ts";\nassert(names);',
-    rules: `export const names = [];\nexport const p = ${P};`,
+  "created by a function for other values": {
+    before: `const create = () => ${P};`,
+    listed: "...(limit > 5 ? [create()] : [])",
+  },
+  "created by a function that a test imports": {
+    before: `export const create = () => ${P};`,
+    test: 'import { create } from "./model.ts";\ntest(create());',
+  },
+  "in a file from which only types are imported": {
+    before: 'import type { Rule } from "./rules.ts";',
+    rules: `export type Rule = typeof rule;\nexport const p = ${P};`,
   },
 };
 
@@ -174,7 +188,8 @@ ${after}`;
   symlinkSync(join(import.meta.dirname, "../../.."), join(folder, "node_modules/synod"));
   writeFileSync(join(folder, "model.ts"), model);
   writeFileSync(join(folder, "invariants.ts"), invariants);
-  writeFileSync(join(folder, "rules.ts"), `${COMMON}\nexport const rule = always("rule", isSmall);\n${rules}`);
+  const rule = /\brule\b/.test(`${listed} ${rules}`) ? 'export const rule = always("rule", isSmall);' : "";
+  writeFileSync(join(folder, "rules.ts"), `${COMMON}\n${rule}\n${rules}`);
   if (test !== undefined) writeFileSync(join(folder, "model.test.ts"), test);
   return folder;
 }

@@ -1,5 +1,4 @@
-// A property in the file of a model, or in one that supplies its properties, gets a warning if nothing in the project
-// uses it.
+// A property in the file of a model, or in one that it imports, gets a warning if nothing in the project uses it.
 import { join } from "node:path";
 import { always, check, defineModel, type Model, simulate, violation } from "synod";
 import { schedules } from "synod/fast-check";

@@ -1,6 +1,7 @@
 /**
  * Warns about model files that a command on the whole project leaves out, because `synod.models` in package.json does
- * not list them. It looks in the directories of the listed models, and parses the files there without running them.
+ * not list them, and about files of properties that no model uses. It looks in the directories of the listed models,
+ * and parses the files there without running them.
  */
 
 import { readdirSync, realpathSync } from "node:fs";
@@ -22,12 +23,16 @@ import { isProjectFile, listStackFiles } from "../../../base/site.ts";
 import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
 import { createWarning } from "../../../base/warning.ts";
 import { loadedDefinitions } from "../../../modelling/define/created-properties.ts";
+import { warnAboutPropertiesIn } from "../../../search/analysis/unlisted-properties.ts";
 import type { CommandOptions } from "../cli/options.ts";
 import { hasModels, loadManifest } from "./manifest.ts";
 import { listModelFiles } from "./models.ts";
 
-/** Returns a warning for each model file beside a listed one that nothing lists or imports. Load the models first. */
-export function findUnlistedModels(folder: string, options: Pick<CommandOptions, "words" | "with" | "near">): string[] {
+/** Warns about the models and properties beside a listed model that nothing lists or uses. Load the models first. */
+export function warnAboutUnlistedFiles(
+  folder: string,
+  options: Pick<CommandOptions, "words" | "with" | "near">,
+): string[] {
   // A user who names a model or a trace does not expect other models to be checked.
   if (options.words.length > 0 || options.near !== undefined || !hasModels(folder)) return [];
   const manifest = realpathSync(loadManifest(folder).path);
@@ -37,18 +42,21 @@ export function findUnlistedModels(folder: string, options: Pick<CommandOptions,
     ...listed.filter(isProjectFile),
     ...imported.filter((file) => DEFINES_MODEL.test(readSourceText(file))),
   ];
-  const used = [
-    ...imported,
+  const named = [
     ...options.with.map((file) => realpathSync(resolve(folder, file))),
     ...listFilesInScripts(manifest),
   ].map(stripExtension);
+  const used = [...imported.map(stripExtension), ...named];
   // The other models in a folder outside the project are not its concern.
   const project = dirname(manifest);
   const modelFolders = dedupe(modelFiles.filter((file) => isWithin(file, project)).map(dirname));
-  return modelFolders
+  const scripts = modelFolders
     .flatMap((each) => (tryOrUndefined(() => readdirSync(each).sort()) ?? []).map((name) => join(each, name)))
-    .filter((file) => isScript(file) && !isTestFile(file) && !used.includes(stripExtension(file)))
-    .filter((file) => definesModel(file) && !isLoaded(file) && !isImported(file))
+    .filter((file) => isScript(file) && !isTestFile(file));
+  const ofModels = scripts
+    .filter(
+      (file) => !used.includes(stripExtension(file)) && definesModel(file) && !isLoaded(file) && !isImported(file),
+    )
     .map((file) => {
       const name = toProjectPath(project, file);
       const list = relative(realpathSync(folder), manifest);
@@ -56,6 +64,12 @@ export function findUnlistedModels(folder: string, options: Pick<CommandOptions,
       const advice = `${howToList}, or move it to a folder without listed models`;
       return createWarning("unlisted-model", [name], `${name} defines a model, but it is never checked; ${advice}`);
     });
+  // A script that is compiled from a file beside it has the same properties, but nothing imports it.
+  const isCompiled = (file: string) => /js$/.test(file) && scripts.includes(file.replace(/js$/, "ts"));
+  const others = scripts.filter(
+    (file) => !named.includes(stripExtension(file)) && !isCompiled(file) && !DEFINES_MODEL.test(readSourceText(file)),
+  );
+  return [...ofModels, ...warnAboutPropertiesIn(others)];
 }
 
 const isTestFile = (file: string): boolean => /\.(test|spec)\.\w+$/.test(file);

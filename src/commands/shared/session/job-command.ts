@@ -12,7 +12,7 @@ import { parseModelArgument } from "../cli/model-argument.ts";
 import type { Invocation } from "../cli/terminal.ts";
 import { listProjectFiles, loadManifest } from "../loading/manifest.ts";
 import { listModelFiles } from "../loading/models.ts";
-import { findUnlistedModels } from "../loading/unlisted-models.ts";
+import { warnAboutUnlistedFiles } from "../loading/unlisted-models.ts";
 import { runWithWatch } from "../loading/watched-files.ts";
 import { loadTrackingChanges } from "../revision/unexecuted-changes.ts";
 import { requireRequestedProperties } from "./requested-properties.ts";
@@ -42,7 +42,7 @@ export function runJobCommand(
     onSelected(planned.chosen);
     if (command === "simulate" || planned.chosen.some(hasRuns)) tuneForRandomRuns();
     const scope = { ...invocation, command, ...planned, ...describeSkips(job.skipped, command, invocation) };
-    const warnings = [...findUnlistedModels(folder, options), ...warnAboutUncheckedModels(job)];
+    const warnings = [...warnAboutUnlistedFiles(folder, options), ...warnAboutUncheckedModels(job)];
     requireRequestedProperties(scope);
     return await runSession({ ...scope, warnings, unreadable, listUnexecuted });
   });

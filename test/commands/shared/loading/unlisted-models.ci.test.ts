@@ -77,6 +77,30 @@ test.each<[string, Record<string, string>, object?]>([
   expect(await project(files, manifest)("check --workers 1 --strict")).toMatchObject({ code: 0, stderr: "" });
 });
 
+const RULES = `import { always } from "synod";
+throw new Error("an unlisted file must not run");
+export const p = always("p", () => undefined);`;
+
+test.each([
+  ["a constant", RULES],
+  ["a function", RULES.replace("p = ", "create = () => ")],
+  ["an array", RULES.replace(/always\(.*\)/, "[$&]")],
+])("a property in a file that nothing imports gives the project no verdict: %s", async (_, text) => {
+  const synod = project({ "models/rules.ts": text });
+  const stdout = expect.stringMatching(/\[unchecked-property:\sp\]/);
+  expect(await synod("check --workers 1")).toMatchObject({ code: 3, stdout });
+  expect((await synod("check counting --workers 1")).code).toBe(0);
+});
+
+test.each<[string, Record<string, string>, object?]>([
+  ["a test uses", { "models/rules.ts": RULES, "a.test.ts": 'import { p } from "./models/rules.js";\ntest(p);' }],
+  ["a script names", { "models/rules.ts": RULES }, { scripts: { more: "synod check --with models/rules.ts" } }],
+  ["is in another folder", { "drafts/rules.ts": RULES }],
+  ["another library creates", { "models/rules.ts": RULES.replace('"synod"', '"ramda"') }],
+])("a property that %s gets no warning", async (_, files, manifest) => {
+  expect(await project(files, manifest)("check --workers 1 --strict")).toMatchObject({ code: 0, stderr: "" });
+});
+
 // The loader of the command gives other call stacks than Vitest does.
 test.each(["module", "commonjs"])("the command names unlisted properties in a project of the type %s", (type) => {
   const form = { ...UNLISTED["a callback"], list: 'export const last = always("last", isSmall);' };
