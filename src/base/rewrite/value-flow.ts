@@ -96,12 +96,13 @@ function getMethodName(call: Node | undefined): string | undefined {
   return isCall(call) && isMember(call.callee) && name?.type === "Identifier" ? name.name : undefined;
 }
 
-/** Returns the call to which a stack frame points. V8 points at its name, or else at its opening parenthesis. */
-function findCallAt({ file, line, column }: Site): AstPath | undefined {
+/** Returns the call to which a stack frame points. V8 points at its name, its opening parenthesis or `new`. */
+export function findCallAt({ file, line, column }: Site): AstPath | undefined {
   const tree = isUserCode(file) ? loadSyntaxTree(file) : undefined;
   // Babel counts columns from 0.
   const isHere = (place?: { line: number; column: number }) => place?.line === line && place.column === column - 1;
   const [call] = findAstPaths(tree, (node) => {
+    if (node.type === "NewExpression") return isHere(node.loc?.start);
     const name = getCalleeName(node);
     return isHere(name?.loc?.end) || (name?.type === "Identifier" && isHere(name.loc?.start));
   });

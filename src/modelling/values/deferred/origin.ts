@@ -30,9 +30,17 @@ export interface DeferredWorkOrigin {
   /** The hashes of the call, and of the calls that lead to it, if there are any. */
   readonly call: string;
   readonly callers: string | undefined;
+  /** The call and its callers, up to Synod's own code. */
+  readonly stack: readonly Site[];
 }
 
-const UNKNOWN: DeferredWorkOrigin = { place: "an unknown line", file: "unknown", call: "0000", callers: undefined };
+const UNKNOWN: DeferredWorkOrigin = {
+  place: "an unknown line",
+  file: "unknown",
+  call: "0000",
+  callers: undefined,
+  stack: [],
+};
 
 /** A stack costs time for each frame, so a short one is tried first. */
 const USUAL_FRAMES = 16;
@@ -128,9 +136,10 @@ function classifyFile(file: string): number | "housekeeping" | "Synod" | "built 
 const PACKAGES = `${sep}node_modules${sep}`;
 
 /** Builds the origin from the frames above Synod's own. The innermost one is the call that has deferred the work. */
-function describeOrigin(stack: readonly Site[]): DeferredWorkOrigin {
-  const end = stack.findIndex(({ file }) => isSynodFile(file));
-  const [site, ...below] = end < 0 ? stack : stack.slice(0, end);
+function describeOrigin(all: readonly Site[]): DeferredWorkOrigin {
+  const end = all.findIndex(({ file }) => isSynodFile(file));
+  const stack = end < 0 ? all : all.slice(0, end);
+  const [site, ...below] = stack;
   if (site === undefined) return UNKNOWN;
   // One function may defer work for several callers, of which only some are harmless.
   const callers = below.filter(({ file }, at) => at === 0 || isUserCode(file));
@@ -138,11 +147,11 @@ function describeOrigin(stack: readonly Site[]): DeferredWorkOrigin {
     call: hashQuotes([quoteCall(site, MAX_QUOTED_LINES)]),
     callers: callers.length === 0 ? undefined : hashQuotes(callers.map((each) => quoteCall(each, 1))),
   };
-  if (isUserCode(site.file)) return { place: formatSite(site), file: basename(site.file), ...hashes };
+  if (isUserCode(site.file)) return { place: formatSite(site), file: basename(site.file), stack, ...hashes };
   // The call is in a package. Name its file within node_modules, and the user's line that led there.
   const file = (site.file.split(PACKAGES).at(-1) as string).replaceAll(sep, "/");
   const author = below.find((each) => isUserCode(each.file));
-  return { place: `${file}:${site.line}${author ? `, from ${formatSite(author)}` : ""}`, file, ...hashes };
+  return { place: `${file}:${site.line}${author ? `, from ${formatSite(author)}` : ""}`, file, stack, ...hashes };
 }
 
 /**

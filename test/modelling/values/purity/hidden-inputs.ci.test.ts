@@ -1,5 +1,5 @@
 // What a model reads from outside its state gets a warning, even if no audit sees a different result.
-import { generateKeySync, randomUUID } from "node:crypto";
+import { generateKeySync, randomFillSync, randomUUID } from "node:crypto";
 import { uptime } from "node:os";
 import { gzip, gzipSync } from "node:zlib";
 import * as fc from "fast-check";
@@ -150,7 +150,7 @@ describe("clock-or-random", () => {
       name: "node",
       initial: () => ({ count: 0 }),
       on: {},
-      actions: { tick: { run: (self) => void (++self.count === 1500 && Date.now()) } },
+      actions: { tick: { run: (self) => void (++self.count === 1500 && Date.now() === 0 && self.count++) } },
     });
     const system = actorSystem({ nodes: { node: [node] }, network: bag({ noop: "leave" }) });
     const running = simulate(modelOf(system, anything), { runs: 4, seed: 1, depth: 2000 });
@@ -166,8 +166,54 @@ describe("clock-or-random", () => {
     expect(await listCalls(createCalling("handler", () => [Date.now(), new Date(), Math.random()]))).toEqual([]);
   });
 
+  describe("with a logger", () => {
+    const isVerbose = false;
+    const now = () => Date.now();
+    const formatTime = (time: number) => new Date(time).toISOString();
+    const logger = {
+      debug(message: string, fields: object = {}) {
+        const line = `${new Date().toISOString()} ${message} ${JSON.stringify(fields)}`;
+        if (isVerbose) console.error(line);
+      },
+      warn(lines: unknown[], line: unknown) {
+        lines.push(line);
+      },
+    };
+    function logAndReturn() {
+      const time = now();
+      logger.debug("at", { time });
+      return time;
+    }
+    function measure() {
+      const startedAt = performance.now();
+      logger.debug(`took ${(performance.now() - startedAt).toFixed(1)} ms`);
+    }
+    const shuffle = () => Math.random() - 0.5;
+
+    test.each<[string, () => unknown]>([
+      ["the timestamp of a line", () => logger.debug("hello")],
+      ["a field of a line", () => logger.debug("hello", { at: formatTime(now()), span: randomUUID() })],
+      ["a duration", measure],
+      ["a discarded value", () => void `span ${randomUUID()}`],
+    ])("spares %s", async (_, call) => {
+      expect(await listCalls(createCalling("handler", call))).toEqual([]);
+    });
+
+    test.each<[string, () => unknown]>([
+      ["is also returned", () => logAndReturn()],
+      ["is used by another caller of its helper", () => [logger.debug(`${now()}`), now() < 0]],
+      ["decides a branch", () => void (now() < 0 && logger.debug("early"))],
+      ["the logger keeps", () => logger.warn([], now())],
+      ["selects an item", () => void [measure][now() * 0]?.call(undefined)],
+      ["orders an array", () => void [1, 2].sort(shuffle)],
+      ["fills an argument", () => void randomFillSync(new Uint8Array(1))],
+    ])("names a value that %s", async (_, call) => {
+      expect(await listCalls(createCalling("handler", call))).toHaveLength(1);
+    });
+  });
+
   test("suggests the missing fake to an object", async () => {
-    const warnings = await listCalls(createObjectModel(() => void [Date.now(), Math.random()], ["clock"]));
+    const warnings = await listCalls(createObjectModel(() => Date.now() * Math.random() < 0, ["clock"]));
     expect(warnings).toMatchObject([{ message: expect.stringContaining('add `fake: ["random"]` to its node') }]);
   });
 

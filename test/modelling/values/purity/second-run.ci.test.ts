@@ -91,7 +91,7 @@ test("actions and their updates must not depend on the date", async () => {
   });
 });
 
-test("functions that log the time cause only a warning, and each line is printed once", async () => {
+test("functions that log and keep the time cause only a warning, and each line is printed once", async () => {
   const printed = vi.spyOn(console, "log").mockImplementation(() => {});
   let longest = 0;
   const logs = (what: string) => () => {
