@@ -166,6 +166,13 @@ describe.for(["explicit", "diagrams"] as const)("with the engine %s", (engine) =
     expect(await warningsOn(property)).toContainEqual(expect.stringContaining(warning));
   });
 
+  test("an optional field may stay unset if no code sets it, and the property checks something else", async () => {
+    const absent = [expect.stringContaining("which is undefined in every state")];
+    expect(await warningsOn(never(({ note, writes }) => writes < 0 || note === ""))).toEqual([]);
+    expect(await warningsOn(never(({ note }) => note === ""))).toEqual(absent);
+    expect(await warningsOn(never(({ vote, writes }) => writes < 0 || vote === ""))).toEqual(absent);
+  });
+
   test("a property that checks the value of a field that is never set is vacuous", async () => {
     const property = never(({ vote, known }) => vote !== undefined && !known.has(vote));
     expect(await warningsOn(property)).toContain(

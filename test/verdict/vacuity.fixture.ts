@@ -13,6 +13,7 @@ export interface Store {
   known: Set<string>;
   error?: string;
   vote?: string;
+  note?: string;
 }
 
 export type State = { nodes: { store: readonly Store[] } };

@@ -16,6 +16,7 @@ import {
   isFunction,
   isMember,
   isNullish,
+  listChainNames,
   unwrapExpression,
 } from "./ast-path.ts";
 import { hasUnknownImports, loadSyntaxTree, mentions, readSourceText } from "./source-files.ts";
@@ -65,6 +66,29 @@ export class FieldUsage {
     return this.mayHaveUse(field, (use) => isCreation(use) && mayBeBeside(use));
   }
 
+  /** Returns whether a type or a schema declares a field optional, and describes an object with the `siblings`. */
+  declaresOptional(field: string, siblings: ReadonlySet<string>): boolean {
+    return this.hasUse(field, ([node, parent, grandparent]) => {
+      if (!isOptional(node)) return false;
+      const members = listMembers(parent);
+      const isExtended = grandparent?.type === "TSIntersectionType" || hasBaseType(grandparent);
+      const names = new Set(members.map(getFieldName));
+      const hasRequired = members.every((each) => isOptional(each) || siblings.has(getFieldName(each) ?? ""));
+      return hasRequired && (isExtended ? !siblings.isDisjointFrom(names) : siblings.isSubsetOf(names));
+    });
+  }
+
+  /** Returns whether the code may give a field a value, other than by passing on a field or variable of that name. */
+  sets(field: string): boolean {
+    return this.mayHaveUse(field, (use) => {
+      const [node, parent] = use;
+      if (node.type === "StringLiteral" || isOptional(node) || !isCreation(use)) return false;
+      const assigned = parent?.type === "AssignmentExpression" ? parent.right : undefined;
+      const value = node.type === "ObjectProperty" ? node.value : assigned;
+      return value === undefined || !(isNullish(value) || getLastName(value) === field);
+    });
+  }
+
   /** Returns whether the code may give a field a value that is not blank, or add a member to it. */
   changes(field: string): boolean {
     const addPattern = new RegExp(`\\b${field}[?!]?\\.(push|unshift|add|set)\\(`);
@@ -111,6 +135,21 @@ export class FieldUsage {
     });
   }
 }
+
+/** Returns whether a node is like `a?: string` in a type, or like `a: z.string().optional()` in a schema. */
+function isOptional(node: Node): boolean {
+  if (node.type === "TSPropertySignature") return node.optional === true;
+  return node.type === "ObjectProperty" && isCall(node.value) && listChainNames(node.value).includes("optional");
+}
+
+function listMembers(holder: Node | undefined): readonly Node[] {
+  if (holder?.type === "TSInterfaceBody") return holder.body;
+  if (holder?.type === "TSTypeLiteral") return holder.members;
+  return holder?.type === "ObjectExpression" ? holder.properties : [];
+}
+
+const hasBaseType = (node: Node | undefined): boolean =>
+  node?.type === "TSInterfaceDeclaration" && (node.extends ?? []).length > 0;
 
 /** Returns whether a use is a value in a message literal of the given type, like the string in `{ type: "vote" }`. */
 const isTypeOfLiteral = ([, , literal]: AstPath, type: string): boolean =>

@@ -40,6 +40,8 @@ interface PropertyInspection<State> {
   readonly checked: CheckedStates<State>;
   readonly reads: RecordedReads;
   readonly source: ModelSource;
+  /** Set if nothing that the property reads ever changes. */
+  readonly isConstant?: boolean | undefined;
   /** Collects the facts that the inspection finds: that a field exists, has members, or is forbidden to change. */
   readonly facts: Set<string>;
   /**
@@ -95,9 +97,10 @@ function listAlwaysEmptyFields<State>({
  */
 export function findMisreadFields<State>(
   { name, mayBeEmpty = [], isAdded, definedAt }: Property<State>,
-  { reads: { missing, found, readAsObjects }, source }: Pick<PropertyInspection<State>, "reads" | "source">,
+  { reads, source, isConstant }: Pick<PropertyInspection<State>, "reads" | "source" | "isConstant">,
   isAbsent: (missing: MissingField) => boolean = () => false,
 ): LikelyMistake[] {
+  const { missing, found, readAsObjects } = reads;
   if (missing.size === 0 && readAsObjects.length === 0) return [];
   // The properties of a library read optional fields on purpose.
   if (!isAdded && !isLoadedFromProject(definedAt)) return [];
@@ -107,8 +110,11 @@ export function findMisreadFields<State>(
     if (mayBeEmpty.includes(field)) continue;
     const isUnseen = isAbsent(each);
     const isMisspelt = !found.has(field) && source.isImpossible(each, isUnseen);
+    if (!isUnseen && !isMisspelt) continue;
+    // An optional field may stay unset, unless the property then has nothing to check.
+    if (!isConstant && source.isOptional(each)) continue;
     if (isMisspelt) misspelt.push(field);
-    if (isUnseen || isMisspelt) absent.push(field);
+    absent.push(field);
   }
   const misread = readAsObjects
     .filter(([field]) => !mayBeEmpty.includes(field))

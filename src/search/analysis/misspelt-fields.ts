@@ -64,6 +64,14 @@ export class ModelSource {
     return (isAbsent || isSimilar) && !userCode.isIncomplete && !isCreatedIn(this.getAllCode(), field);
   }
 
+  /** Returns whether a missing field is declared optional, and no code sets it that the check may have missed. */
+  isOptional({ path, holders, siblings }: MissingField): boolean {
+    const field = path.at(-1) as string;
+    const userCode = this.getUserCode();
+    if (holders.has("array") || holders.has("Map or Set")) return false;
+    return userCode.declaresOptional(field, siblings) && !userCode.sets(field);
+  }
+
   /** Returns whether no code creates a field or a message type with this name. */
   lacks(name: string): boolean {
     const hasAllSource = listStackFiles(this.definitions[0]).length > 0 && !this.getUserCode().isIncomplete;

@@ -45,6 +45,8 @@ export interface SampledProperty<State> {
   readonly sample: readonly SampledEvaluation[];
   /** The node fields that it reads, if none of them ever changes. */
   readonly constantFields?: readonly string[];
+  /** Set if a complete search has shown that nothing which it reads ever changes. */
+  readonly isConstant?: boolean;
 }
 
 /** Returns the evaluations that an evaluator has kept. There are none if the property has no evaluator. */
@@ -115,7 +117,7 @@ function createEvaluationSource<State>(system: System<State>) {
 
 /** Returns the likely mistakes in what one property reads, and adds the facts that it finds to `facts`. */
 function inspectReads<State>(
-  { property, constantFields = [] }: SampledProperty<State>,
+  { property, constantFields = [], isConstant }: SampledProperty<State>,
   sample: () => Iterable<RepeatedEvaluation>,
   checked: CheckedStates<State>,
   facts: Set<string>,
@@ -153,7 +155,7 @@ function inspectReads<State>(
     if (observer !== undefined && checked.listSeenValues?.(at).length === 1) isMeantToStay(name);
   // census.ts cannot follow a view that needs several parts of the state at once, so record its fields here.
   if (declaredView !== undefined) for (const field of reads.defined) facts.add(FACTS.exists(field));
-  const inspection = { property, viewed, checked, reads, source, facts, recordIfForbidden };
+  const inspection = { property, viewed, checked, reads, source, isConstant, facts, recordIfForbidden };
   return [
     ...(declaredView === undefined ? [] : findViewMistakes(inspection)),
     ...findEmptyFields(inspection),

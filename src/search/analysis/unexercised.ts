@@ -52,7 +52,8 @@ export function examineSearch<State>(
   const withConstants = sampled.map((each) => {
     const tracked = evaluator.properties.find(({ property }) => property === each.property);
     const places = hasSeenAll && tracked ? listConstantPlaces(space, tracked) : [];
-    return { ...each, constantFields: places.map(({ field }) => field) };
+    const isConstant = hasSeenAll && tracked !== undefined && !hasReadSeveralValues(tracked);
+    return { ...each, isConstant, constantFields: places.map(({ field }) => field) };
   });
   const readFindings = inspectProperties(withConstants, {
     system,
