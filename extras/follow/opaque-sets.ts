@@ -67,7 +67,8 @@ function handle(node: AnyNodeDefinition, self: object, event: Event, refuse: () 
   };
   const environment: Environment = { choose: refuse, expired: refuse, sync: ignore, resetTimer: ignore };
   const context = { ...effects, ...environment, self: event.node, index, from };
-  if (event.kind === "deliver") return void node.on[event.message.type]?.(self, event.message, context);
+  if (event.kind === "deliver")
+    return void node.on[event.message.type]?.(self, structuredClone(event.message), context);
   const step = event.kind === "act" ? node.actions?.[event.action] : node.timers?.[event.timer];
   if (step?.enabled === undefined || step.enabled(self, index)) step?.run(self, context);
 }

@@ -42,7 +42,7 @@ export const simulatorFaults: readonly CaughtByTest[] = [
     right: "call(this.state, deepCopy(message))",
     wrong: "call(this.state, message)",
     test,
-    name: "changes its message",
+    name: "may change its message",
   },
   {
     what: "in the simulator, no budget was spent",

@@ -61,7 +61,7 @@ test("a delivery neither changes nor freezes its arguments", () => {
   const amounts = [3, 1];
   const next = transition(counter, state, delivery({ type: "add", amounts }));
   expect(next.state).toEqual({ total: 6, seen: new Set(["client 0", "client 1"]), isOpen: true });
-  expect(() => transition(counter, state, delivery(Object.freeze({ type: "sort", amounts })))).toThrow(/sort/);
+  expect(transition(counter, state, delivery(Object.freeze({ type: "sort", amounts }))).state).toEqual(state);
   expect([state, amounts]).toEqual([open(), [3, 1]]);
   expect([state, state.seen, amounts].filter(Object.isFrozen)).toEqual([]);
 });

@@ -22,8 +22,8 @@ const MUTATION =
 interface UserCodeOptions {
   readonly thrown?: "reducerThrew" | "propertyThrew";
   readonly frozen?: string;
-  /** The hint for a mutation, or a function that works it out. */
-  readonly hint?: string | (() => string);
+  /** The hint for a mutation. */
+  readonly hint?: string;
   /** Receives the timers and callbacks that the function leaves behind. */
   readonly deferred?: DeferredWork | undefined;
 }
@@ -60,7 +60,7 @@ export function callUserCode<T>(
     // The message is the only way to tell that a TypeError came from mutating a frozen object.
     if (thrown instanceof TypeError && MUTATION.test(thrown.message))
       throw new SynodError("mutation", `${what} changes ${frozen}: ${rewordProxyError(reason)}`, {
-        hint: typeof hint === "string" ? hint : hint(),
+        hint,
         cause: thrown,
       });
     throw new SynodError(kind, `${what} threw: ${reason}`, { ...findFreezingHint(thrown), cause: thrown });

@@ -40,7 +40,7 @@ function edited(from: string, to: string) {
 }
 
 test.for([
-  ["SYN011", "self.keys.add(key);", "self.keys.add(++arguments[1].key);", 4, "onPut"],
+  ["SYN011", "self.keys.add(key);", "self.keys.add(++Object.freeze({ key }).key);", 4, "onPut"],
   ["SYN012", "self.keys.add(key);", "self.keys.add(new Date(key));", 4, "onPut"],
   ["SYN013", ".sort()", "", 8, "onTrim"],
 ] as const)("%s has its annotation on the changed line", async ([code, from, to, line, handler]) => {

@@ -100,32 +100,6 @@ describe.each([
       details: ['on the draft: base = {"titles":["milk"]}', 'on plain data: base = {"titles":[]}'],
     });
   });
-
-  type Row = { done: boolean };
-  type Batch = { type: "batch"; rows: Row[] };
-  const FROZEN: Row = Object.freeze({ done: false });
-
-  test.each([
-    ["self.row is the object message.rows[0]", (self: { row: Row }, [row]: Row[]) => (self.row = row as Row)],
-    ["The object is message.rows[0]", (_: object, [row]: Row[]) => row as Row],
-    ["It may change only `self`.", () => FROZEN],
-  ])("a change of a frozen object gets the hint: %s", async (hint, pick) => {
-    const node = defineNode<{ row: Row }, Batch>({
-      name: "node",
-      initial: () => ({ row: { done: false } }),
-      start: (_, { self, send }) => send(self, { type: "batch", rows: [{ done: false }] }),
-      on: {
-        batch(self, { rows }) {
-          pick(self, rows as Row[]).done = true;
-        },
-      },
-    });
-    const system = actorSystem({ nodes: { node: [node] }, network: bag({ noop: "consume" }) });
-    expect(await errorOf(examine(modelOf(system, anything)))).toMatchObject({
-      code: "SYN011",
-      hint: expect.stringContaining(hint),
-    });
-  });
 });
 
 test.each([

@@ -34,6 +34,8 @@ function poked(poke: PokeHandler) {
   return check({ name: "poked", parameters: {}, system, properties: [] });
 }
 
+const FROZEN = Object.freeze({ n: 1, list: Object.freeze([1]) });
+
 const what = "node 1: poke from node 0";
 
 async function refusal(poke: PokeHandler): Promise<SynodError> {
@@ -89,26 +91,14 @@ test("the error for a mutating guard explains that guards must not mutate", asyn
   });
 });
 
-describe("a handler must not mutate anything but its draft", () => {
-  test.each<[string, PokeHandler]>([
-    [
-      "a field of the message",
-      (_, message) => {
-        careless(message.inner).n = 2;
-      },
-    ],
-    ["an array in the message", (_, message) => void careless(message.list).push(3)],
-    ["a Set in the message", (_, message) => void careless(message.set).add(3)],
-    ["the message", (_, message) => void delete (message as { list?: unknown }).list],
-  ])("%s", async (_, handler) => {
-    const error = await refusal(handler);
-    expect(error).toMatchObject({
-      code: "SYN011",
-      hint: expect.stringMatching(/only `self`. The object is message\b/),
-    });
-    // Immer's errors contain only a number when NODE_ENV is "production".
-    expect(error.message).not.toContain("Immer");
-  });
+test.each<[string, (frozen: typeof FROZEN) => unknown]>([
+  ["an object", (frozen) => careless(frozen).n++],
+  ["an array", ({ list }) => careless(list).push(3)],
+])("a handler must not mutate %s that is frozen", async (_, change) => {
+  const error = await refusal(() => void change(FROZEN));
+  expect(error).toMatchObject({ code: "SYN011", hint: "It may change only `self` and its message." });
+  // Immer's errors contain only a number when NODE_ENV is "production".
+  expect(error.message).not.toContain("Immer");
 });
 
 describe("reports the path of a value that is not plain data", () => {

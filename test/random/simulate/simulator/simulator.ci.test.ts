@@ -99,7 +99,7 @@ test("a handler may store a part of a message, and change it later", () => {
   expect(compareSimulated(modelOf(system), 1)).toContain("deliver");
 });
 
-test("a handler that changes its message is an error, and no other receiver sees the change", async () => {
+test("a handler may change its message, and no other receiver sees the change", () => {
   const lengths = new Set<number>();
   const node = defineNode<object, Log>({
     name: "keeper",
@@ -108,7 +108,7 @@ test("a handler that changes its message is an error, and no other receiver sees
     on: { log: (_, { log }) => void lengths.add(log.push(1)) },
   });
   const system = actorSystem({ nodes: { keeper: [node, node, node] }, network: fifo() });
-  await expect(simulate(modelOf(system), SIMULATED)).rejects.toMatchObject({ code: "SYN011" });
+  expect(compareSimulated(modelOf(system), 1)).toContain("deliver");
   expect([...lengths]).toEqual([1]);
 });
 
