@@ -4,18 +4,21 @@
  * twice has two definitions.
  */
 import type { Function as FunctionNode, Node, Statement } from "@babel/types";
+import { tryOrUndefined } from "../try-or-undefined.ts";
 import {
   type AstPath,
   findAstPaths,
   findIdentifiers,
+  findNodes,
   isCall,
   isFunction,
   isMember,
   listChainNames,
   unwrapExpression,
 } from "./ast-path.ts";
+import { stripProbes } from "./probes.ts";
 import { loadSyntaxTree, resolveImport } from "./source-files.ts";
-import { readName } from "./tree.ts";
+import { parse, readName } from "./tree.ts";
 
 /** The source of a package is not read, so only its name or the name of its export can show that it asserts. */
 const ASSERTING_PACKAGE = /^(node:)?assert($|\/)|invariant/;
@@ -33,15 +36,20 @@ export class Bindings {
   private readonly locals = new WeakSet<Node>();
 
   /**
-   * Lets the local names of a function hide the top-level names of its file. A property's function is parsed from its
-   * text, and is attributed to the file that defines the property, even if that file has imported it.
+   * Parses the text of a property's function, and lets its local names hide the top-level names of `file`. That is the
+   * file that defines the property, even if it has imported the function.
    */
-  markLocals(fn: FunctionNode): void {
+  parseFunction(source: string, file: string): FunctionNode | undefined {
+    const text = stripProbes(source);
+    const tryParse = (code: string) => tryOrUndefined(() => parse(code, { sourceFilename: file }));
+    // A method is not an expression by itself.
+    const [fn] = findNodes(tryParse(`(${text})`) ?? tryParse(`({${text}})`), isFunction);
     const identifiers = findIdentifiers(fn);
     const declared = identifiers
       .filter((path) => isDeclaration(path) && !isAtTopLevel(path))
       .map(([id]) => readName(id));
     for (const [id] of identifiers) if (declared.includes(readName(id))) this.locals.add(id);
+    return fn;
   }
 
   /** Returns the code that an expression names, if that is certain, and otherwise the expression itself. */

@@ -1,20 +1,21 @@
 /**
- * Lets an invariant use `node:assert`, or the `expect` of Vitest, Chai or Jest. Synod depends on none of these
- * libraries, so it recognises their errors and results by their fields.
+ * Lets an invariant return a boolean, or use `node:assert` or the `expect` of Vitest, Chai or Jest. Synod depends on
+ * none of these libraries, so it recognises their errors and results by their fields.
  */
 
 import { basename } from "node:path";
 import { inspect, stripVTControlCharacters } from "node:util";
 import { toPrintable } from "../../base/printable.ts";
-import { findUserSite, isSynodDefinition, type LazyCallStack } from "../../base/site.ts";
+import { interpretFalse, type MeaningOfFalse } from "../../base/rewrite/false-results.ts";
+import { findUserSite, isSynodDefinition, type LazyCallStack, listStackFiles } from "../../base/site.ts";
 import { createReturnError, SynodError } from "../../errors.ts";
 import { describeFalsyAssertion } from "../values/purity/node-assert.ts";
 import { isObject } from "../values/value.ts";
 import type { Finding } from "./evidence.ts";
 
-/** What an invariant returns: a violation, or nothing if it holds or only makes assertions. */
-// biome-ignore lint/suspicious/noConfusingVoidType: this accepts `() => assert(x)`, but not a boolean as `void` would
-export type InvariantResult = Finding | void;
+/** What an invariant returns: a violation or false for a bad state, and true, null or nothing for a good one. */
+// biome-ignore lint/suspicious/noConfusingVoidType: this accepts `() => assert(x)`, but not a number as `void` would
+export type InvariantResult = Finding | boolean | null | void;
 
 interface ComparedValues {
   readonly actual?: unknown;
@@ -30,17 +31,27 @@ interface FailedAssertion extends Error, ComparedValues {
 }
 
 /**
- * Wraps a check so that it returns a failed assertion as a violation. If the check runs a handler and an assertion
- * fails in there, that failure has already become a SynodError, and is rethrown.
+ * Wraps a check so that it returns a violation or undefined. A failed assertion is a violation. If the check runs a
+ * handler and an assertion fails in there, that failure has already become a SynodError, and is rethrown.
  */
-export function catchAssertions<Args extends readonly unknown[]>(
+export function normaliseCheck<Args extends readonly unknown[]>(
+  name: string,
   check: (...args: Args) => InvariantResult,
   definedAt: LazyCallStack,
 ) {
+  let meaningOfFalse: MeaningOfFalse | undefined;
   return (...args: Args): Finding => {
     try {
       const returned = check(...args);
-      return returned === undefined || isPassedAssertion(returned) ? undefined : returned;
+      if (returned === undefined || returned === null || returned === true) return undefined;
+      if (returned !== false) return isPassedAssertion(returned) ? undefined : returned;
+      meaningOfFalse ??= interpretFalse(check, listStackFiles(definedAt)[0] ?? "");
+      if (meaningOfFalse !== "unclear")
+        return meaningOfFalse === "holds" ? undefined : { message: "the property returns false", details: {} };
+      throw createReturnError(
+        `property ${name} returns false, which is a violation unless it comes from its \`… && violation(…)\``,
+        "Write `bad ? violation(…) : undefined` instead.",
+      );
     } catch (thrown) {
       // Synod's own properties make no assertions. One that fails inside them comes from a callback of the user's, such
       // as a refinement's mapping, so it is an error in that callback and not a violation of the property.

@@ -56,6 +56,10 @@ const WARNINGS = {
   "value for forEach": ["unreturned-violation", "returns a value to forEach, which ignores it; use a for loop"],
   "discarded value": ["unreturned-violation", "computes a value that it never returns, so that code checks nothing"],
   "chained with &&": ["unreturned-violation", "joins checks with &&, which stops at the first that holds; use ??"],
+  "chained with ??": [
+    "unreturned-violation",
+    "joins checks with ??, which stops at the first that returns true; return undefined instead",
+  ],
   "no matcher": ["unchecked-property", "has an expect(…) that calls no matcher; end it with one, such as .toBe(true)"],
   "asserted function": ["unchecked-property", "asserts a function, which always counts as true; assert its result"],
   "tested object": [

@@ -157,8 +157,11 @@ export class ModelProgram {
 
   /** Returns a module that re-exports a package that has already been loaded. */
   private generateReexports(specifier: string): string {
-    const names = Object.keys(this.packages[specifier] ?? {}).map((name) => JSON.stringify(name));
-    const exports = names.map((name, at) => `const value${at} = all[${name}]; export { value${at} as ${name} };`);
+    const exports = Object.keys(this.packages[specifier] ?? {}).map((name, at) => {
+      // The bundle uses the local name, and the meaning of `… && violation(…)` is read from that text.
+      const [local, quoted] = [`${/^[a-z]+$/.test(name) ? name : "value"}$${at}`, JSON.stringify(name)];
+      return `const ${local} = all[${quoted}]; export { ${local} as ${quoted} };`;
+    });
     return [`const all = $packages[${JSON.stringify(specifier)}];`, ...exports].join("\n");
   }
 }

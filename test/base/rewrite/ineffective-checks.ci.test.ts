@@ -16,6 +16,7 @@ import {
 const invariant = (check: (view: Loose) => Loose) => always("p", check);
 
 const isSmall = (server: Loose) => server.n < 9;
+const isSmallOrWhyNot = (server: Loose) => server.n < 9 || violation("large");
 
 function forgetsToReturn(server: Loose) {
   server.n < 9;
@@ -218,6 +219,11 @@ const FURTHER_MISTAKES: typeof MISTAKES = [
     "a chain of checks with &&",
     "property p joins checks with &&, which stops at the first that holds; use ??",
     invariant((view) => findLarge(first(view)) && findNegative(first(view))),
+  ],
+  [
+    "a chain with ?? of checks that return true",
+    "property p joins checks with ??, which stops at the first that returns true; return undefined instead",
+    invariant((view) => findLarge(first(view)) ?? isSmallOrWhyNot(first(view)) ?? findNegative(first(view))),
   ],
   [
     "a generator that never runs",

@@ -228,8 +228,8 @@ describe("it is an error", () => {
   });
 
   test.each<[string, Property<State>]>([
-    // @ts-expect-error a boolean is not a violation
-    ["a boolean", always<State>("p", (state) => first(state).n < 9)],
+    // @ts-expect-error a number is not a violation
+    ["a number", always<State>("p", (state) => first(state).n)],
     // @ts-expect-error a matcher is missing
     ["Vitest's expect without a matcher", always<State>("p", () => expect(false))],
     // @ts-expect-error a matcher is missing

@@ -50,9 +50,7 @@ const evaluators: Readonly<Record<string, (property: Property<Counter>) => unkno
 
 describe.each(Object.entries(evaluators))("%s rejects an invariant that returns", (_, evaluate) => {
   test.each<[string, unknown, string]>([
-    ["true", true, "property odd returns true, not a violation"],
-    ["false", false, "property odd returns false, not a violation"],
-    ["null", null, "property odd returns null, not a violation"],
+    ["zero", 0, "property odd returns 0, not a violation"],
     ["a number", 3, "property odd returns 3, not a violation"],
     ["a string", "n is too large", "property odd returns a string, not a violation"],
     ["an array", [], "property odd returns an array, not a violation"],

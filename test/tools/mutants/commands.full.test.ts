@@ -282,6 +282,12 @@ export const counter = defineModel({
   });
 });
 
+test("an invariant with `bad && violation(…)` keeps its meaning in instrumented code", { timeout }, async () => {
+  const model = TALLY.replace("=== observed.seen ? undefined : violation", "!== observed.seen && violation");
+  const { synod } = inProcess(parent, { "tally.ts": model });
+  expect(await synod(`mutants tally.ts ${at("record(value)")}`)).toMatchObject({ code: 0 });
+});
+
 describe("refuses to report on nothing", { timeout }, () => {
   test.each([
     ["a failing model", TALLY.replace("record(value)", "record(0)"), "", 3, "SYN025: tally fails without any change"],
