@@ -10,6 +10,9 @@ export function formatCount(value: number): string {
 
 export const addSeparators = (digits: string): string => digits.replace(/\B(?=(?:\d{3})+$)/g, ",");
 
+export const isInfinite = (value: unknown): boolean =>
+  value === Number.POSITIVE_INFINITY || value === Number.NEGATIVE_INFINITY;
+
 /** Returns a figure of a result, or undefined if it is NaN because the search does not know it. */
 export const dropNaN = (figure: number): number | undefined => (Number.isNaN(figure) ? undefined : figure);
 

@@ -54,8 +54,8 @@ export function createJsonReport(run: CommandRun, { isAlone }: Setting): Report 
 }
 
 /**
- * Serialises a document, omitting undefined fields. As in traces, a bigint, a Map, a Set or bytes become an object
- * whose key names the type.
+ * Serialises a document, omitting undefined fields. As in traces, a bigint, Infinity, a Map, a Set or bytes become an
+ * object whose key names the type.
  */
 export function formatJsonDocument(contents: object): string {
   const document = { reportVersion: REPORT_VERSION, tool: TOOL, ...contents };

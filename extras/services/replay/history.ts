@@ -28,6 +28,7 @@ export function encoded(value: unknown): string {
 function tagged(value: unknown): unknown {
   if (value === undefined) return [];
   if (typeof value === "bigint") return ["bigint", String(value)];
+  if (typeof value === "number" && !Number.isFinite(value)) return ["number", String(value)];
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return [0, ...Array.from(value, tagged)];
   if (types.isUint8Array(value)) return [Buffer.isBuffer(value) ? "buffer" : "bytes", ...value];
@@ -51,6 +52,7 @@ function untagged(value: unknown): unknown {
     return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, untagged(field)]));
   const [kind, ...items] = value.map(untagged);
   if (kind === "bigint") return BigInt(items[0] as string);
+  if (kind === "number") return Number(items[0]);
   if (kind === "bytes") return Uint8Array.from(items as number[]);
   if (kind === "buffer") return Buffer.from(items as number[]);
   if (kind === "set") return new Set(items);

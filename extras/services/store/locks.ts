@@ -1,4 +1,5 @@
 /** Determines when transactions block each other on row locks and on new unique index entries. */
+import { canonicalText } from "synod";
 import { Failure } from "../outcome.ts";
 import { type Key, keyOf, type Row, tableOf } from "./rows.ts";
 import type { LockingScan, Server, Store, Transaction, Work } from "./state.ts";
@@ -62,7 +63,7 @@ export function lookUp(store: Store, connection: string, { unique }: Server): In
   const table = tableOf(key);
   const columns = unique?.[table]?.[indexed - 1];
   const entryOf = (row: Row) =>
-    columns ? JSON.stringify([table, columns, columns.map((column) => row[column] ?? null)]) : keyOf(table, row);
+    columns ? canonicalText([table, columns, columns.map((column) => row[column] ?? null)]) : keyOf(table, row);
   const row = statement?.row ?? writes[key];
   if (columns?.some((column) => (row?.[column] ?? null) === null)) return {};
   const entry = columns && row ? entryOf(row) : key;

@@ -1,15 +1,16 @@
 /**
  * Encodes values as JSON and decodes them again, for trace files. As in ITF (the trace format of Apalache and Quint), a
  * value that JSON cannot represent becomes an object with a single key naming its type, such as `{ "#set": [1, 2] }`.
- * This applies to bigints, Maps, Sets, `undefined` in an array, numbers such as -0, and bytes. Version 1 traces support
- * only the first three, and bytes need version 5.
+ * This applies to bigints, Maps, Sets, `undefined` in an array, numbers such as Infinity, and bytes. Version 1 traces
+ * support only the first three, and bytes need version 5.
  */
 
+import { isInfinite } from "../../base/numbers.ts";
 import { summariseError } from "../../errors.ts";
 import { copyBytes, encodeBytes, getBytesClass, isBytes } from "../values/bytes.ts";
 import { isObject } from "../values/value.ts";
 
-/** A replacer for `JSON.stringify` that encodes only bigints, Maps, Sets and bytes. */
+/** A replacer for `JSON.stringify` that encodes only bigints, infinite numbers, Maps, Sets and bytes. */
 export function replaceWithTags(this: unknown, key: string, value: unknown): unknown {
   return tagBytes(this, key, value) ?? tagValue(value);
 }
@@ -26,6 +27,7 @@ function tagBytes(holder: unknown, key: string, value: unknown): object | undefi
 
 function tagValue(value: unknown): unknown {
   if (typeof value === "bigint") return { "#bigint": String(value) };
+  if (isInfinite(value)) return { "#number": String(value) };
   if (value instanceof Map) return { "#map": [...value] };
   return value instanceof Set ? { "#set": [...value] } : value;
 }
@@ -33,7 +35,7 @@ function tagValue(value: unknown): unknown {
 /** A replacer for `JSON.stringify` that tags every value JSON cannot represent, and omits undefined fields. */
 export function replaceForJson(this: unknown, key: string, value: unknown): unknown {
   if (value === undefined) return Array.isArray(this) ? { "#undefined": true } : undefined;
-  if (typeof value === "number" && (!Number.isFinite(value) || Object.is(value, -0)))
+  if (typeof value === "number" && (Number.isNaN(value) || Object.is(value, -0)))
     return { "#number": Object.is(value, -0) ? "-0" : String(value) };
   const bytes = tagBytes(this, key, value);
   if (bytes !== undefined) return bytes;

@@ -204,8 +204,11 @@ const computeWeight = (steps: readonly ShrinkStep[]) =>
 
 const countLostFields = (event: Event) => (event.kind === "restart" ? (event.lost?.length ?? 0) : 0);
 
+/** An infinite weight would hide the other numbers of a run. */
+const INFINITY_WEIGHT = 2 ** 32;
+
 function sumNumbers(value: unknown): number {
-  if (typeof value === "number") return Math.abs(value);
+  if (typeof value === "number") return Number.isFinite(value) ? Math.abs(value) : INFINITY_WEIGHT;
   if (typeof value === "string") return [...value.matchAll(/\d+/g)].reduce((all, [digits]) => all + Number(digits), 0);
   if (value instanceof Map || value instanceof Set) return sumNumbers([...value]);
   if (typeof value !== "object" || value === null || isBytes(value)) return 0;

@@ -45,13 +45,13 @@ function computeInterruptedDistance(one: Event | undefined, other: Event | undef
     : 2 * DIFFERENT_STEP_DISTANCE;
 }
 
-/** The distance between unequal non-numeric values. It exceeds the distance between any two numbers. */
+/** The distance between unequal non-numeric values. It exceeds the distance between any two finite numbers. */
 const DIFFERENT_VALUE_DISTANCE = 3;
 
 function computeValueDistance(a: Value, b: Value): number {
   if (a === b) return 0;
-  // The distance between numbers grows with their difference, but stays below that of other unequal values.
-  if (typeof a === "number" && typeof b === "number")
+  // The distance between finite numbers grows with their difference, but stays below that of other unequal values.
+  if (typeof a === "number" && typeof b === "number" && Number.isFinite(a - b))
     return (DIFFERENT_VALUE_DISTANCE * Math.abs(a - b)) / (1 + Math.abs(a - b));
   if (isRecord(a) && isRecord(b)) {
     return [...new Set([...Object.keys(a), ...Object.keys(b)])].reduce(

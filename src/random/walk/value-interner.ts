@@ -122,7 +122,7 @@ export class ValueInterner {
 
   private createLeaf(value: Value): InternedValue {
     const type = typeof value;
-    if (type === "function" || type === "symbol" || (type === "number" && !Number.isFinite(value))) throw NOT_A_VALUE;
+    if (type === "function" || type === "symbol" || Number.isNaN(value)) throw NOT_A_VALUE;
     const text = `${type[0]}${value}`;
     // A state does not distinguish -0 from 0.
     const interned = new InternedValue(

@@ -6,6 +6,7 @@
  */
 
 import { findByName, listNames, sortBy } from "../../base/lists.ts";
+import { isInfinite } from "../../base/numbers.ts";
 import { actsOn } from "../../modelling/define/event-kinds.ts";
 import { type Evidence, listFollowUpSections } from "../../modelling/define/evidence.ts";
 import { pickParameterFields } from "../../modelling/define/instances.ts";
@@ -233,7 +234,7 @@ function markWholeRunViolation(
 
 /** Encodes a value with its children replaced by their indices in the pool. */
 export function toPooledValue(value: Value, intern: (part: Value) => number): PooledValue {
-  if (typeof value === "bigint") return { text: String(value) };
+  if (typeof value === "bigint" || isInfinite(value)) return { text: String(value) };
   if (typeof value !== "object" || value === null) return (value ?? null) as PooledValue;
   if (Array.isArray(value)) return { list: value.map(intern) };
   if (isBytes(value)) return { text: formatBytes(value) };

@@ -246,7 +246,7 @@ export type PooledValue =
   | number
   | boolean
   | null
-  /** A bigint or bytes, already formatted. */
+  /** A bigint, an infinite number or bytes, already formatted. */
   | { readonly text: string }
   | { readonly list: readonly number[] }
   | { readonly set: readonly number[] }

@@ -194,7 +194,7 @@ function changeValue(real: unknown, member: unknown): unknown {
   if (real instanceof Set) return new Set([member]);
   if (real instanceof Map) return new Map([[member, member]]);
   if (typeof real === "boolean") return !real;
-  if (typeof real === "number") return real + 1;
+  if (typeof real === "number") return Number.isFinite(real) ? real + 1 : 0;
   return typeof real === "string" ? `${real}?` : { key: member };
 }
 

@@ -257,3 +257,7 @@ test("a process cannot use the field names reserved for its flows", () => {
   const process = defineProcess({ name: "shop", initial, loops: { main: () => remote.open() } });
   expect(() => process.initial(0)).toThrow("the process shop cannot have a field lost");
 });
+
+test("a call returns an infinite number", async () => {
+  expect(await resultsOf(flows.echoInfinity)).toEqual({ found: ["-Infinity"], isSure: true });
+});

@@ -163,8 +163,6 @@ describe.each<[Value, string]>([
   [() => 1, "a function"],
   [Symbol("s"), "a symbol"],
   [Number.NaN, "NaN"],
-  [Number.POSITIVE_INFINITY, "Infinity"],
-  [Number.NEGATIVE_INFINITY, "-Infinity"],
   [cycle(), "a cycle (or more than 64 levels)"],
   [new Epoch(), "an instance of Epoch"],
   [new Date(0), "an instance of Date"],

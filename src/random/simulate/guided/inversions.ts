@@ -82,8 +82,8 @@ export class Inversions {
     for (let one = 1; one < this.count; one++)
       for (let other = 0; other < one; other++) {
         if (values[one] === valuesBefore[one] && values[other] === valuesBefore[other]) continue;
+        if (values[one] === values[other]) continue;
         const sign = Math.sign(values[one]! - values[other]!);
-        if (sign === 0) continue;
         const pair = combineHash(paths[one]!, paths[other]!) >>> (32 - PAIR_BITS);
         // Each pair has two adjacent counters, one for each order.
         const order = 2 * pair + Number(sign > 0);

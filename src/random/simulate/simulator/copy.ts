@@ -34,7 +34,7 @@ export class Copier {
    */
   copy<T extends Value>(value: T, old?: Value): T {
     if (typeof value === "object") return value === null || value === old ? value : (this.copyObject(value, old) as T);
-    const isInvalid = typeof value === "number" ? !Number.isFinite(value) : typeof value === "function";
+    const isInvalid = typeof value === "number" ? Number.isNaN(value) : typeof value === "function";
     // This throws the usual error for a value that is not plain data.
     if (isInvalid) classifyValue(value, PATH);
     return value;

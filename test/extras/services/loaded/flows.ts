@@ -137,3 +137,5 @@ export async function throwWhileConnected() {
 
 export const nestOperations = () =>
   within(Promise.all([remote.say({ word: "a" }), Promise.race([remote.say({ word: "b" })])]));
+
+export const echoInfinity = async () => String(await remote.echo({ number: Number.NEGATIVE_INFINITY }));
