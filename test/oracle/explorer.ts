@@ -22,6 +22,8 @@ export interface Machine<State, View> {
   alsoExercised?(state: State): readonly string[];
   /** Returns equal strings if and only if the states are equal. */
   textOf(state: State): string;
+  /** Like `textOf`, for the part of the state that properties can see, if that is not all of it. */
+  visibleTextOf?(state: State): string;
   /** Returns the state as properties see it. Every read is recorded with `note`. */
   view(state: State, note: (look: Look<State>) => void): View;
 }
@@ -32,6 +34,8 @@ export interface Claim<View> {
   readonly kind: "always" | "step" | "sometimes" | "possible";
   /** The number of members that are evaluated separately in a state. Defaults to one. */
   members?(view: View): number;
+  /** For a step claim, the element that a member is about. Without one, it is about the whole state. */
+  elementOf?(member: number, view: View): { readonly element: unknown } | undefined;
   /** Describes a state or step that is a violation (always, step) or a target (sometimes, possible). */
   finds(member: number, before: View, after: View): string | undefined;
   /** If given, the claim fires where this and `finds` decide differently. */
@@ -72,11 +76,13 @@ export interface Known<State, View> {
   readonly view: View;
   /** The reads made through the view. */
   readonly looks: Look<State>[];
+  visibleText(): string;
 }
 
 export function known<State, View>(machine: Machine<State, View>, state: State): Known<State, View> {
   const looks: Look<State>[] = [];
-  return { state, looks, view: machine.view(state, (look) => void looks.push(look)) };
+  const visibleText = () => machine.visibleTextOf?.(state) ?? machine.textOf(state);
+  return { state, looks, visibleText, view: machine.view(state, (look) => void looks.push(look)) };
 }
 
 /** Evaluates a claim on a state. */
@@ -87,8 +93,8 @@ export function findingIn<State, View>(claim: Claim<View>, { view, looks }: Know
 }
 
 /**
- * Evaluates a claim on a step, for each member separately. A step that changes nothing that the claim reads is a
- * stuttering step and is skipped, as in TLA+'s `[][A]_v`.
+ * Evaluates a claim on a step, for each member separately. A stuttering step is skipped, as in TLA+'s `[][A]_v`. It
+ * changes nothing visible or, for a claim about an element, neither that element nor anything that the claim reads.
  */
 export function findingAcross<State, View>(
   claim: Claim<View>,
@@ -99,6 +105,10 @@ export function findingAcross<State, View>(
     before.looks.length = after.looks.length = 0;
     const found = finds(member, before.view, after.view);
     if (found === undefined) return undefined;
+    const elements = [before, after].map(({ view }) => claim.elementOf?.(member, view));
+    if (elements[0] === undefined) return before.visibleText() === after.visibleText() ? undefined : found;
+    // Copying an element looks at all of its fields.
+    for (const each of elements) Object.assign({}, each?.element);
     const hasChanged = [...before.looks, ...after.looks].some((look) => look(before.state) !== look(after.state));
     return hasChanged ? found : undefined;
   });

@@ -66,6 +66,8 @@ function machineOf<S>(system: System<S>): Machine<Values, S> {
         })),
       ),
     textOf: canonicalText,
+    visibleTextOf: (values) =>
+      canonicalText(values.filter((_, at) => !system.components[at]?.internal && !system.components[at]?.isBudget)),
     view: (values, note) =>
       system.state((component, part) => {
         const read = (from: Values) => (part === undefined ? from[component] : part.of(from[component]));
@@ -89,7 +91,12 @@ function claimOf<S>(property: Property<S>): Claim<S> {
       return { name, kind, finds: (_, state) => property.check(state)?.message };
     case "step": {
       const { each = { count: () => 1, check: (_: number, ...views: [S, S]) => property.check(...views) } } = property;
-      return { name, kind, members: each.count, finds: (...step) => each.check(...step)?.message };
+      const { parts = [property] } = property;
+      const elementOf = (member: number, state: S) => {
+        const at = parts[member % parts.length]?.each?.at;
+        return at && { element: at(Math.floor(member / parts.length), state) };
+      };
+      return { name, kind, members: each.count, elementOf, finds: (...step) => each.check(...step)?.message };
     }
     case "sometimes":
       return { name, kind, finds: (_, state) => (property.check(state) ? "reached" : undefined) };

@@ -32,7 +32,7 @@ export type Derived<Source, Result> = <Holder extends object>(holder: Holder, ke
  * `{ ...vote }` inherits that order, so return `vote` itself or name the fields.
  *
  * `compute` runs several times for each value, and must not return a function or a promise. Its result is frozen, and
- * two calls may return the same object. For a step property, a step that changes the source does not stutter, even if
+ * two calls may return the same object. For `stepEach`, a step that changes the source does not stutter, even if
  * the result stays the same.
  *
  * @example

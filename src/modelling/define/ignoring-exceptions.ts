@@ -23,7 +23,11 @@ function suppressExceptions<State>(property: Property<State>): Property<State> {
   if (property.kind !== "always" && property.kind !== "step") return property;
   const { check, each } = property;
   // `each` is the form of an invariant that checks the elements of an array one by one (`alwaysEach`, `stepEach`).
-  const members = each && { count: catchWithFallback(0, each.count), check: catchWithFallback(undefined, each.check) };
+  const members = each && {
+    ...each,
+    count: catchWithFallback(0, each.count),
+    check: catchWithFallback(undefined, each.check),
+  };
   return { ...property, check: catchWithFallback(undefined, check), each: members } as Property<State>;
 }
 

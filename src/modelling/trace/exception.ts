@@ -386,7 +386,7 @@ function callPropertyFunctions<State>(property: Property<State>, before: State, 
   }
   // A step property may ask whether its step is a fault. The same state twice is no step, and so no fault.
   const isFault = (before !== after && getCurrentFaultTest()) || (() => false);
-  return decides(property, ALL_MEMBERS, { before, after, begin: () => {}, hasChanged: () => true, isFault });
+  return decides(property, ALL_MEMBERS, { before, after, begin() {}, readAll() {}, hasChanged: () => true, isFault });
 }
 
 function catchAsEvidence(run: () => unknown, toEvidence: ExceptionToEvidence): Evidence | undefined {

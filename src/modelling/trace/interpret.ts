@@ -15,7 +15,7 @@ import { incrementCount } from "../../base/counts.ts";
 import { sendHeartbeat } from "../../base/thread-status.ts";
 import { SynodError } from "../../errors.ts";
 import { restoreBuild } from "../define/builds.ts";
-import type { TrackedViews } from "../define/evaluate.ts";
+import { readVisibleComponents, type TrackedViews } from "../define/evaluate.ts";
 import { type Address, type Event, isSameEvent, type Message } from "../define/event.ts";
 import { createFaultTest } from "../define/exempt-faults.ts";
 import {
@@ -155,17 +155,17 @@ export function createStepViews<State>(
   restoreBuild(system);
   // The views track whether anything that was read since the last `begin` differs between the two states.
   let hasChanged = false;
-  const createView = (values: StateVector) =>
-    freezeView(
-      system.state((component, projection) => {
-        const readFrom = (all: StateVector) => {
-          const value = watchBytes(freeze(all[component], true));
-          return projection === undefined ? value : projection.of(value);
-        };
-        hasChanged ||= before !== after && !sameValue(readFrom(before), readFrom(after));
-        return readFrom(values);
-      }),
-    );
+  const createReader =
+    (values: StateVector): ReadComponent =>
+    (component, projection) => {
+      const readFrom = (all: StateVector) => {
+        const value = watchBytes(freeze(all[component], true));
+        return projection === undefined ? value : projection.of(value);
+      };
+      hasChanged ||= before !== after && !sameValue(readFrom(before), readFrom(after));
+      return readFrom(values);
+    };
+  const createView = (values: StateVector) => freezeView(system.state(createReader(values)));
   const first = createView(before);
   return {
     before: first,
@@ -174,6 +174,7 @@ export function createStepViews<State>(
       hasChanged = false;
     },
     hasChanged: () => hasChanged,
+    readAll: () => readVisibleComponents(system, createReader(before)),
     isFault: createFaultTest(
       system,
       (component) => before[component],

@@ -59,7 +59,14 @@ function createCopyTest<State>(system: System<State>) {
     return projection === undefined ? value : projection.of(value);
   };
   const state = freezeView(system.state(read));
-  const views = { before: state, after: state, begin: () => undefined, hasChanged: () => false, isFault: () => false };
+  const views = {
+    before: state,
+    after: state,
+    begin() {},
+    readAll() {},
+    hasChanged: () => false,
+    isFault: () => false,
+  };
 
   return (property: EvaluableProperty<State>, span: MemberSpan, values: StateVector): boolean => {
     const evaluate = (getValue: (component: number) => Value) => {

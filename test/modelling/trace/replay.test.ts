@@ -119,9 +119,9 @@ test("takes the evidence from the last state or the last step", () => {
   expect(evaluateAtEnd(system, never, replay(system, 0, []))).toBeUndefined();
 });
 
-test("skips steps that change nothing that a property reads, and members that are unchanged", () => {
+test("checks a step that changes only what a property does not read, but skips members that are unchanged", () => {
   const never = step<State>("never", (_, { at }) => violation(`a step to ${at}`));
-  expect(evaluateAtEnd(system, never, replay(system, 0, [note]))).toBeUndefined();
+  expect(evaluateAtEnd(system, never, replay(system, 0, [note]))?.message).toBe("a step to 0");
   const lazily = (state: State) =>
     ["at", "log"].map((name) => ({
       name,

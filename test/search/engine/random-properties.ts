@@ -52,6 +52,8 @@ export interface PropertyPlan {
   readonly seesOrder?: true;
   /** Whether it consists of one of the `lateLooks`. If so, it must read the state directly. */
   readonly isLate?: true;
+  /** Whether a `step` property also fails if all that it reads stays the same. Most such properties fail at once. */
+  readonly failsAtRest?: boolean;
 }
 
 /**
@@ -81,6 +83,7 @@ export const propertyPlans: fc.Arbitrary<readonly PropertyPlan[]> = fc.array(
     looks: fc.nat({ max: 4 }),
     odds: fc.constantFrom(1, 2, 5, 20, 100, 1000),
     over: fc.constantFrom<PropertyPlan["over"][]>("the state", "a view", "a shared view"),
+    failsAtRest: fc.constantFrom(false, false, true),
   }),
   { maxLength: 5 },
 );
@@ -108,29 +111,34 @@ export const goalPlans: fc.Arbitrary<PropertyPlan> = fc.record({
 type Search<State> = (states: readonly State[], members?: readonly unknown[]) => string | undefined;
 
 function searchBy<State>(
-  { seed, looks: count, odds, seesOrder, isLate }: PropertyPlan,
+  { kind, seed, looks: count, odds, seesOrder, isLate, failsAtRest }: PropertyPlan,
   { looks: all, orders, lateLooks = [] }: Sights<State>,
   which: "first" | "last" = "first",
 ): Search<State> {
+  const applies = (states: readonly State[], used: readonly Look<State>[]) =>
+    kind !== "step" || failsAtRest || used.some((look) => new Set(states.map((state) => textOf(look(state)))).size > 1);
   const late = isLate && lateLooks[seed % lateLooks.length];
   if (late)
     return (states) => {
       const seen = late(states.at(-1) as State);
-      return seen !== undefined && fingerprint(seed, textOf(seen)) % odds === 0 ? `found ${seen}` : undefined;
+      const isFound = seen !== undefined && fingerprint(seed, textOf(seen)) % odds === 0;
+      return isFound && applies(states, [late]) ? `found ${seen}` : undefined;
     };
   const looks = all.slice(0, all.length - orders);
   const order = seesOrder && all[looks.length + (seed % orders)];
   return (states, members = []) => {
     const inOrder = order ? (order(states.at(-1) as State) as readonly unknown[]) : [];
     let seen = textOf(inOrder.at(which === "first" ? 0 : -1));
+    const used: Look<State>[] = order ? [(state) => (order(state) as readonly unknown[]).map(textOf).sort()] : [];
     for (let left = count; left > 0; left--) {
       const toss = fingerprint(seed, left, seen);
       const at = toss % (states.length + members.length);
       const look = looks[(toss >>> 8) % looks.length] as Look<State>;
       const found = at < states.length ? look(states[at] as State) : partOf(members[at - states.length], toss >>> 8);
       seen += `|${textOf(found)}`;
+      used.push(look);
     }
-    return fingerprint(seed, seen) % odds === 0 ? `found ${seen}` : undefined;
+    return fingerprint(seed, seen) % odds === 0 && applies(states, used) ? `found ${seen}` : undefined;
   };
 }
 
@@ -175,6 +183,7 @@ export function claimsOf<State>(plans: readonly PropertyPlan[], sights: Sights<S
       name: nameOf(plan, number),
       kind,
       ...(plan.kind !== kind && { members: (state: State) => members(state).length }),
+      ...(plan.kind === "stepEach" && { elementOf: (at: number, state: State) => ({ element: members(state)[at] }) }),
       finds: finding(find),
       excuses: (state) => exemption([state]) !== undefined,
     };

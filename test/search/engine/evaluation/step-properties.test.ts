@@ -1,7 +1,21 @@
 // The search skips the evaluations of a step property that cannot have another result. It must skip no others.
 
-import { action, check, step, transitionSystem, update, violation } from "synod";
-import { expect, test } from "vitest";
+import {
+  action,
+  actorSystem,
+  check,
+  defineNode,
+  fifo,
+  simulate,
+  step,
+  stepEach,
+  transitionSystem,
+  update,
+  violation,
+} from "synod";
+import { describe, expect, test } from "vitest";
+import { naive } from "../../../oracle/naive.ts";
+import { modelOf } from "../../../support/model-of.ts";
 import { counters } from "../counters.ts";
 import type { Components } from "../random-systems.ts";
 
@@ -60,4 +74,52 @@ test("evaluates a property after a step for which it was already known to hold",
   );
   const result = await check({ name: "three", parameters: {}, system, properties: [stays] });
   expect(result.properties[0]?.counterexample?.steps).toHaveLength(4);
+});
+
+describe("a step that changes only what the property does not read", () => {
+  type Doc = { version: number; title: string; body: string };
+  type Docs = { readonly nodes: { readonly doc: readonly Doc[] } };
+  const createSystem = (increase: number) => {
+    const doc = defineNode<Doc, never>({
+      name: "doc",
+      initial: () => ({ version: 0, title: "", body: "" }),
+      actions: {
+        edit: { enabled: ({ body }) => body === "", run: (self) => ({ ...self, body: "text", version: 1 }) },
+        rename: {
+          enabled: ({ title, body }) => title === "" && body !== "",
+          run: (self) => ({ ...self, title: "new", version: self.version + increase }),
+        },
+      },
+      on: {},
+    });
+    return actorSystem({ nodes: { doc: [doc, doc] }, network: fifo() });
+  };
+  const requireRise = (before: number, after: number) => (after > before ? undefined : violation("the version stays"));
+  const sumVersions = ({ nodes }: Docs) => nodes.doc.reduce((sum, { version }) => sum + version, 0);
+  const properties = [
+    step<Docs>("step", (before, after) => requireRise(sumVersions(before), sumVersions(after))),
+    stepEach<Docs, Doc>(
+      "stepEach",
+      ({ nodes }) => nodes.doc,
+      (before, after) => requireRise(before.version, after.version),
+    ),
+  ];
+
+  test.each(properties)("can violate $name", async (property) => {
+    for (const [increase, verdict, steps] of [
+      [0, "violated", 2],
+      [1, "held", undefined],
+    ] as const) {
+      const model = modelOf<Docs>(createSystem(increase), property);
+      for (const engine of ["explicit", "diagrams"] as const) {
+        const [result] = (await check(model, { engine })).properties;
+        expect([result?.status, result?.counterexample?.steps.length]).toEqual([verdict, steps]);
+      }
+      for (const strategy of ["uniform", "in-place"] as const) {
+        const { failures } = await simulate(model, { runs: 20, seed: 1, strategy });
+        expect(failures.length > 0).toBe(verdict === "violated");
+      }
+      expect(naive(model.system, [property]).verdicts[property.name]?.verdict).toBe(verdict);
+    }
+  });
 });

@@ -140,7 +140,7 @@ test("on a set network, resending a message changes nothing", async () => {
 
 test("consuming an ignored message is a step that sends nothing", async () => {
   const sends = step<ScriptState>("sends", ({ network }, after) =>
-    sentBetween(network, after.network, "stale").length === 0 ? violation("it only takes") : undefined,
+    sentBetween(after.network, network, "stale").length > 0 ? violation("it only takes") : undefined,
   );
   const play = { cast: { door: [{}], guest: [guest] }, properties: [sends] };
   expect(await checkBothWays({ ...play, network: bag({ noop: "consume" }) })).toMatchObject({
