@@ -137,6 +137,22 @@ describe("a scenario stops and reports the step number", () => {
     );
   });
 
+  test("at a line that fits two steps, even if only one of them changes nothing", () => {
+    const actions = [0, 1].map((id) => ({ name: "elect", args: { id }, reads: [], next: () => ({ last: id }) }));
+    expect(failure("elect", transitionSystem({ initial: { last: 0 }, actions }) as never)?.hint).toBe(
+      "Matching steps (2): elect id 0 | elect id 1.",
+    );
+  });
+
+  test("at an action that may change nothing, unless the line says which outcome it means", () => {
+    const system = transitionSystem({
+      initial: { last: 0 },
+      actions: [{ name: "elect", reads: [], next: () => [{ last: 1 }, { last: 0 }] }],
+    });
+    expect(failure("elect", system as never)?.hint).toBe("Matching steps (2): elect last: 0 → 1 | elect no change.");
+    expect(scenario(system, "elect  no change").end.last).toBe(0);
+  });
+
   test("at an action with several outcomes, showing how they differ", () => {
     expect(failure("toss", coin as never)).toMatchObject({
       message: "step 1 of the scenario is ambiguous: toss",
@@ -239,8 +255,9 @@ describe("a line with only some fields of its step", () => {
     expect(scenario(system, "move to 3  taken: 0 -> 2").end.taken).toBe(2);
   });
 
-  test("prefers the step that starts with it, if there is one", () => {
-    expect(scenario(moves({ from: 1, to: 3 }, { to: 3, via: 2 }), "move to 3").end.taken).toBe(2);
+  test("is ambiguous even if only one step starts with these fields, unless that has no others", () => {
+    expect(() => scenario(moves({ from: 1, to: 3 }, { to: 3, via: 2 }), "move to 3")).toThrow("is ambiguous");
+    expect(scenario(moves({ from: 1, to: 3 }, { to: 3 }), "move to 3").end.taken).toBe(2);
   });
 });
 
