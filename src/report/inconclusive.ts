@@ -57,7 +57,12 @@ const BOUNDED_PERSISTENCE_ADVICE =
 const BOUNDED_ENDS_ADVICE =
   "a run that ends at a bound may be stuck, so check the goal with `recovers`; list the bound in `upTo` only if it limits the workload, and not retries";
 
-function formatCutOffAdvice({ persistence, cutOff }: PropertyResult): string {
+/** `possible` has no `upTo`, since every run that is stuck while it retries ends at a bound. */
+const BOUNDED_GOAL_ADVICE =
+  "the goal may lie beyond the bound; if it needs retries, check it with `recovers`, or remove the bound";
+
+function formatCutOffAdvice({ kind, persistence, cutOff }: PropertyResult): string {
+  if (kind === "possible") return BOUNDED_GOAL_ADVICE;
   // `ends` counts the terminal states that were not checked. `persistence` is set for `eventuallyAlways`.
   if (cutOff?.ends !== undefined) return BOUNDED_ENDS_ADVICE;
   if (persistence === undefined) return UNDECIDED_REASONS["cut off"];

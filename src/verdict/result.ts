@@ -122,7 +122,7 @@ export interface PropertyResult {
   readonly timeStoppedAt?: readonly string[];
   /** Explains why the property would hold regardless of what the protocol does, which makes the check vacuous. */
   readonly saysNothing?: string;
-  /** Set if a bound prevented a liveness property from being decided. */
+  /** Set if a bound prevented a progress property from being decided. */
   readonly cutOff?: CutOffRun;
 
   /** How many times the property was evaluated, in all threads. In all other states, its result was already cached. */

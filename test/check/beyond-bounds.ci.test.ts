@@ -22,6 +22,7 @@ import {
 } from "synod";
 import { expect, test } from "vitest";
 import { IN_DOUBT } from "../support/doubts.ts";
+import { evaluateAtEnd, replay } from "../support/steps.ts";
 
 interface Caller {
   /** The number of calls made and whether the caller is waiting for a reply. */
@@ -211,27 +212,23 @@ test("warns about a name in upTo that cuts off no run, and lists the candidate b
   ]);
 });
 
-test("names the bound if only that bound makes a goal unreachable", async () => {
-  const goesOn = possible<View>("it-hangs-up", ({ nodes }) => nodes.caller[0]?.isUp === false);
-  const messageFor = async (...model: Parameters<typeof modelWith>) =>
-    (await check(modelWith(...model))).properties[0]?.counterexample?.evidence.message;
-  expect(await messageFor(persistent, [goesOn])).toBe(
-    "the goal is unreachable from this state (3 more states reachable; others are cut off by the bound calls)",
-  );
-  const hangUp = {
-    run(self: Caller) {
-      self.isUp = false;
-    },
-  };
-  const wait = {
-    run(self: Caller) {
-      self.waits = true;
-    },
-  };
-  expect(await messageFor({ timers: { hangUp, wait } }, [goesOn], { timeout: 1 })).toBe(
-    "no step is enabled, and the goal is not reached (further steps are cut off by the bound timeout budget)" +
-      "; if retries would reach the goal, use `recovers` instead",
-  );
+test.each(["explicit", "diagrams"] as const)("a goal beyond a bound is undecided in the %s engine", async (engine) => {
+  const hangsUp = possible<View>("it-hangs-up", ({ nodes }) => nodes.caller[0]?.isUp === false);
+  const resultOf = async (own: Parameters<typeof modelWith>[0], faults?: Faults) =>
+    (await check(modelWith(own, [hangsUp], faults), { engine })).properties[0];
+  const { system } = modelWith(persistent, []);
+  expect(await resultOf(persistent)).toMatchObject({ status: "unknown", cutOff: { bounds: ["calls"], steps: 3 } });
+  expect(evaluateAtEnd(system, hangsUp, replay(system, 0, []))).toBeUndefined();
+  const hangUp = { enabled: ({ calls }: Caller) => calls === 0, run: (self: Caller) => ({ ...self, isUp: false }) };
+  const wait = { run: (self: Caller) => ({ ...self, waits: true }) };
+  expect(await resultOf({ timers: { hangUp, wait } }, { timeout: 1 })).toMatchObject({
+    status: "unknown",
+    cutOff: { bounds: ["timeout budget"], steps: 1 },
+  });
+  // A dead end that no bound explains is still a violation, although a shallower state is cut off.
+  const jam = { enabled: ({ waits }: Caller) => waits, run: (self: Caller) => ({ ...self, calls: 1 }) };
+  const jammed = await resultOf({ timers: { hangUp, wait }, actions: { jam } }, { timeout: 1 });
+  expect([jammed?.status, jammed?.counterexample?.steps.length]).toEqual(["violated", 2]);
 });
 
 test("an undeclared bound also makes a liveness verdict unknown", async () => {

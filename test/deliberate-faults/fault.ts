@@ -29,6 +29,8 @@ export interface CaughtByProperty extends Edit {
   readonly configuration: string;
   /** The property that is violated, or the witness that is no longer reached. */
   readonly property: string;
+  /** Set if the runs that miss the goal go on until a bound, so that the property has no verdict. */
+  readonly isCutOff?: true;
 }
 
 export interface ModelSource {

@@ -279,6 +279,7 @@ export const logFaults: readonly CaughtByProperty[] = [
     model: replicatedLog,
     configuration: "impatience",
     property: "every-request-can-be-answered",
+    isCutOff: true,
   },
   {
     what: "loses its request numbers in a crash",

@@ -109,7 +109,9 @@ export async function expectCaughtByProperty(fault: CaughtByProperty, parent: st
   } else {
     // Expecting the violation keeps the search going if another property fails first.
     const { properties } = await check({ ...checkable, expect: { violates: property } }, model.options);
-    expect(properties.find(({ name }) => name === property)?.status, property).toBe("violated");
+    const result = properties.find(({ name }) => name === property);
+    if (fault.isCutOff) expect(result?.cutOff, property).toBeDefined();
+    else expect(result?.status, property).toBe("violated");
   }
 }
 

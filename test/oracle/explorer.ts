@@ -18,6 +18,8 @@ export interface Step<State> {
 export interface Machine<State, View> {
   readonly initial: readonly State[];
   steps(state: State): readonly Step<State>[];
+  /** Whether a bound of the model cuts off a step in a state. */
+  isCutOff?(state: State): boolean;
   /** Other names that count as exercised in a state, even though no step carries them. */
   alsoExercised?(state: State): readonly string[];
   /** Returns equal strings if and only if the states are equal. */
@@ -61,6 +63,8 @@ export interface Counts {
 
 export interface Explored extends Counts {
   readonly isComplete: boolean;
+  /** The `possible` claims whose goal may lie beyond a bound. */
+  readonly undecided: ReadonlySet<string>;
   /** The depth up to which these results are complete. Infinite if the whole state space was explored. */
   readonly maxDepth: number;
   readonly exercised: ReadonlySet<string>;
@@ -164,6 +168,7 @@ class Explorer<State, View> {
   private readonly seen = new Map<string, Place<State, View>>();
   private readonly steps = new Steps();
   private readonly exercised = new Set<string>();
+  private readonly undecided = new Set<string>();
   private readonly hits: Record<string, Hit> = {};
   private readonly counts = { generated: 0, depth: 0, terminal: 0 };
 
@@ -196,6 +201,7 @@ class Explorer<State, View> {
       maxDepth,
       exercised: new Set(this.exercised),
       hits: { ...this.hits },
+      undecided: new Set(this.undecided),
       texts: () => [...this.seen.keys()].slice(0, distinct),
     };
   }
@@ -237,8 +243,11 @@ class Explorer<State, View> {
     const isEnd = (place: Place<State, View>) =>
       findingIn(goal, place) !== undefined || (goal.excuses?.(place.view) ?? false);
     const ends = [...this.seen.values()].filter(isEnd).map(({ text }) => text);
-    const lost = firstWithoutFuture(this.seen.keys(), this.steps, ends);
-    if (lost === undefined) return;
+    if (firstWithoutFuture(this.seen.keys(), this.steps, ends) === undefined) return;
+    // The goal may lie beyond a bound.
+    const cutOff = [...this.seen.values()].filter(({ state }) => this.machine.isCutOff?.(state));
+    const lost = firstWithoutFuture(this.seen.keys(), this.steps, [...ends, ...cutOff.map(({ text }) => text)]);
+    if (lost === undefined) return void this.undecided.add(goal.name);
     const { steps } = this.seen.get(lost.text) as Place<State, View>;
     this.hits[goal.name] = { steps, evidence: `${lost.following} follow` };
   }

@@ -3,7 +3,7 @@
  * only the search. Components are combined into whole states, which are identified by their canonical strings.
  */
 import { canonicalText, type Effect, type Property, type System } from "synod";
-import { findZoneComponent } from "../../src/modelling/define/system.ts";
+import { findZoneComponent, listCutOffs } from "../../src/modelling/define/system.ts";
 import type { Value } from "../support/steps.ts";
 import { type Claim, type Counts, explore, type Hit, type Machine } from "./explorer.ts";
 
@@ -14,7 +14,7 @@ type Values = readonly Value[];
  * properties).
  */
 export interface NaiveVerdict {
-  readonly verdict: "held" | "violated" | "reached" | "unreached";
+  readonly verdict: "held" | "violated" | "unknown" | "reached" | "unreached";
   readonly steps?: number;
   readonly evidence?: string;
 }
@@ -38,13 +38,16 @@ export function naive<S>(system: System<S>, properties: readonly Property<S>[] =
     if (zone >= 0) untimed.add(canonicalText(values.filter((_, component) => component !== zone)));
     return machine.steps(values);
   };
-  const { isComplete, distinct, generated, depth, terminal, hits } = explore(
+  const { isComplete, distinct, generated, depth, terminal, hits, undecided } = explore(
     { ...machine, steps },
     properties.map(claimOf),
     limit,
   );
   if (!isComplete) throw new Error(`more than ${limit} states`);
-  const verdicts = properties.map(({ name, kind }): [string, NaiveVerdict] => [name, verdictOf(kind, hits[name])]);
+  const verdicts = properties.map(({ name, kind }): [string, NaiveVerdict] => [
+    name,
+    undecided.has(name) ? { verdict: "unknown" } : verdictOf(kind, hits[name]),
+  ]);
   const states = zone < 0 ? { distinct } : { distinct: untimed.size, zones: distinct };
   return { ...states, generated, depth, terminal, verdicts: Object.fromEntries(verdicts) };
 }
@@ -65,6 +68,7 @@ function machineOf<S>(system: System<S>): Machine<Values, S> {
           action: effect.action ?? undefined,
         })),
       ),
+    isCutOff: (values) => listCutOffs(system, values).length > 0,
     textOf: canonicalText,
     visibleTextOf: (values) =>
       canonicalText(values.filter((_, at) => !system.components[at]?.internal && !system.components[at]?.isBudget)),

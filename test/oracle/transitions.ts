@@ -31,6 +31,7 @@ export function transitions({ initial, actions, constraints = [] }: TransitionSy
   return {
     initial: [initial].flat(),
     happenings,
+    isCutOff: (state) => happenings(state).some(({ to }) => to === undefined),
     steps: (state) => happenings(state).flatMap(({ to, ...each }) => (to === undefined ? [] : [{ ...each, to }])),
     textOf: (state) => Object.values(state).map(textOnce).join(),
     view: (state, note) =>

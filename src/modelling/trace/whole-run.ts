@@ -25,8 +25,8 @@ import { TerminalStateDetector } from "./terminal-states.ts";
 const DEFAULT_MAX_STATES = 100_000;
 
 /**
- * Returns evidence if neither the goal nor an exempt state is reachable. Throws SYN025 if more than `maxStates` states
- * are reachable and none of those examined is a goal.
+ * Returns evidence if no run leads to the goal, to an exempt state, or to a step that is cut off. Throws SYN025 if more
+ * than `maxStates` states are reachable and none of those examined is a goal.
  */
 export function checkGoalReachable<State>(
   system: System<State>,
@@ -37,60 +37,53 @@ export function checkGoalReachable<State>(
   // Skip the purity checks on reducers. Searches already perform them, and they would double the time taken here.
   const trusting = system.fresh("trusting");
   const seen = new Map([[canonicalText(from), from]]);
-  const bounds = new Set<string>();
   // This is a breadth-first search, since the loop also visits the entries that are added to the Map meanwhile.
   for (const values of seen.values()) {
     const state = createStateView(system, values);
     if (isGoal(property, state) || isExempt(property, state)) return undefined;
+    if (listCutOffs(trusting, values).length > 0) return undefined;
     if (seen.size > maxStates)
       throw createUndecidedError(
         `no goal was found in ${pluralise(maxStates, "state")}, and there are more`,
         "Search further with --max-states.",
       );
     for (const { after } of listEnabledSteps(trusting, values)) seen.set(canonicalText(after), after);
-    for (const { bound } of listCutOffs(trusting, values)) bounds.add(bound);
   }
   const last = createStateView(system, [...seen.values()].at(-1) ?? from);
   return createDeadEndEvidence(property, createStateView(system, from), seen.size - 1, {
     missing: explainMissingGoal(property, last)?.message ?? "",
-    bounds: [...bounds],
     repeating: describeRepeatingStep(system, from),
   });
 }
 
 /**
  * Builds the evidence for a state from which the goal is unreachable. `reachableCount` is the number of states
- * reachable from it. If that count is exact, `all` gives what is missing in the last of them, the bounds that cut off
- * further states, and a step that changes nothing.
+ * reachable from it. If that count is exact, `all` gives what is missing in the last of them, and a step that changes
+ * nothing.
  */
 export function createDeadEndEvidence<State>(
   property: Possible<State>,
   state: State,
   reachableCount: number,
-  all?: { readonly missing: string; readonly bounds: readonly string[]; readonly repeating: string | undefined },
+  all?: { readonly missing: string; readonly repeating: string | undefined },
 ): Evidence {
   const { message: missing = "", details: goalDetails } = explainMissingGoal(property, state) ?? {};
   const isCounted = all !== undefined;
-  const { missing: last = "", bounds = [], repeating = "no step is enabled" } = all ?? {};
+  const { missing: last = "", repeating = "no step is enabled" } = all ?? {};
   const details = {
     goal: property.name,
     following: reachableCount,
     isCounted,
     ...goalDetails,
   };
-  const cutOffBy = bounds.length === 0 ? "" : `cut off by the bound ${bounds.join(" and ")}`;
-  const hint = bounds.includes("timeout budget") ? "; if retries would reach the goal, use `recovers` instead" : "";
-  if (reachableCount === 0) {
-    const problem = appendReason(`${repeating}, and the goal is not reached`, missing);
-    return { message: `${problem}${cutOffBy && ` (further steps are ${cutOffBy})`}${hint}`, details };
-  }
+  if (reachableCount === 0)
+    return { message: appendReason(`${repeating}, and the goal is not reached`, missing), details };
   const beyond = [
     `${isCounted ? "" : "more than "}${pluralise(reachableCount, "more state")} reachable`,
-    ...(cutOffBy === "" ? [] : [`others are ${cutOffBy}`]),
     ...(last === "" || last === missing ? [] : [`in ${reachableCount === 1 ? "it" : "the last of them"} ${last}`]),
   ];
   const problem = appendReason("the goal is unreachable from this state", missing);
-  return { message: `${problem} (${beyond.join("; ")})${hint}`, details };
+  return { message: `${problem} (${beyond.join("; ")})`, details };
 }
 
 /** Returns evidence if a state is a deadlock rather than a valid terminal state. */

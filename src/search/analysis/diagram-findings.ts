@@ -101,6 +101,6 @@ function computeOutcome<State>(
   }
   const hasHeld = isEvaluable(property) ? isComplete && !decided.has(property) : progress.held.has(property);
   if (hasHeld) return { status: "held", ...(isEnding(property) && !progress.hasTerminalStates && { hasNoEnds: true }) };
-  const cutOff = progress.openEnds.get(property);
+  const cutOff = progress.cutOffs.get(property);
   return progress.outcomes.get(property) ?? { status: "unknown", ...(cutOff && { cutOff }) };
 }

@@ -7,12 +7,12 @@ import { basicPaxos } from "../../../models/basic-paxos/index.ts";
 import { viewOf } from "../../../models/basic-paxos/view.ts";
 import { aValueCanBeChosen } from "../../../properties/single-value/can-be-chosen.ts";
 
-/** Returns the length of the shortest run after which no decision is reachable, or undefined if there is none. */
+/** Returns the length of the shortest run that uses up the epochs and can no longer decide, if there is one. */
 async function lostAfter(set: Parameters<typeof basicPaxos>[0]): Promise<number | undefined> {
   const properties = over(viewOf({ proposers: set?.proposers ?? 2, wishes: "different" }), [aValueCanBeChosen]);
   const [result] = (await check({ ...basicPaxos(set), properties })).properties;
-  expect(result?.status).not.toBe("unknown");
-  return result?.counterexample?.steps.length;
+  expect(result?.status).toBe(result?.cutOff === undefined ? "held" : "unknown");
+  return result?.cutOff?.steps;
 }
 
 test("a decision stays reachable with two proposers that have one epoch each", async () => {

@@ -5,7 +5,7 @@
  * - `Possible`: the goal is reachable from every state.
  * - `Eventual`: a liveness property, which liveness/ decides under fairness.
  *
- * If a bound of the model cuts off a step in an end that misses the goal, the run might go on, so the verdict is left
+ * If a bound of the model cuts off a step of a run that misses the goal, the run might go on, so the verdict is left
  * open. Every set of states is the number of its root node (store.ts).
  */
 
@@ -16,7 +16,7 @@ import { hasIdleSteps, TerminalStateDetector } from "../../../modelling/trace/te
 import type { Coroutine } from "../coroutine.ts";
 import { PropertyEvaluator } from "../evaluation/evaluator.ts";
 import { findStatesUnableToReach } from "./backwards.ts";
-import type { NodeHandle } from "./gc-roots.ts";
+import { NodeHandle } from "./gc-roots.ts";
 import { findShortestRunInto } from "./layers.ts";
 import { FairEvents } from "./liveness/fair-events.ts";
 import { DiagramLivenessCheck, type LassoHandler, type UnviolatedOutcome } from "./liveness/liveness.ts";
@@ -24,9 +24,9 @@ import { SetEvaluator } from "./set-evaluator.ts";
 import type { StateSets } from "./state-sets.ts";
 import { EMPTY } from "./store.ts";
 
-/** The terminal states that a bound leaves undecided: their number, and the bounds and depth of the shallowest. */
-interface OpenEnds {
-  readonly ends: number;
+/** The states that a bound leaves undecided: the bounds and depth of the shallowest, and how many are terminal. */
+interface CutOffStates {
+  readonly ends?: number;
   readonly bounds: readonly string[];
   readonly steps: number;
 }
@@ -37,7 +37,7 @@ export class DiagramProgressCheck<State> {
   /** Of `properties`, those that hold, those whose goal no state satisfies, and those that a bound leaves open. */
   readonly held = new Set<Property<State>>();
   readonly vacuous: string[] = [];
-  readonly openEnds = new Map<Property<State>, OpenEnds>();
+  readonly cutOffs = new Map<Property<State>, CutOffStates>();
   /** The progress properties that need no fairness. */
   readonly properties: readonly (Possible<State> | Ending<State>)[];
   /** The liveness properties, and the outcomes of those that are decided and not violated. */
@@ -119,7 +119,7 @@ export class DiagramProgressCheck<State> {
 
   /**
    * Decides a property on all reachable states, in which `findViolatingEnds` must have found nothing. Returns the
-   * states from which the goal of a `Possible` property is unreachable.
+   * states that violate a `Possible` property: they can reach neither its goal nor an event that a bound cuts off.
    */
   *decide(property: Possible<State> | Ending<State>, reached: NodeHandle): Coroutine<number> {
     if (isEnding(property)) {
@@ -127,8 +127,23 @@ export class DiagramProgressCheck<State> {
       return EMPTY;
     }
     const goalUnreachable = yield* this.findStatesWithoutGoal(property, reached);
-    if (goalUnreachable === EMPTY) this.held.add(property);
-    return goalUnreachable;
+    if (goalUnreachable !== EMPTY) return yield* this.excludeCutOffRuns(property, goalUnreachable);
+    this.held.add(property);
+    return EMPTY;
+  }
+
+  /** Returns the states of a set that lead to no cut-off event in it. If there are none, the property is left open. */
+  private *excludeCutOffRuns(property: Possible<State>, set: number): Coroutine<number> {
+    const { sets } = this;
+    const cutOff = new NodeHandle(sets.findCutOffStates(set, () => true));
+    if (cutOff.node === EMPTY) return set;
+    const others = sets.store.minus(set, cutOff.node);
+    const steps = sets.computeImage(others, sets.pairs.labelling);
+    const stuck = yield* sets.runHolding([cutOff], findStatesUnableToReach(sets, steps, others, cutOff.node));
+    if (stuck !== EMPTY) return stuck;
+    const run = yield* findShortestRunInto(sets, cutOff.node);
+    this.cutOffs.set(property, { bounds: sets.space.listReachedBounds(run.at(-1)!), steps: run.length - 1 });
+    return EMPTY;
   }
 
   /** Records whether the property holds or is open. A run may stop anywhere at the bounds that its `upTo` lists. */
@@ -145,7 +160,7 @@ export class DiagramProgressCheck<State> {
     const ends = Number(store.measure(open).paths);
     const run = yield* findShortestRunInto(sets, open);
     const bounds = space.listReachedBounds(run.at(-1)!).filter(isUnlisted);
-    this.openEnds.set(property, { ends, bounds, steps: run.length - 1 });
+    this.cutOffs.set(property, { ends, bounds, steps: run.length - 1 });
   }
 
   /** Returns the states from which no run leads to a state that satisfies the goal or that `unless` exempts. */
