@@ -95,11 +95,11 @@ export function modelFor<State, Line>(definition: LogDefinition<State, Line>, li
   });
 }
 
-const FEATURES: Readonly<Record<NonNullable<Component["internal"]>, string>> = {
+const FEATURES: Readonly<Record<NonNullable<Component["internal"]>, string | undefined>> = {
   disk: "`unsynced` writes",
   pause: "pauses",
   "cut links": "partitions",
-  connections: "`disconnects`",
+  connections: undefined,
   zone: "`time`",
 };
 
@@ -108,7 +108,7 @@ const FEATURES: Readonly<Record<NonNullable<Component["internal"]>, string>> = {
  * one step where the log has two lines.
  */
 function requireSupported(components: readonly Component[]): void {
-  const features = new Set(components.flatMap(({ internal }) => (internal === undefined ? [] : FEATURES[internal])));
+  const features = new Set(components.flatMap(({ internal }) => (internal && FEATURES[internal]) ?? []));
   if (features.size === 0) return;
   throw new SynodError(
     "badDefinition",

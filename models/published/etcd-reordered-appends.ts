@@ -153,7 +153,7 @@ export const etcdReorderedAppends = defineModel({
         member: Array<ReturnType<typeof member>>(options.members).fill(member(options)),
       },
       network: fifo({ noop: "consume" }),
-      faults: { restart: options.crashes },
+      faults: { restart: { times: options.crashes, disconnects: false } },
     });
     const properties = [available, durable, commits, ...(options.reorders ? [recovers] : [])];
     return { system, view: (state: ReturnType<typeof system.state>) => state, properties };

@@ -98,7 +98,7 @@ const restricted = <Options extends object>(options: fc.Arbitrary<Options>) =>
   fc.tuple(options, only).map(([given, nodes]) => ({ ...given, ...nodes }));
 
 const FAULTS = {
-  restart: restricted(fc.record({ times, disconnects: fc.boolean() })),
+  restart: restricted(fc.record({ times, disconnects: fc.boolean() }, { requiredKeys: ["times"] })),
   pause: restricted(fc.record({ times, atMost: fc.constantFrom(1, 2, 3, undefined) })),
   partition: fc.record({ times, shape: fc.constantFrom("split", "one-way", "link"), heals: fc.boolean() }),
   loss: times,

@@ -8,6 +8,7 @@ import { actsOn, type EventKind, type EventKindWith } from "../define/event-kind
 import type { Network } from "../define/network.ts";
 import type { RecordedStep } from "../define/system.ts";
 import { type ActorNode, findNode } from "./actors.ts";
+import { endsConnections } from "./connections.ts";
 import { canAffectNode, type FaultBudget } from "./faults.ts";
 import { allowsPartition } from "./partitions.ts";
 
@@ -48,11 +49,10 @@ export function listFaultsBeyondBudgets(
     if (budget === undefined || (isCall && !budget.calls)) return false;
     return budget.allows(event.node) && budget.messages?.includes(event.message.type) !== false && spend(budget);
   };
-  const mayDisconnect = findBudget("restart")?.disconnects === true;
-  const isAllowed = (step: RecordedStep) => (mayDisconnect || !endsConnection(step)) && canAfford(step.event);
+  const restart = findBudget("restart");
+  const isAllowed = ({ event, hasDropped }: RecordedStep) => {
+    if (event.kind === "reset") return endsConnections(restart, { nodes, network });
+    return (event.kind !== "restart" || !hasDropped || restart?.disconnects === true) && canAfford(event);
+  };
   return steps.filter((step) => !isAllowed(step)).map(({ event }) => event);
-}
-
-function endsConnection({ event, hasDropped }: RecordedStep): boolean {
-  return event.kind === "reset" || (event.kind === "restart" && hasDropped);
 }

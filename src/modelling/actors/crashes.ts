@@ -77,10 +77,10 @@ function computeFaultUpdates(
   kind: NodeFault,
   unsynced: UnsyncedCells,
 ): ComponentUpdates {
-  const addresses = shared.nodes.map(({ identity }) => identity.address);
+  const dropped = HOOKS[kind] === "restart" ? shared.droppedByCrash : undefined;
   return [
     ...(disk === undefined ? [] : [[disk, createUnsyncedUpdate(unsynced)] as const]),
-    ...(HOOKS[kind] === "restart" && shared.disconnects ? [[node.inbox, createDropUpdate(addresses)] as const] : []),
+    ...(dropped === undefined ? [] : [[node.inbox, createDropUpdate(dropped)] as const]),
   ];
 }
 

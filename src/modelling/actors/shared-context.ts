@@ -5,6 +5,7 @@
 
 import type { DistinctWarnings } from "../../base/warning.ts";
 import type { Time } from "../define/durations.ts";
+import type { Address } from "../define/event.ts";
 import type { Network } from "../define/network.ts";
 import type { DeferredWork } from "../values/deferred/deferred-work.ts";
 import type { AuditMode } from "../values/purity/audit.ts";
@@ -31,8 +32,8 @@ export interface SharedActorContext {
   readonly time: Time | undefined;
   /** The component with the unsynced writes of each node that can lose some. */
   readonly disks: ReadonlyMap<ActorNode, number>;
-  /** Whether a crash ends the connections of its node. */
-  readonly disconnects: boolean;
+  /** If a crash ends the connections of its node, the senders whose messages to that node it drops at once. */
+  readonly droppedByCrash: readonly Address[] | undefined;
   /** Whether a crash or a replacement is a step even if it changes nothing. */
   readonly takesIdleFaults: boolean;
   /**

@@ -14,7 +14,7 @@ import { type Event, stripOutcome } from "../define/event.ts";
 import { type Evidence, listFollowUpSections } from "../define/evidence.ts";
 import { type Ending, type Eventual, findStarvedEvent, type Possible } from "../define/liveness.ts";
 import { listCutOffs, type System } from "../define/system.ts";
-import { canonicalText, sameValue } from "../values/value.ts";
+import { canonicalText, sameValue, type Value } from "../values/value.ts";
 import { describeEvent } from "./describe.ts";
 import { suggestFairness } from "./fairness-advice.ts";
 import { describeGoalState } from "./goal-state.ts";
@@ -116,7 +116,11 @@ export function checkLiveness<State>(
 ): Evidence | string {
   if (loop === undefined) return "it is not an infinite run";
   const end = states.at(-1) ?? [];
-  if (!sameValue(states[loop] ?? [], end)) return "its last state is not the one in which the loop begins";
+  // Which connections have ended matters only to resets, so a loop without any can repeat whatever they are.
+  const hasReset = steps.slice(loop).some(({ event }) => event.kind === "reset");
+  const isRestored = (value: Value, at: number) =>
+    sameValue(value, end[at]) || (!hasReset && system.components[at]?.internal === "connections");
+  if (!states[loop]?.every(isRestored)) return "its last state is not the one in which the loop begins";
   const isMet = (values: StateVector) => {
     const state = createStateView(system, values);
     return isGoal(property, state) || isExempt(property, state);

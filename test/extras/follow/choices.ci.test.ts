@@ -144,8 +144,11 @@ test.each([
   ["`time`", () => actorSystem({ ...both, time: {} })],
   ["pauses or `time`", () => actorSystem({ ...both, time: {}, faults: { pause: { times: 1, atMost: 5 } } })],
   ["partitions", () => actorSystem({ ...both, faults: { partition: { times: 1, shape: "link" } } })],
-  ["`disconnects`", () => actorSystem({ ...both, faults: { restart: { times: 1, disconnects: true } } })],
 ])("refuses a model with %s", (feature, systemOf) => {
   const message = `the log: trace validation does not support a model with ${feature}`;
   expect(() => verdictOn(systemOf(), [])).toThrow(expect.objectContaining({ code: "SYN006", message }));
+});
+
+test("accepts a model whose crashes end connections", () => {
+  expect(() => verdictOn(actorSystem({ ...both, faults: { restart: 1 } }), [])).not.toThrow(/does not support/);
 });

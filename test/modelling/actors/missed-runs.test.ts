@@ -11,12 +11,14 @@ import {
   type HandlerContext,
   type Message,
   type NodeDefinition,
+  recovers,
+  scenario,
   simulate,
   step,
   violation,
 } from "synod";
 import { describe, expect, test } from "vitest";
-import { replay } from "../../../src/modelling/trace/replay.ts";
+import { evaluateAtEnd, replay } from "../../../src/modelling/trace/replay.ts";
 import { modelOf } from "../../support/model-of.ts";
 
 describe("a handler may choose an option that changes nothing forever", () => {
@@ -134,6 +136,46 @@ test("each of two ended connections delivers a prefix of its messages", async ()
     return !isDelivered && numbers.join(" to ") === "2,3,4 to 3,4" ? violation("only one is lost") : undefined;
   });
   expect((await check(modelOf(system, keepsOrLosesAll))).verdict).toBe("violated");
+});
+
+describe("a crash on a FIFO network", () => {
+  type Job = { readonly type: "job" };
+  type Jobs = { readonly nodes: { readonly worker: readonly { readonly done: boolean }[] } };
+  const createSystem = (own: Partial<NodeDefinition<{ done: boolean }, Job>>, options = {}) => {
+    const queue = defineNode<object, Job>({
+      name: "queue",
+      initial: () => ({}),
+      start: (_, { send }) => send("worker 0", { type: "job" }),
+      on: { job: (_, job, { send }) => send("worker 0", job) },
+    });
+    const worker = defineNode<{ done: boolean }, Job>({
+      name: "worker",
+      initial: () => ({ done: false }),
+      durable: ["done"],
+      on: { job: () => ({ done: true }) },
+      ...own,
+    });
+    const faults = { restart: { times: 1, ...options } };
+    return actorSystem({ nodes: { queue: [queue], worker: [worker] }, network: fifo(), faults });
+  };
+  const isDone = ({ nodes }: Jobs) => nodes.worker[0]?.done === true;
+
+  test("may lose a message to the node, unless `disconnects` is false", async () => {
+    const model = (options = {}) => modelOf<Jobs>(createSystem({}, options), recovers("done", isDone));
+    for (const engine of ["explicit", "diagrams"] as const) {
+      const [result] = (await check(model(), { engine })).properties;
+      expect(result?.counterexample?.steps.map(({ event }) => event.kind)).toEqual(["restart", "reset"]);
+    }
+    for (const strategy of ["uniform", "in-place"] as const)
+      expect((await simulate(model(), { runs: 200, seed: 1, strategy })).verdict).toBe("violated");
+    expect((await check(model({ disconnects: false }))).properties[0]?.status).toBe("held");
+  });
+
+  test("may also keep it, so a loop that was stored without resets still closes", () => {
+    const system = createSystem({ on: { job: (_, job, { from, send }) => send(from, job) } });
+    const { steps } = scenario(system, "worker 0 crashes\nqueue 0 -> worker 0 job\nworker 0 -> queue 0 job");
+    expect(evaluateAtEnd(system, eventually("done", isDone), replay(system, 0, steps, 1))).toBeDefined();
+  });
 });
 
 test("a tie between fractions survives their rounding", async () => {

@@ -250,7 +250,8 @@ export class Cluster {
     const site = snapshot.sites[index] as Site;
     const { local, disk } = site;
     const { disconnects } = optionsOf(this.faults.restart);
-    const struck = spent("restart", disconnects ? disconnected(snapshot, address) : snapshot);
+    const endsConnections = disconnects ?? this.definition.network.kind === "fifo";
+    const struck = spent("restart", endsConnections ? disconnected(snapshot, address, disconnects) : snapshot);
     const restart: Handler = (self, context) => node.restart?.(self, context);
     return (disk ? survivorsOf(node, disk) : written(node, [], local)).flatMap((fields) => {
       const lost = durable.filter((field) => textOnce(fields[field]) !== textOnce(local[field]));
@@ -260,7 +261,7 @@ export class Cluster {
       const event: Event = { kind: "restart", node: address, ...moment, ...(lost.length > 0 && { lost }) };
       const outcomes = this.outcomesIn(begin, member, "restart", restart);
       return outcomes
-        .filter((outcome) => disconnects || isNoticeable(site, outcome))
+        .filter((outcome) => endsConnections || isNoticeable(site, outcome))
         .flatMap((outcome) => [
           { event: withChoices(event, outcome), to: this.booted(begin, member, outcome) },
           ...this.crashesWithin(begin, member, event, outcome),

@@ -65,10 +65,11 @@ function sidesOf(members: readonly Address[], shape: string): Sides[] {
   return all;
 }
 
-/** A crash drops the messages to a node, and ends the connections of those from it. */
-export function disconnected(snapshot: Snapshot, node: Address): Snapshot {
-  const left = snapshot.flights.filter(({ letter }) => letter.to !== node);
-  const flights = left.map((each) => (each.letter.from === node ? { ...each, crashes: each.crashes + 1 } : each));
+/** A crash ends the connections of a node. With `disconnects`, it also drops the messages to the node. */
+export function disconnected(snapshot: Snapshot, node: Address, disconnects: boolean | undefined): Snapshot {
+  const left = snapshot.flights.filter(({ letter }) => !disconnects || letter.to !== node);
+  const isEnded = ({ letter }: Flight) => letter.from === node || letter.to === node;
+  const flights = left.map((each) => (isEnded(each) ? { ...each, crashes: each.crashes + 1 } : each));
   return { ...snapshot, flights };
 }
 

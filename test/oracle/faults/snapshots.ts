@@ -23,7 +23,7 @@ export interface Flight {
   readonly letter: InFlight<Message>;
   /** The number of ticks that count towards the delay. */
   readonly age: number;
-  /** The number of crashes that have ended a connection of the sender since the message was sent. */
+  /** The number of crashes that have ended a connection of the sender or the receiver since the message was sent. */
   readonly crashes: number;
 }
 

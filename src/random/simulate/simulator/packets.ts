@@ -23,7 +23,7 @@ export class Packet {
   /** The packet is in flight after `n` steps of the run if `sentAt <= n < goneAt`. */
   readonly sentAt: number;
   goneAt = NEVER;
-  /** Identifies its connection: how often crashes had ended the sender's connections when it was sent. */
+  /** Identifies its connection: how often its sender and its receiver had crashed when it was sent. */
   connection = 0;
   /** On a FIFO network, its neighbours on the link. */
   previous: Packet | undefined;
@@ -76,7 +76,7 @@ export class Packets {
     const packet = new Packet(sender, node, message, this.steps.length);
     const inbox = this.inboxes[node.number]!;
     if (this.kind === "fifo") {
-      packet.connection = this.connections[sender.number]!;
+      packet.connection = this.getConnection(sender, node);
       const lastOnLink = inbox.findLast((each) => each.sender === sender);
       link(lastOnLink, packet);
     }
@@ -133,15 +133,20 @@ export class Packets {
     return changes;
   }
 
-  /** Ends the connections of a node that crashes. */
-  disconnect({ number }: LiveNode): void {
+  /** Ends the connections of a node that crashes, and removes the packets to it that the crash drops. */
+  disconnect({ number, steps }: LiveNode): void {
     this.connections[number]!++;
-    for (const packet of this.inboxes[number]!) if (packet.isInFlight) this.remove(packet);
+    for (const packet of this.inboxes[number]!)
+      if (packet.isInFlight && steps.shared.droppedByCrash?.includes(packet.sender.address)) this.remove(packet);
+  }
+
+  private getConnection(sender: LiveNode, receiver: LiveNode): number {
+    return this.connections[sender.number]! + this.connections[receiver.number]!;
   }
 
   /** Returns whether the connection of a packet has ended. */
-  isOrphan({ sender, connection }: Packet): boolean {
-    return connection < this.connections[sender.number]!;
+  isOrphan({ sender, node, connection }: Packet): boolean {
+    return connection < this.getConnection(sender, node);
   }
 
   /** Removes a packet that is not blocked, and the rest of its connection. */

@@ -63,7 +63,11 @@ export function overflowing(timeouts = 60) {
 }
 
 /** It announces each write before or after it has synced it, and a peer keeps the highest announcement. */
-export function writers(unsynced: "prefix" | "subset", order: "early" | "late" = "late") {
+export function writers(
+  unsynced: "prefix" | "subset",
+  order: "early" | "late" = "late",
+  crash: { disconnects?: true } = { disconnects: true },
+) {
   const writer = defineNode<{ log: number[]; count: number; heard: number }, { type: "wrote"; count: number }>({
     name: "writer",
     initial: () => ({ log: [], count: 0, heard: 0 }),
@@ -83,7 +87,7 @@ export function writers(unsynced: "prefix" | "subset", order: "early" | "late" =
     },
     on: { wrote: (self, { count }) => ({ ...self, heard: Math.max(self.heard, count) }) },
   });
-  const faults = { timeout: 60, restart: { times: 4, disconnects: true }, loss: 2, duplication: 2 };
+  const faults = { timeout: 60, restart: { times: 4, ...crash }, loss: 2, duplication: 2 };
   const system = actorSystem({ nodes: { writer: [writer, writer] }, network: fifo(), faults });
   const kept = always<ReturnType<typeof system.state>>("kept", ({ nodes: { writer } }) =>
     (writer[0]?.heard ?? 0) > (writer[1]?.count ?? 0) ? violation("an announced write is gone") : undefined,

@@ -58,6 +58,10 @@ test.each(["prefix", "subset"] as const)("disks (%s) and connections agree with 
   expect(seen).not.toContain("kept");
 });
 
+test("resets of the connections to a crashed node agree with the walk", () => {
+  expect([...compareSimulated(writers("prefix", "late", {}), 1, { runs: 40 })]).toContain("reset");
+});
+
 test("of equal messages on two connections, the younger one is duplicated", () => {
   const node = defineNode<{ pings: number }, { type: "ping" }>({
     name: "peer",
