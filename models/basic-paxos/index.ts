@@ -134,14 +134,12 @@ function witnessesIn({ acceptors, proposers, learners, learning, epochs, wishes,
 
 /**
  * Lists the handlers that are not expected to run. The options determine which nodes count votes and whether there are
- * nacks, and a crash that loses no state is not a step.
+ * nacks.
  */
 function idleIn(options: Options): readonly string[] {
-  const acceptorsLoseNothing = rulesIn(options).acceptorKeeps.length === 2;
   return [
     ...(options.learning === "broadcast" ? ["proposer: accepted"] : []),
     ...(options.nacks ? [] : ["proposer: nack"]),
     ...(options.clients && options.learners === 0 ? ["client: reply"] : []),
-    ...(options.restarts > 0 && acceptorsLoseNothing ? ["acceptor: restart"] : []),
   ];
 }

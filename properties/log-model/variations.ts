@@ -7,7 +7,7 @@ import type { Event } from "synod";
 import { DURABILITY_LEMMAS } from "../log-lemmas/index.ts";
 import type { AnyLogNode, LogModelValues, ResolvedLogOptions } from "./options.ts";
 
-/** Returns whether a crash cannot change a server, so that no run can be required to contain one. */
+/** Returns whether a crash cannot change a server. */
 export function losesNothing({ initial, durable, restart, unsynced }: AnyLogNode): boolean {
   if (durable === undefined || restart !== undefined || unsynced) return false;
   return Object.keys(initial(0)).every((field) => durable.includes(field));

@@ -4,6 +4,8 @@ import type { Checkable } from "../modelling/define/model.ts";
 import type { CoveredResult, SimulationResult } from "../random/simulate/results/result.ts";
 import { type SimulateOptions, simulateInTurns } from "../random/simulate/simulate.ts";
 import type { CheckResult } from "../search/analysis/result.ts";
+import { createLedger } from "../verdict/ledger.ts";
+import { requireSteps } from "../verdict/steps.ts";
 import { concludeResult } from "../verdict/verdict.ts";
 import { checkWithin } from "./check.ts";
 import { checkNear } from "./near.ts";
@@ -22,7 +24,10 @@ export function check<State>(
   options: CheckOptions & NearOption,
 ): Promise<CheckResult | SimulationResult>;
 export async function check<State>(model: Checkable<State>, options: CheckOptions & NearOption = {}) {
-  if (options.near !== undefined) return await checkNear(model, options.near, options);
+  if (options.near !== undefined) {
+    const near = await consultOtherConfigurations(model, await checkNear(model, options.near, options), options);
+    return requireSteps(near, [createLedger(near)]);
+  }
   const result = await consultOtherConfigurations(model, await checkWithin(model, options), options);
   return concludeResult(result, options.strict);
 }

@@ -1,8 +1,8 @@
 /**
- * A configuration may leave it to the others of its model to exercise a property (verdict/vacuity.ts) or an action
- * (`exercises`). If those are not checked with it, this file takes a short *look* at them instead of trusting them. A
- * look is limited by its work, and not by time, so its result is the same on every machine. What it does not see counts
- * as not exercised.
+ * A configuration may leave it to the others of its model to exercise a property (verdict/vacuity.ts) or a step
+ * (verdict/steps.ts). If those are not checked with it, this file takes a short *look* at them instead of trusting
+ * them. A look is limited by its work, and not by time, so its result is the same on every machine. What it does not
+ * see counts as not exercised.
  */
 
 import { dedupe, exclude, listNames } from "../base/lists.ts";
@@ -22,6 +22,7 @@ import type { SimulationResult } from "../random/simulate/results/result.ts";
 import { simulateInTurns, simulateSync } from "../random/simulate/simulate.ts";
 import type { CheckResult } from "../search/analysis/result.ts";
 import { createLedger, isLeftToMerge } from "../verdict/ledger.ts";
+import { listUnexercisedSteps } from "../verdict/steps.ts";
 import { hasExercisedProperty, isSettledBy } from "../verdict/vacuity.ts";
 import { checkWithin } from "./check.ts";
 import { NEAR_WORK } from "./near.ts";
@@ -52,8 +53,8 @@ interface Surroundings {
 type Consultation<Result> = Generator<readonly [Checkable, (typeof EFFORTS)[number]], Result, LookResult | undefined>;
 
 /**
- * Completes a passing result with the facts that the unselected configurations show, and with a warning for each action
- * that it leaves to them in vain.
+ * Completes a passing result with the facts and the steps that the unselected configurations show, and with a warning
+ * for each action that they list under `exercises` in vain.
  */
 export async function consultOtherConfigurations<Result extends LookResult>(
   model: Checkable,
@@ -102,11 +103,18 @@ function* consult<Result extends LookResult>(
   const unselected = routine.filter(({ name }) => !selected.includes(name));
 
   const seenElsewhere: SeenFacts[] = [];
+  const ranElsewhere: string[] = [];
   const names = listNames(ledger.records.filter(({ status }) => status !== "skipped"));
   // A check that has exercised none of its properties has shown nothing, whatever the other configurations do.
-  const others = hasExercisedProperty([ledger]) ? unselected : [];
-  yield* lookAt(others, {
-    isWanted: ({ name }) => name !== partOfJob?.configuration && !isSettledBy(seenElsewhere, ledger),
+  const takesFacts = hasExercisedProperty([ledger]);
+  const lacksFacts = () => takesFacts && !isSettledBy(seenElsewhere, ledger);
+  // The other configurations say nothing about the steps of a system that has replaced the model's own.
+  const takesSteps = model.system === model.asBuilt?.system;
+  const lacksSteps = () => takesSteps && listUnexercisedSteps(ledger, [{ ranElsewhere }]).length > 0;
+  // Runs near a trace do not stand for their whole configuration.
+  const isNear = "near" in result;
+  yield* lookAt(unselected, {
+    isWanted: ({ name }) => (name === partOfJob?.configuration ? isNear && lacksSteps() : lacksFacts() || lacksSteps()),
     build({ name, set, draw }) {
       // The user's settings describe the protocol in question, but each configuration keeps its own bounds.
       const settings = filterKeys(family.overrides, (key) => !Object.hasOwn({ ...set, ...draw }, key));
@@ -114,22 +122,25 @@ function* consult<Result extends LookResult>(
       // Other properties would cost time, and their violation would end the look.
       return filterProperties(other, (each) => names.includes(each.name));
     },
-    record: ({ basis }) => seenElsewhere.push(...(basis?.seen ?? [])),
+    record({ basis: { seen = [], ranSteps = [] } = {} }) {
+      if (takesFacts) seenElsewhere.push(...seen);
+      if (takesSteps) ranElsewhere.push(...exclude(ranSteps, ranElsewhere));
+    },
   });
 
   // Settings lift `exercises`, since they may turn an action off on purpose. So even a selected configuration must then
   // show the action, and it does so without the settings.
   const owners = partOfJob?.hasSettings ? routine : unselected;
   const covered = exclude(routine, owners).flatMap(listExercises);
-  const known = new Set([...covered, ...listEnabled(result)]);
+  const known = new Set([...covered, ...(ledger.ranSteps ?? [])]);
   // A user cannot edit a bundled model, and Synod's own CI checks the configurations that exercise its actions.
   const isOpen = (action: string) =>
     exempted.includes(action) && !known.has(action) && !isInBundledModel(model.definedAt);
   yield* lookAt(owners, {
     isWanted: (each) => listExercises(each).some(isOpen),
     build: ({ name }) => filterProperties(family.model.configured(name), () => false),
-    record(found) {
-      for (const action of listEnabled(found)) known.add(action);
+    record({ basis }) {
+      for (const action of basis?.ranSteps ?? []) known.add(action);
     },
   });
   restoreBuild(model.system);
@@ -141,16 +152,12 @@ function* consult<Result extends LookResult>(
       return createWarning("never-enabled", [action], `${problem}; check the whole model, without --set`);
     });
   // Avoid spreading, which would call the slow `definedAt` getter.
-  if (seenElsewhere.length > 0) Object.assign(result, { basis: { ...result.basis, seenElsewhere } });
+  if (seenElsewhere.length + ranElsewhere.length > 0)
+    Object.assign(result, { basis: { ...result.basis, seenElsewhere, ranElsewhere } });
   return addResultWarnings(result, warnings, model.acceptWarnings);
 }
 
 const listExercises = ({ exercises = [] }: Configuration): readonly string[] => exercises;
-
-function listEnabled(result: LookResult): readonly string[] {
-  if (!("rounds" in result)) return result.enabled ?? [];
-  return listNames(result.rounds.actions.filter(({ round }) => round !== undefined));
-}
 
 interface Look {
   /** Returns whether a configuration may show something that is still missing. */

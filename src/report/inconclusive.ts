@@ -106,20 +106,11 @@ function formatIdleDeclaration(actions: readonly string[]): string[] {
 type VacuousInconclusive = Extract<ConfigurationResult["inconclusive"], { readonly kind: "vacuous" }>;
 
 /**
- * Replaces the advice to declare a step `idle` if the configurations divide the actions among them with `exercises`,
- * because `idle` would exempt the step in every configuration.
- */
-const EXERCISES_ADVICE =
-  "if only other bounds give it an effect, list it under `exercises` in a search with those, and without `full`";
-
-const CRASH_ADVICE = "a crash counts only if it has an effect, so check that `durable` lists only what is on disk";
-
-/**
  * Explains the actions that were never enabled. It suggests `idle` only if the timeout budget has stopped no timer
  * unintentionally: other actions may be waiting for that timer, so declaring them idle could leave nothing to check.
  */
 function explainDisabledActions(vacuous: VacuousInconclusive, result: ConfigurationResult): InconclusiveReason[] {
-  const { actions, stoppedTimers: stopped = [], durableRoles, isOutOfTimeouts, usesExercises } = vacuous;
+  const { actions, stoppedTimers: stopped = [], isOutOfTimeouts } = vacuous;
   const timers = listNames(stopped);
   const others = exclude(actions, timers);
   const misspellings = (result.basis?.unknownIdle ?? []).map((name) => {
@@ -131,14 +122,14 @@ function explainDisabledActions(vacuous: VacuousInconclusive, result: Configurat
     timers.length > 0 && `the timeout budget stops ${timers.join(", ")} in every run, so raise \`faults.timeout\``,
     others.length > 0 && `never enabled: ${others.join(", ")}`,
     ...misspellings,
-    durableRoles && `a crash changes nothing, since every field of ${durableRoles.join(" and ")} is durable`,
-    others.some((action) => action.endsWith(": restart")) && CRASH_ADVICE,
   );
   if (problems.length === 0) return [];
   // Asynchronous work that a handler leaves unfinished is dropped, and might have enabled the actions.
   if (hasDeferredWorkWarning(result))
     return [{ message: [...problems, "the deferred work may be the cause"].join("; ") }];
-  if (usesExercises) return [{ message: [...problems, EXERCISES_ADVICE].join("; ") }];
+  // `idle` does not override `exercises`.
+  if (actions.some((action) => result.basis?.exercises?.includes(action)))
+    return [{ message: [...problems, "this configuration must run each step in its `exercises`"].join("; ") }];
   // A timer is turned off on purpose if its budget is 0 or omits its node.
   if (stopped.some(({ isTurnedOff }) => !isTurnedOff)) return [{ message: problems.join("; ") }];
   const caution = isOutOfTimeouts ? [{ message: "the timeout budget runs out, so try a higher one first" }] : [];

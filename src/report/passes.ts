@@ -19,7 +19,13 @@ import { describeReduction, formatAssumptions } from "./result-summary.ts";
 import { listSearches, listSimulations } from "./run.ts";
 import { describeStepSampling } from "./shortcuts.ts";
 import { describeAcceptedWarnings } from "./text.ts";
-import { describeObjectAssumptions, describeUnchecked, describeUnexercised, listUnexercised } from "./unchecked.ts";
+import {
+  describeObjectAssumptions,
+  describeStepsNotRun,
+  describeUnchecked,
+  describeUnexercised,
+  listUnexercised,
+} from "./unchecked.ts";
 
 /** If more parameters than this have values that only random runs cover, just the first is named. */
 const MAX_NAMED_PARAMETERS = 3;
@@ -126,6 +132,7 @@ function describeConditions(passes: readonly ConfigurationResult[], verbose: boo
       ...describeObjectAssumptions(result),
       ...describeUnchecked(unchecked),
       describeUnexercised(unexercised),
+      ...describeStepsNotRun(result, verbose ? [] : passes),
     );
     for (const text of texts) byText.getOrInsert(text, []).push(getShortName(result));
   }

@@ -34,6 +34,19 @@ export function describeUnexercised(records: readonly LedgerEntry[]): string {
   return formatLabelledNames("not exercised", names, 600);
 }
 
+/** Names the steps that a pass has not run, except for those that `others` have. */
+export function describeStepsNotRun(
+  result: ConfigurationResult,
+  others: readonly ConfigurationResult[] = [],
+): string[] {
+  const { idle = [], basis } = result;
+  const ran = others.flatMap((each) => each.basis?.ranSteps ?? []);
+  return compact(
+    formatLabelledNames("declared `idle`, and never ran", exclude(idle, ran), 600),
+    formatLabelledNames("left to other configurations", exclude(basis?.leftSteps?.actions ?? [], ran), 600),
+  );
+}
+
 const isPass = ({ verdict }: ConfigurationResult): boolean => verdict === "held" || verdict === "no-failure";
 
 /**
@@ -46,6 +59,7 @@ export function describeOmissions(result: ConfigurationResult, listed: readonly 
   return compact(
     ...describeUnchecked(unchecked.filter(({ name }) => !listed.includes(name))),
     describeUnexercised(listUnexercised(result)),
+    ...describeStepsNotRun(result),
     leavesOut && `not covered: ${toPrintable(leavesOut.join("; "), 400)}`,
     ...describeObjectAssumptions(result),
   );

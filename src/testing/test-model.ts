@@ -9,7 +9,7 @@ import * as vitest from "vitest";
 import { escapeWorkflowCommands, toPrintable } from "../base/printable.ts";
 import { hasKeys, omitUndefined } from "../base/records.ts";
 import { parseSites } from "../base/site.ts";
-import { createDefinitionError, createNoModelsError, createParameterError } from "../errors.ts";
+import { createDefinitionError, createNoModelsError, createParameterError, createUndecidedError } from "../errors.ts";
 import {
   listConfiguredParameters,
   type ModelJob,
@@ -30,6 +30,7 @@ import { requireRunsAndDepth } from "../modelling/define/model-validation.ts";
 import type { Parameters, ParameterValues, Values } from "../modelling/define/parameters.ts";
 import { requireKind } from "../modelling/values/value.ts";
 import { requireSeed } from "../random/walk/random.ts";
+import { describeInconclusive } from "../report/inconclusive.ts";
 import { SIMULATE_ONLY } from "../report/page/check-page-data.ts";
 import { TEST_LAYOUT } from "../report/parts/layout.ts";
 import { renderModelPass } from "../report/passes.ts";
@@ -197,6 +198,8 @@ function createConcluder(tests: number, strict: boolean): TestConcluder {
     if (error !== undefined) throw error;
     // The tests of the other configurations have ended, so this one fails on their behalf.
     for (const [at, each] of results.entries()) {
+      if (all[at] !== member && all[at]?.result.asExpected && each.inconclusive?.kind === "vacuous")
+        throw createUndecidedError(`${each.name}: ${describeInconclusive(each)}`);
       const isWithheld = all[at] !== member && all[at]?.result.warnings.length !== each.warnings.length;
       if (isWithheld) emitWarnings(requireNoDoubt(listLabelledWarnings(each).map((text) => `${each.name}: ${text}`)));
     }

@@ -32,17 +32,17 @@ export type Inconclusive =
   | ({ readonly kind: "cut off"; readonly properties: readonly string[] } & VacuityDetails);
 
 /** Both arrays are empty unless the check is vacuous. */
-interface VacuityDetails {
+interface VacuityDetails extends MissedSteps {
   readonly witnesses: readonly string[];
+}
+
+/** The steps that never ran, with likely causes. */
+export interface MissedSteps {
   readonly actions: readonly string[];
   /** The timers among the actions that would have fired but for the timeout budget, if there are any. */
   readonly stoppedTimers?: readonly StoppedTimer[];
   /** Set if some run has used up the timeout budget, so that a higher one may enable the actions. */
   readonly isOutOfTimeouts?: true;
-  /** The roles whose restart is among the actions because all of their fields are durable. */
-  readonly durableRoles?: readonly string[];
-  /** Set if the configurations of the model divide its actions among them. */
-  readonly usesExercises?: true;
 }
 
 /** A run that violates a property. If the model draws parameters, it has the values of all parameters in this run. */
@@ -179,11 +179,17 @@ export interface VerdictBasis {
   readonly companions?: readonly string[] | undefined;
   /** The names under `idle` that no action has. They may explain a vacuous result. */
   readonly unknownIdle?: readonly string[] | undefined;
+  /** The steps that the configuration must run itself. */
+  readonly exercises?: readonly string[] | undefined;
+  /** The steps that it has run, and those that it leaves to the other configurations (steps.ts). */
+  readonly ranSteps?: readonly string[] | undefined;
+  readonly leftSteps?: MissedSteps | undefined;
   /** The tentative warnings of this configuration, and the facts that it has seen (vacuity.ts). */
   readonly doubts?: readonly TentativeWarning[] | undefined;
   readonly seen?: readonly SeenFacts[] | undefined;
-  /** The facts of the configurations that are not in the job (check/other-configurations.ts). */
+  /** The facts and the steps of the configurations that are not in the job (check/other-configurations.ts). */
   readonly seenElsewhere?: readonly SeenFacts[] | undefined;
+  readonly ranElsewhere?: readonly string[] | undefined;
 }
 
 /** `CheckResult` and `SimulationResult` add to this how far the search or the runs have got. */
@@ -212,6 +218,8 @@ export interface CommonResult extends ParameterAssignment, ResultWarnings, Objec
   readonly unchecked?: readonly UncheckedProperty[];
   /** What the verdict of a job needs to know about the model. It is not a stable part of the API. */
   readonly basis?: VerdictBasis;
+  /** The actions that are declared idle, and never ran. */
+  readonly idle?: readonly string[];
   /** Actions that were enabled despite being declared idle. */
   readonly notIdle: readonly string[];
   readonly seconds: number;

@@ -23,7 +23,7 @@ import {
   type TentativeWarning,
 } from "../modelling/define/tentative-warnings.ts";
 import { type FalsePass, isExamined, type Ledger, type LedgerEntry } from "./ledger.ts";
-import type { VerdictBasis } from "./result.ts";
+import type { CommonResult, VerdictBasis } from "./result.ts";
 
 /** Returns whether the model has another configuration, which might exercise what this one does not. */
 export const hasAlternatives = (part: JobPart | undefined): boolean => part?.hasAlternatives === true;
@@ -165,8 +165,9 @@ function createFalsePass(ledger: Ledger, { name, isFatal }: TentativeWarning, te
 }
 
 /** Withdraws the pass of a result in which some properties are vacuous. */
-export function markVacuous<Result extends object>(result: Result, names: readonly string[]): Result {
+export function markVacuous<Result extends CommonResult>(result: Result, names: readonly string[]): Result {
   if (names.length === 0) return result;
-  const inconclusive = { kind: "vacuous", witnesses: dedupe(names), actions: [] };
+  const steps = result.inconclusive?.kind === "vacuous" ? result.inconclusive : { actions: [] };
+  const inconclusive = { ...steps, kind: "vacuous", witnesses: dedupe(names) };
   return { ...result, verdict: "inconclusive", inconclusive, asExpected: false };
 }

@@ -349,7 +349,10 @@ describe("the command", () => {
 
   test("does not pass if an edit never applies, unless it is declared idle", async () => {
     const { code, text } = await project.synod("check", "set.ts/unaware", "--seed", "1");
-    expect({ code, text }).toEqual({ code: 3, text: expect.stringContaining("never enabled: replica: never") });
+    expect({ code, text }).toEqual({
+      code: 3,
+      text: expect.stringContaining("no run reached never-changes-the-value"),
+    });
     expect(await project.synod("check", "set.ts/aware", "--seed", "1", "--strict")).toMatchObject({ code: 0 });
   });
 });

@@ -89,8 +89,6 @@ test.each([["check"], ["simulate", "--seed", "1", "--runs", "20"]])(
     const inconclusive = {
       stoppedTimers: [{ name: "alarm: ring", isTurnedOff: false }],
       isOutOfTimeouts: true,
-      durableRoles: ["alarm"],
-      usesExercises: true,
     };
     expect(document).toMatchObject({ models: [{ inconclusive }] });
     expect(faultsOf(document)).toEqual([]);

@@ -54,27 +54,6 @@ describe.each([
     ]);
   });
 
-  test("a crash that loses nothing gets an explanation before the offer, and no advice on timeouts", async () => {
-    const server = defineNode<{ leads: boolean; hasBeaten: boolean }, never>({
-      name: "server",
-      initial: () => ({ leads: false, hasBeaten: false }),
-      durable: ["leads", "hasBeaten"],
-      on: {},
-      timers: { flip: { run: (self) => ({ ...self, leads: !self.leads }) } },
-    });
-    const system = actorSystem({
-      nodes: { server: [server] },
-      network: bag({ noop: "leave" }),
-      faults: { restart: 1, timeout: 1 },
-    });
-    expect(listInconclusiveReasons(await examine({ ...electing(1), system }))).toEqual([
-      {
-        message: expect.stringMatching(/every field of server is durable.*`durable` lists only/),
-        code: ['idle: ["server: restart"]'],
-      },
-    ]);
-  });
-
   test.each([0, { times: 2, only: [] }])("a budget of %j is named, and may be meant", async (budget) => {
     const message = /^the timeout budget stops server: election .* if you mean to check without timers/;
     expect(listInconclusiveReasons(await examine(electing(budget)))).toEqual([

@@ -45,7 +45,6 @@ function createDeliveryGroup(calls: CallChannel): Group {
           ? [...arrivals, ...computeCallLosses(calls, self, request, filter)]
           : arrivals;
       }),
-    caller.handlesAtOnce || callee.handlesAtOnce,
   );
 }
 
@@ -71,7 +70,6 @@ function createDisconnectionGroups(
           .flatMap((request) => computeCallLosses(calls, self, request, filter))
           .map((result) => spendBudget(result, component, remaining)),
       ),
-    caller.handlesAtOnce,
   );
   return [group];
 }
@@ -87,6 +85,5 @@ function createCrashGroup(calls: CallChannel, { component }: FaultBudget): Group
         .filter(({ isLate }) => !isLate)
         .flatMap((request) => computeCallCrashes(calls, self, calleeState, request, filter))
         .map((result) => spendBudget(result, component, remaining)),
-    caller.handlesAtOnce || callee.handlesAtOnce,
   );
 }

@@ -2,7 +2,7 @@
 import { has, isCutOff, losesVotes, type Options } from "./parameters.ts";
 
 export function idleIn(options: Options): readonly string[] {
-  const { servers, clients, requests, timeouts, impatient, late, restarts } = options;
+  const { servers, clients, requests, timeouts, impatient, late } = options;
   const hasMembers = has(options, "members");
   const hasSnapshots = has(options, "snapshots");
   const hasAllTimers = timeouts > 0 && impatient === "all";
@@ -14,8 +14,6 @@ export function idleIn(options: Options): readonly string[] {
   const idle = {
     "server: timeout": timeouts === 0 || impatient === "learners",
     "client: resend": !hasAllTimers,
-    // All fields of a client are durable.
-    "client: restart": restarts > 0 && options.extension !== "served",
     "server: ask": has(options, "catching-up") && !asks && !(hasMembers && timeouts > 0 && hasSeveralSlots),
     "server: missing": has(options, "catching-up") && !asks && !(hasMembers && timeouts > 0),
     "server: snapshot": hasSnapshots && (!refersToOldSlots || options.bug === "withholds-its-snapshot"),

@@ -129,7 +129,7 @@ function bounded(options: Options, stopped: readonly string[]): NodeExtension<Se
       learn: (_, __, { self, from }, plain) => (late === "nothing" || from === self) && plain(),
       request: (_, __, { index }, plain) => getsRequests(index) && plain(),
     },
-    timers: Object.fromEntries(stopped.map((name) => [name, { run() {} }])),
+    timers: Object.fromEntries(stopped.map((name) => [name, { enabled: () => false, run() {} }])),
   };
 }
 

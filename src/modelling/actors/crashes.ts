@@ -48,15 +48,12 @@ export function computeNodeFaultResults(
     const timers = steps.timers.computeChanges(before, local, "all");
     const hasChanged = faultUpdates.length + sent.length + recorded.length > 0 || !!timers || !sameValue(local, before);
     const fullResponse = { reaction: response.reaction, updates: [...faultUpdates, ...response.updates], timers };
-    const result = steps.createResult(
+    return steps.createResult(
       attachChoices(event, requests?.choices),
       action,
       fullResponse,
       hasChanged || takesIdleFaults,
     );
-    // If the replacement is identical to the old node, no step is needed, but the fault still counts as enabled.
-    const isIdleReplacement = !isRestart && result.effect === undefined && result.bounds.length === 0;
-    return isIdleReplacement ? { ...result, alsoEnabled: [action, ...steps.listInlineHandlers(response)] } : result;
   };
   const prepare = () => {
     const local = isRestart ? steps.computeSurvivor(before) : initial;

@@ -53,13 +53,16 @@ export function applyLayer(
     const innerFilter =
       rename === undefined ? filter : attachSelection(createEventFilter(isWanted, filter?.within), filter?.selection);
     const renameEvent = (event: Event) => rename?.(event, read) ?? event;
-    return { read, renameEvent, innerValues: values.slice(0, group.reads.length), innerFilter };
+    return { values, filter, read, renameEvent, innerValues: values.slice(0, group.reads.length), innerFilter };
   };
+  // The inner group answers `alsoEnabled` at once if it gets the very arguments of its last expansion (results.ts).
+  let last: ReturnType<typeof prepareInnerCall> | undefined;
   return {
     name: group.name,
     reads,
     expand(values, outerFilter) {
-      const { read, renameEvent, innerValues, innerFilter } = prepareInnerCall(values, outerFilter);
+      last = prepareInnerCall(values, outerFilter);
+      const { read, renameEvent, innerValues, innerFilter } = last;
       return getInnerGroup(read)
         .expand(innerValues, innerFilter)
         .map((effect) => {
@@ -76,7 +79,8 @@ export function applyLayer(
     },
     ...(group.alsoEnabled && {
       alsoEnabled(values, outerFilter) {
-        const { read, innerValues, innerFilter } = prepareInnerCall(values, outerFilter);
+        const { read, innerValues, innerFilter } =
+          last?.values === values && last.filter === outerFilter ? last : prepareInnerCall(values, outerFilter);
         return getInnerGroup(read).alsoEnabled?.(innerValues, innerFilter) ?? [];
       },
     }),

@@ -33,20 +33,16 @@ export function createNodeGroups(steps: NodeSteps, budgets: readonly FaultBudget
 
 /** Returns the groups for steps that have no budget: deliveries, actions and unbudgeted timers. */
 function createUnbudgetedGroups(steps: NodeSteps, timeouts: FaultBudget | undefined): NodeGroup[] {
-  const { node, handlesAtOnce } = steps;
+  const { node } = steps;
   const { local, inbox, identity } = node;
   const deliveries = createResultGroup(
     `deliveries to ${identity.address}`,
     [local, inbox],
     ([self, messages], filter) => steps.computeDeliveries(self, messages as Inbox, filter),
-    handlesAtOnce,
   );
   const createGroup = (name: string, kinds: readonly ("act" | "timeout")[]): NodeGroup => {
-    const group = createResultGroup(
-      `${name} of ${identity.address}`,
-      [local],
-      ([self], filter) => steps.computeSpontaneous(kinds, self, filter),
-      handlesAtOnce,
+    const group = createResultGroup(`${name} of ${identity.address}`, [local], ([self], filter) =>
+      steps.computeSpontaneous(kinds, self, filter),
     );
     return { group, node, steps, kinds };
   };
@@ -107,7 +103,7 @@ function createUnsyncedCrashGroup(
       return isTimeout ? spendBudget(spent, timeouts.component, remainingTimeouts) : spent;
     });
   };
-  return createResultGroup(`restart at ${identity.address}`, reads, computeResults, steps.handlesAtOnce);
+  return createResultGroup(`restart at ${identity.address}`, reads, computeResults);
 }
 
 /** Counts the crashes in one step. A crash may interrupt the restart after an earlier crash. */
@@ -123,8 +119,6 @@ function createSpendingGroup(steps: NodeSteps, budget: LocalBudget): Group {
   const { node } = steps;
   const { fault, target, component, limit } = budget;
   const name = `${fault} at ${node.identity.address}`;
-  // A replacement that changes nothing, and a handler that runs inline, count as enabled without a step of their own.
-  const enablesMore = fault === "destroy" || (target !== "message" && steps.handlesAtOnce);
   const group = createResultGroup(
     name,
     [target === "message" ? node.inbox : node.local, component],
@@ -136,7 +130,6 @@ function createSpendingGroup(steps: NodeSteps, budget: LocalBudget): Group {
       if (fault === "timeout" && limit > 0) steps.internalSteps?.noteSpentBudget(value);
       return [];
     },
-    enablesMore,
   );
   if (fault !== "timeout" || limit === 0) return group;
   // An exhausted timeout budget cuts off timers that would otherwise fire. Other budgets never cause a cut-off.

@@ -15,8 +15,8 @@ export interface EventResult {
   readonly bounds: readonly string[];
   /** Set if the guard of a timer or an action is false. */
   readonly isDisabled?: boolean;
-  /** Further actions that count as enabled, in addition to the effect's own action. */
-  readonly alsoEnabled?: readonly string[];
+  /** The handlers that have run, but that no effect names: those that have changed nothing, or have run inline. */
+  readonly alsoEnabled?: readonly string[] | undefined;
   /** What the reducer asked of its environment: choices, syncs and timers. */
   readonly requests?: EnvironmentRequests | undefined;
   /** For a delivery to a node with a disk, the update that only removes the message. A crash in `sync()` needs it. */
@@ -25,28 +25,32 @@ export interface EventResult {
   readonly completed?: { readonly local: Value; readonly recorded: readonly Value[] } | undefined;
 }
 
-/**
- * Builds a group from a function that computes the results of its events. Set `enablesMore` if the results may include
- * `alsoEnabled`. Collecting those takes an extra pass, which most groups can skip.
- */
+/** Builds a group from a function that computes the results of its events. */
 export function createResultGroup(
   name: string,
   reads: readonly number[],
   computeResults: (values: readonly Value[], filter?: EventFilter) => readonly EventResult[],
-  enablesMore = false,
 ): Group {
+  // The engines ask for `alsoEnabled` right after `expand`, which would otherwise double their work for a new inbox.
+  let lastValues: readonly Value[] | undefined;
+  let lastFilter: EventFilter | undefined;
+  let lastResults: readonly EventResult[] = [];
   return {
     name,
     reads,
     expand(values, filter) {
+      lastResults = computeResults(values, filter);
+      lastValues = values;
+      lastFilter = filter;
       // Use a plain loop, because this runs for every new inbox.
       const effects: Effect[] = [];
-      for (const { effect } of computeResults(values, filter)) if (effect !== undefined) effects.push(effect);
+      for (const { effect } of lastResults) if (effect !== undefined) effects.push(effect);
       return effects;
     },
     cutOffs: (values, filter) =>
       computeResults(values, filter).flatMap(({ event, bounds }) => bounds.map((bound) => ({ event, bound }))),
-    ...(enablesMore && { alsoEnabled: (values, filter) => collectAlsoEnabled(computeResults(values, filter)) }),
+    alsoEnabled: (values, filter) =>
+      collectAlsoEnabled(values === lastValues && filter === lastFilter ? lastResults : computeResults(values, filter)),
   };
 }
 

@@ -50,10 +50,9 @@ export interface Configuration<P extends Parameters = Parameters> {
   readonly depth?: number;
   readonly expect?: Expectation;
   /**
-   * Actions that this configuration must enable, so that the other configurations need not. By default, every
-   * configuration must enable every action. Listing one relieves the others only if a plain `synod check` expects this
-   * configuration to pass. With an overridden parameter, no listed action is required. With `draw`, one draw that
-   * enables the action is enough.
+   * Actions that this configuration must run itself. By default, it is enough that any configuration runs an action.
+   * With an overridden parameter, no listed action is required, provided that a plain `synod check` expects this
+   * configuration to pass. With `draw`, one draw that runs the action is enough.
    */
   readonly exercises?: readonly string[];
   /** Marks a control: a harmless change to the protocol. If it violates a property, the property is wrong. */

@@ -1,6 +1,6 @@
 /**
- * Implements the `exercises` option of a configuration. A check fails as vacuous if some action of the model is never
- * enabled. If a configuration lists an action in `exercises`, the other configurations need not enable that action.
+ * Implements the `exercises` option of a configuration. Any configuration may exercise a step (verdict/steps.ts), but
+ * one that lists it must do so itself. The others then need not, even with parameters that the user has set.
  *
  * A configuration with `draws` picks some parameter values at random (draws.ts), and its actions may depend on them. So
  * this module also samples the combinations of those values.
@@ -54,8 +54,8 @@ interface ExercisedModel {
 const LIMITS = { sampled: 100_000, built: 1000 };
 
 /**
- * Validates the actions that a configuration lists, and attaches them to a model with drawn parameters. Throws SYN006
- * if an action exists neither in the model nor in any sampled draw.
+ * Validates the actions that a configuration lists, and attaches them to its model. Throws SYN006 if an
+ * action exists neither in the model nor in any sampled draw.
  */
 export function attachExercises<Built extends ExercisedModel>(
   built: Built,
@@ -68,7 +68,7 @@ export function attachExercises<Built extends ExercisedModel>(
     if (exercises.every((action) => known.has(action))) break;
   }
   for (const action of exercises) requireKnown(`${built.name} exercises`, action, [...known]);
-  return built.draws === undefined ? built : { ...built, exercises };
+  return { ...built, exercises };
 }
 
 /** Yields a model and then, if it draws parameters, the models for a sample of their distinct combinations. */

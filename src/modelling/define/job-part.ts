@@ -28,6 +28,8 @@ export interface JobPart {
    * belongs to no job, and never has this flag.
    */
   readonly hasAlternatives?: true;
+  /** Set if it is enough that one of those alternatives runs a step. A planted bug must answer its own question. */
+  readonly sharesSteps?: true;
 }
 
 /** Describes the configuration `current`, which is undefined for a direct call of the model. */
@@ -54,6 +56,7 @@ export function createJobPart(
     },
     configurations: { search: allConfigurations.length - simulated.length, runs: simulated.length },
     ...(hasAlternatives && { hasAlternatives }),
+    ...(hasAlternatives && current?.expect === undefined && { sharesSteps: true }),
   };
 }
 

@@ -86,7 +86,6 @@ const BUILT: Fields = {
     "partOfJob",
     "family",
     "exempted",
-    "usesExercises",
     "exercises",
     "addedAt",
     "stages",

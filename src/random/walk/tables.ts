@@ -111,8 +111,8 @@ export class WalkTables implements CellStorage {
   }
 
   /**
-   * Adds the enabled actions to `exercised`, and counts the reducer calls. A fault may count as enabled although it has
-   * no effect, and so may a handler that runs within another step.
+   * Adds the enabled actions to `exercised`, and counts the reducer calls. A handler counts even if it has no effect,
+   * or runs within another step.
    */
   recordEnabled(group: number, values: readonly Value[], filter: EventFilter, effects: readonly Effect[]): void {
     for (const action of this.system.groups[group]!.alsoEnabled?.(values, filter) ?? NOTHING)

@@ -10,7 +10,7 @@ import { actsOn, EVENT_KINDS, type EventKind, NODE_FAULTS } from "../../modellin
 import { isRecord } from "../../modelling/define/views.ts";
 import type { Value } from "../../modelling/values/value.ts";
 import type { Schedule } from "../../random/walk/walk.ts";
-import { isIdle } from "../../search/analysis/idle-actions.ts";
+import { isIdle } from "../../verdict/steps.ts";
 import type { HostInput } from "./host.ts";
 import type { Conformance } from "./implementation.ts";
 import type { ExpectedStep, RoleUnderTest } from "./role.ts";
@@ -90,7 +90,11 @@ export class ConformanceCoverage {
   listMissedSteps(): string[] {
     const { name: role, model } = this.role;
     const counts = [
-      ...[...this.handlers].map(([name, { handled }]) => ({ name, kind: "message", times: handled })),
+      ...[...this.handlers].map(([name, { handled, ignored }]) => ({
+        name,
+        kind: "message",
+        times: handled + ignored,
+      })),
       ...[...this.timers].map(([name, times]) => ({ name, kind: "timer", times })),
       ...[...this.actions].map(([name, times]) => ({ name, kind: "action", times })),
       ...NODE_FAULTS.map(getFaultName).map((name) => ({ name, kind: "fault", times: this.faults.get(name) ?? 0 })),

@@ -41,6 +41,7 @@ import type {
 } from "./result.ts";
 import {
   compareSteps,
+  findLostStep,
   type MutantDifference,
   type RoutineVerdict,
   runRoutineCheck,
@@ -251,8 +252,12 @@ export class MutationAnalysis {
       if (verdict?.status === "undecided" && this.plan.abridged) return verdict;
       if (verdict !== undefined) verdicts.push(verdict);
     }
-    // Runs that pass give no verdict, so unless a part is undecided, the only one is that of the searches.
-    return verdicts.find(({ status }) => status === "undecided") ?? (verdicts[0] as SurvivedVerdict);
+    const undecided = verdicts.find(({ status }) => status === "undecided");
+    if (undecided !== undefined) return undecided;
+    const unchanged = [...this.baselines, ...declaredRuns].flatMap(({ result }) => result ?? []);
+    const failure = findLostStep(mutant, unchanged);
+    // Runs that pass give no verdict, so the only one is that of the searches.
+    return failure ? { status: "caught", failure } : (verdicts[0] as SurvivedVerdict);
   }
 
   /**

@@ -101,6 +101,11 @@ export class DeclaredRuns {
     this.fullRun = all;
   }
 
+  /** The result of all runs of the unchanged model, if it has made them. */
+  get result() {
+    return this.fullRun?.result;
+  }
+
   /** Tries the chunks in which a mutant's code differs most often, up to about the given work. */
   async tryFew(
     mutant: SourceMutant,
@@ -127,6 +132,7 @@ export class DeclaredRuns {
     const budget = createBudget(this.fullRun.seconds);
     const { result, failure } = await mutant.run(this.target, budget, (model) => this.simulate(model, budget));
     if (result === undefined || result.inconclusive?.kind === "limit") return this.toVerdict(failure);
+    mutant.bases.set(result.name, result.basis);
     const found = findMutantFailure(result, this.fullRun.result, mutant);
     return found && this.toVerdict(found);
   }

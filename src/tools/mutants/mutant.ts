@@ -11,7 +11,7 @@ import { ModelError } from "../../modelling/trace/exception.ts";
 import { shrink } from "../../random/shrink/index.ts";
 import type { SimulationResult } from "../../random/simulate/results/result.ts";
 import type { CheckResult } from "../../search/analysis/result.ts";
-import type { Counterexample } from "../../verdict/result.ts";
+import type { Counterexample, VerdictBasis } from "../../verdict/result.ts";
 import type { CpuBudget } from "./budget.ts";
 import { buildTarget, formatTargetName, type MutationTarget, type OriginalProgram } from "./original.ts";
 import type { ModelInstantiator } from "./program.ts";
@@ -39,6 +39,8 @@ export class SourceMutant {
   readonly probe: number;
   /** The run that shows the most recent failure, if there is one. */
   failingRun: MutantTrace | undefined;
+  /** The basis of the mutant's result in each configuration that was checked, by its name. */
+  readonly bases = new Map<string, VerdictBasis | undefined>();
   private readonly source: ParsedSource;
 
   private readonly original: OriginalProgram;

@@ -71,6 +71,8 @@ export class CallRecording {
    */
   add(call: GroupCall, hasRunModel: boolean): void {
     if (call.method === "expand" && call.eventFilter === undefined) this.expansions++;
+    // Such a call follows nearly every expansion, and a mutant that only runs more handlers takes the same steps.
+    if (call.method === "alsoEnabled" && call.answer.length === 0) return;
     this.isComplete &&= this.calls.length < MAX_CALLS;
     if (!this.isComplete) return;
     const history = this.groups[call.system]?.[call.group];

@@ -16,6 +16,7 @@ import { type Checkable, requireProperty } from "../../modelling/define/model.ts
 import { evaluateAtEnd, replay } from "../../modelling/trace/replay.ts";
 import { simulateInTurns } from "../../random/simulate/simulate.ts";
 import { isUnfinished } from "../../search/analysis/result.ts";
+import { listUnexercisedSteps } from "../../verdict/steps.ts";
 import type { CpuBudget } from "./budget.ts";
 import { describeStepDifference } from "./difference.ts";
 import { LocalStateFacts } from "./facts.ts";
@@ -83,6 +84,7 @@ export async function runRoutineCheck(
       difference ??= {
         text: `${result.name} has ${formatCount(result.distinct)} states instead of ${formatCount(baseline.result.distinct)}`,
       };
+    mutant.bases.set(result.name, result.basis);
     return findMutantFailure(result, baseline.result, mutant) ?? "passed";
   }
 
@@ -173,6 +175,24 @@ function stillViolates({ result }: BaselineSearch, mutant: Checkable): boolean {
  */
 const listUntriggered = ({ basis }: EngineResult): string[] =>
   (basis?.doubts ?? []).flatMap(({ name, isFatal }) => (isFatal ? name : []));
+
+/**
+ * Describes a step that the unchanged model runs in some configuration, but the mutant in none. A configuration in
+ * which the mutant was not checked has the same steps as before.
+ */
+export function findLostStep(
+  mutant: Pick<SourceMutant, "bases">,
+  unchanged: readonly EngineResult[],
+): MutantFailure | undefined {
+  const sound = unchanged.filter(({ expected }) => expected === undefined);
+  const ran = sound.flatMap(({ basis }) => basis?.ranSteps ?? []);
+  const ledgers = sound.map(({ name, basis }) => ({ ...(mutant.bases.get(name) ?? basis), name }));
+  for (const ledger of ledgers) {
+    const by = listUnexercisedSteps(ledger, ledgers).find((action) => ran.includes(action));
+    if (by !== undefined) return { kind: "vacuous", by, configuration: ledger.name };
+  }
+  return undefined;
+}
 
 /** Describes how a result that no limit has cut short is worse than that of the unchanged model, if it is. */
 export function findMutantFailure(

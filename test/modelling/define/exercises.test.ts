@@ -1,7 +1,7 @@
-// The configurations of a model divide among them the actions that must be enabled.
+// A configuration must run the actions that it lists under `exercises`.
 import { actorSystem, bag, type Configuration, check, defineModel, defineNode, simulate } from "synod";
 import { expect, test } from "vitest";
-import { mergeShardResults } from "../../../src/random/simulate/results/conclusion.ts";
+import { describeInconclusive } from "../../../src/report/inconclusive.ts";
 
 /** It ignores its only message until a timer has woken it. */
 const sleeper = defineNode<{ isAwake: boolean; isDone: boolean }, { type: "work" }>({
@@ -22,34 +22,13 @@ const withoutTimeouts = (...configurations: Pick<Configuration, "name" | "exerci
     build: () => ({ system, properties: [] }),
   });
 
-test("an action is required where it is listed, or else everywhere", async () => {
-  const model = withoutTimeouts({ name: "" }, { name: "waking", exercises: ["sleeper: wake"] });
-  const missedIn = async (name: string) => (await check(model.configured(name))).inconclusive;
-  expect(await missedIn("")).toMatchObject({ actions: ["sleeper: work"], usesExercises: true });
-  expect(await missedIn("waking")).toMatchObject({ actions: ["sleeper: work", "sleeper: wake"] });
-});
-
-// The advice to declare an action idle would exempt it in every configuration.
-test("a vacuous simulation reports that the model uses `exercises`", async () => {
-  const model = withoutTimeouts({ name: "" }, { name: "waking", exercises: ["sleeper: wake"] });
-  const { inconclusive } = await simulate(model.configured(""), { runs: 2, seed: 1 });
-  expect(inconclusive).toMatchObject({ actions: ["sleeper: work"], usesExercises: true });
-});
-
-test("merged shards report that the model uses `exercises`", async () => {
-  const model = withoutTimeouts({ name: "" }, { name: "waking", exercises: ["sleeper: wake"] });
-  const runShard = (part: number) => simulate(model.configured(""), { runs: 2, seed: 1, shard: { part, of: 2 } });
-  const { inconclusive } = mergeShardResults([await runShard(1), await runShard(2)]);
-  expect(inconclusive).toMatchObject({ actions: ["sleeper: work"], usesExercises: true });
-});
-
-test.each([
-  ["the configuration itself lists the action", "waking", { name: "waking", exercises: ["sleeper: wake"] }],
-  ["only a skipped configuration lists it", "", { name: "big", exercises: ["sleeper: wake"], full: true }],
-])("`usesExercises` is reported if %s", async (_what, name, listing) => {
-  const model = withoutTimeouts({ name: "" }, listing).configured(name);
-  expect((await check(model)).inconclusive).toMatchObject({ usesExercises: true });
-  expect((await simulate(model, { runs: 2, seed: 1 })).inconclusive).toMatchObject({ usesExercises: true });
+test("an action is required where it is listed", async () => {
+  const model = withoutTimeouts({ name: "" }, { name: "waking", exercises: ["sleeper: wake"] }).configured("waking");
+  for (const result of [await check(model), await simulate(model, { runs: 2, seed: 1 })]) {
+    expect(result.inconclusive).toMatchObject({ actions: ["sleeper: wake"] });
+    // `idle` would not help.
+    expect(describeInconclusive(result)).toMatch(/must run each step in its `exercises`$/);
+  }
 });
 
 test("a listed action must exist", () => {
@@ -59,6 +38,6 @@ test("a listed action must exist", () => {
 test("a configuration that is skipped by default exempts nothing", async () => {
   const model = withoutTimeouts({ name: "" }, { name: "big", exercises: ["sleeper: wake"], full: true });
   expect((await check(model.configured(""))).inconclusive).toMatchObject({
-    actions: ["sleeper: work", "sleeper: wake"],
+    actions: ["sleeper: wake"],
   });
 });

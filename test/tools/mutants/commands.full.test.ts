@@ -187,7 +187,7 @@ export default defineModel({ name: "bank", about: "pays", build: () => ({
         "unexercised: self.balance -= amount; → ",
         "caught: acknowledge(context) → ",
         "caught: send("bank 0", { type: "pay" }); → ",
-        "caught: paid: 1 → paid: self.paid",
+        "unnoticed: paid: 1 → paid: self.paid",
       ]
     `);
   });

@@ -49,5 +49,5 @@ const isFinal = step<ReturnType<typeof system.state>>("commit-is-final", (before
 export const commit = defineModel({
   name: "commit",
   about: "a store that must remember a commit",
-  build: () => ({ system, properties: [isFinal], idle: ["store: restart"] }),
+  build: () => ({ system, properties: [isFinal] }),
 });

@@ -64,6 +64,5 @@ export const tally = defineModel({
       ),
       sometimes<State>("a-number-arrives", ({ observed }) => observed.seen > 0),
     ],
-    idle: ["server: restart"],
   }),
 });

@@ -66,6 +66,8 @@ export const servedConfigurations: readonly Configuration<typeof parameters>[] =
     name: "served-forwarding",
     about: "All features. The client cannot reach the only member, and uses the other server. Checks liveness.",
     set: { ...served, servers: 2, unknownCommand: true, timeouts: 2, late: "request to server 0", liveness: true },
+    // With other parameters, it is hard to say whether these run, since they often do so without an effect.
+    exercises: ["client: refused", "server: missing", "server: alive", "server: check quorum"],
   },
   {
     name: "served-rejoining",

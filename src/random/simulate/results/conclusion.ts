@@ -23,9 +23,9 @@ import type { StoppedTimer } from "../../../modelling/define/system.ts";
 import { createTriggeredFact, mergeSeenFacts } from "../../../modelling/define/tentative-warnings.ts";
 import { listUncheckedProperties } from "../../../modelling/define/unchecked.ts";
 import { NEVER_EVALUATED } from "../../../search/analysis/conclusion.ts";
-import { describeVacuity } from "../../../search/analysis/idle-actions.ts";
 import { examineCompanions, warnAboutUntriggered, warnIfAllEmpty } from "../../../search/analysis/unexercised.ts";
 import type { Inconclusive, PropertyResult, VerdictBasis } from "../../../verdict/result.ts";
+import { describeMissedSteps, divideMissedSteps } from "../../../verdict/steps.ts";
 import { divideLikelyMistakes, exemptFatalWarnings, hasAlternatives } from "../../../verdict/vacuity.ts";
 import { isRefuted } from "../draws/refuted-warnings.ts";
 import { ROUND_LENGTH } from "../runner.ts";
@@ -73,9 +73,6 @@ interface SimulationOutline
   readonly stoppedBy: LimitKind | undefined;
   /** Returns the timers that only the timeout budget may have kept from firing. */
   readonly stoppedTimers: () => readonly StoppedTimer[];
-  readonly durableRoles: readonly string[];
-  /** Whether any configuration of the model has `exercises`. */
-  readonly usesExercises: boolean;
 }
 
 /** Builds the result and the verdict from the completed rounds. */
@@ -104,8 +101,12 @@ export function buildSimulationResult(
     seen,
     mayWait,
   );
-  const inconclusive = findInconclusiveReason(outline, sums, fatal.excused);
+  const neverEnabled = rounds.actions.filter(({ round }) => round === undefined);
+  const idle = listNames(neverEnabled.filter(({ isIdle }) => isIdle));
+  const { own, left } = divideMissedSteps(exclude(listNames(neverEnabled), idle), outline.basis);
+  const inconclusive = findInconclusiveReason(outline, sums, own, fatal.excused);
   const isViolated = failures.length > 0;
+  const hasPassed = inconclusive === undefined && !isViolated;
   const conclusiveVerdict = isViolated ? "violated" : "no-failure";
   const unchecked = listUncheckedProperties(skips, [...properties, ...witnesses]);
   // The actions that the configuration expects never to be enabled, but that were.
@@ -138,12 +139,15 @@ export function buildSimulationResult(
       // After a failure the facts are not needed. They would also depend on how far other shards had got by then.
       seen: isViolated ? [] : seen,
       doubts: [...doubts, ...fatal.doubts],
+      ranSteps: listNames(exclude(rounds.actions, neverEnabled)),
+      leftSteps: hasPassed ? describeMissedSteps(left, outline.stoppedTimers) : undefined,
     },
     ...outline.warned,
     rounds,
     engine: outline.engine,
     seconds,
     memory: outline.memory,
+    ...(hasPassed && idle.length > 0 && { idle }),
     notIdle: listNames(notIdle),
     rate: steps / Math.max(seconds, 1e-6),
   };
@@ -252,11 +256,12 @@ export function selectDecisiveFailures(
 
 /**
  * Returns why the result is inconclusive, if it is. A decisive failure is conclusive even if a limit was reached. Any
- * other verdict requires all runs to finish.
+ * other verdict requires all runs to finish. `actions` are the steps that they should have run, but have not.
  */
 function findInconclusiveReason(
-  { expected, stoppedTimers, durableRoles, usesExercises }: SimulationOutline,
+  { expected, stoppedTimers }: SimulationOutline,
   { runs, failures, properties, witnesses, rounds }: ReturnType<typeof aggregate>,
+  actions: readonly string[],
   exempted: readonly string[],
 ): Inconclusive | undefined {
   if (selectDecisiveFailures(expected, failures).length > 0) return undefined;
@@ -268,16 +273,12 @@ function findInconclusiveReason(
   const vacuous = [...properties.filter(({ saysNothing }) => saysNothing !== undefined), ...warnIfAllEmpty(properties)];
   const unreached = witnesses.filter(({ reached }) => !reached);
   const unmet = exclude(listNames([...unreached, ...vacuous]), exempted);
-  const neverEnabled = listNames(rounds.actions.filter(({ isIdle, round }) => !isIdle && round === undefined));
-  if (unmet.length + neverEnabled.length === 0) return undefined;
-  return {
-    ...describeVacuity(unmet, neverEnabled, stoppedTimers, durableRoles),
-    ...(usesExercises && { usesExercises }),
-  };
+  if (unmet.length + actions.length === 0) return undefined;
+  return { kind: "vacuous", witnesses: unmet, ...describeMissedSteps(actions, stoppedTimers) };
 }
 
-const findVacuity = ({ inconclusive }: SimulationResult) =>
-  inconclusive?.kind === "vacuous" ? inconclusive : undefined;
+const getMissedSteps = ({ inconclusive, basis }: SimulationResult) =>
+  inconclusive?.kind === "vacuous" ? inconclusive : basis?.leftSteps;
 
 /**
  * The warning `long-wait` says that every run ended while waiting for a goal. Returns whether a shard disproves it, by
@@ -351,9 +352,7 @@ export function mergeShardResults(parts: readonly [SimulationResult, ...Simulati
     draws: first.draws && parts.flatMap(({ draws }) => draws ?? []).reduce(addDrawTallies),
     definition: first.rounds.definition,
     stoppedBy: parts.flatMap(({ rounds }) => rounds.stoppedBy ?? [])[0],
-    stoppedTimers: () => parts.flatMap((part) => findVacuity(part)?.stoppedTimers ?? []),
-    durableRoles: findVacuity(first)?.durableRoles ?? [],
-    usesExercises: findVacuity(first)?.usesExercises ?? false,
+    stoppedTimers: () => parts.flatMap((part) => getMissedSteps(part)?.stoppedTimers ?? []),
     refuted,
     warned: addResultWarnings(mergeShardWarnings(parts, refuted), warnings, basis.acceptWarnings),
     withoutSimulator: parts.flatMap(({ withoutSimulator }) => withoutSimulator ?? [])[0],

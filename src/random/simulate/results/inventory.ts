@@ -10,8 +10,8 @@ import type { LazyCallStack } from "../../../base/site.ts";
 import type { Checkable } from "../../../modelling/define/model.ts";
 import { getRecoveryFields, isEvaluable, isWitness, type Property } from "../../../modelling/define/property.ts";
 import { listSkips, type PropertySkip } from "../../../modelling/define/unchecked.ts";
-import { isIdle } from "../../../search/analysis/idle-actions.ts";
 import type { PropertyResult } from "../../../verdict/result.ts";
+import { isIdle } from "../../../verdict/steps.ts";
 import { isRunProperty } from "../checking/liveness.ts";
 
 export type InventoryItem = { readonly name: string; readonly definedAt?: LazyCallStack | undefined };

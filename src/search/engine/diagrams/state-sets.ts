@@ -140,7 +140,7 @@ export class StateSets<State = unknown> {
     this.expansions[number]!++;
     this.effects += effects.length;
     stepCoverage.record(effects, ids, this.effects);
-    // Some actions, such as handlers that run inside another step, have no effect of their own that names them.
+    // A handler that changes nothing, or runs inside another step, has no effect that names it.
     for (const action of group.alsoEnabled?.(values) ?? []) stepCoverage.actions.add(action);
     return effects;
   };

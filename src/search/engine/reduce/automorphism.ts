@@ -106,7 +106,7 @@ export class Automorphism {
   private compareReaction(reaction: GroupReaction, to: number): void {
     const { reactions } = this;
     const { groups } = reactions.space.system;
-    const { group, ids, effects, bounds } = reaction;
+    const { group, ids, effects, bounds, handlers } = reaction;
     this.describeSubject = () => reactions.describeReaction(reaction);
     const imageIds = groups[to]!.reads.map((component) => {
       // The swap is its own inverse, so this is the component whose value moves to `component`.
@@ -115,7 +115,7 @@ export class Automorphism {
       return this.getImage(reactions.getReadDomain(group, source), sourceId);
     });
     const image = this.runOnImage(() => reactions.getReaction(to, imageIds));
-    if (image.bounds !== bounds || image.effects.length !== effects.length)
+    if (image.bounds !== bounds || image.effects.length !== effects.length || `${image.handlers}` !== `${handlers}`)
       this.fail("one does something that the other does not");
     const unmatched = [...image.effects];
     for (const effect of effects) {

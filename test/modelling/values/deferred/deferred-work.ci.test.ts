@@ -264,7 +264,8 @@ test("a late callback changes no object that is used again", async () => {
 
 test("a vacuous result begins with the warning, and does not suggest `idle`", async () => {
   const add = { run: (self: Counter) => queueMicrotask(() => self.count++) };
-  const result = await check(objectModel(nothing, { actions: { add } }));
+  const reset = { enabled: ({ count }: Counter) => count > 0, run: nothing };
+  const result = await check(objectModel(nothing, { actions: { add, reset } }));
   const text = renderResult({ result, replays: new Map() }, { ...FILE_LAYOUT, verbose: false });
   expect(text).toMatch(/^.*vacuous\n +warning: node: add leaves a callback behind/);
   expect(text).not.toContain("idle");

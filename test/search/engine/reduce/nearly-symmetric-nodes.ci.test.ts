@@ -97,7 +97,7 @@ test("does not throw for an exception in an unreachable state", async () => {
     [careless, careful],
     [careful, careless],
   ])
-    expect(await checkBothWays({ ...once, cast: { x } })).toMatchObject({ verdict: "inconclusive" });
+    expect(await checkBothWays({ ...once, cast: { x } })).toMatchObject({ verdict: "held" });
 });
 
 test("restores a message that turns out to have an effect for either symmetric node", async () => {
