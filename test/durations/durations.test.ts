@@ -16,7 +16,7 @@ const quickFiles = testFiles.filter((name) => !/\.(ci|full)\./.test(name));
 // The figures leave out the build, and the start of Vitest. With the other stages, CI takes ten minutes on two cores.
 test.each([
   { suite: "npm test", minutes: 1, files: quickFiles },
-  { suite: "npm run test:ci", minutes: 15.5, files: testFiles.filter((name) => name.includes(".ci.")) },
+  { suite: "npm run test:ci", minutes: 14, files: testFiles.filter((name) => name.includes(".ci.")) },
   { suite: "npm run test:full", minutes: 150, files: testFiles },
 ])("the recorded durations of `$suite` add up to at most $minutes min of CPU", ({ minutes, files }) => {
   const seconds = files.reduce((sum, name) => sum + (durations[name] ?? 0), 0);
