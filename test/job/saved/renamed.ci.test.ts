@@ -5,6 +5,9 @@ import { describe, expect, test } from "vitest";
 import { IN_REPOSITORY, temporaryFolder } from "../../support/folder.ts";
 import { run } from "../../support/run-cli.ts";
 
+const ONCE = 'always("once", ({ nodes }) => (nodes.server[0].paid > 1 ? violation("twice") : undefined))';
+const SETTLED = 'eventually("settled", ({ nodes }) => nodes.server[0].paid === 1 && !nodes.client[0].isDone)';
+
 const SHOP = `
 import { actorSystem, always, bag, defineModel, defineNode, eventually, integer, violation } from "synod";
 
@@ -24,8 +27,7 @@ const client = (retries) =>
     on: {},
   });
 const server = defineNode({ name: "server", initial: () => ({ paid: 0 }), on: { pay: (self) => void self.paid++ } });
-const safe = () => always("once", ({ nodes }) => (nodes.server[0].paid > 1 ? violation("twice") : undefined));
-const live = () => eventually("settled", ({ nodes }) => nodes.server[0].paid === 1 && !nodes.client[0].isDone);
+const safe = () => ${ONCE};
 
 export default defineModel({
   name: "shop",
@@ -68,7 +70,7 @@ const saved = {
   invariant: await failing({}),
   "--set": await failing({}, 2),
   action: await failing({ timers: "actions" }),
-  liveness: await failing({ "[safe()]": "[live()]" }),
+  liveness: await failing({ [ONCE]: SETTLED }),
   duplication: await failing({ "retries > 0": "false", "network:": "faults: { duplication: retries }, network:" }),
   "throwing step": await failing({ "void self.paid++": "void (self.paid++ && null.field)" }),
   "throwing property": await failing({ 'violation("twice")': "null.field" }),

@@ -157,7 +157,7 @@ describe("rejects a nondeterministic handler", () => {
 
 test("ignores a return value that is not a state", async () => {
   const returning: PokeHandler = (self) => self.count;
-  expect(await poked(returning)).toMatchObject({ verdict: "inconclusive", distinct: 2 });
+  expect(await poked(returning)).toMatchObject({ verdict: "held", distinct: 2 });
   const changing = ((self: Local) => self.seen.set("b", 2)) as unknown as PokeHandler;
   expect(await poked(changing)).toMatchObject({ verdict: "held", distinct: 2 });
 });

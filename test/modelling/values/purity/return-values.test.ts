@@ -144,7 +144,9 @@ describe("a reducer", () => {
     const stays = always<ReturnType<typeof system.state>>("stays", ({ nodes }) =>
       nodes.counter[0]?.n === 0 ? undefined : violation("it counts"),
     );
-    const { properties, distinct } = await check({ name: "heard", parameters: {}, system, properties: [stays] });
+    const acceptWarnings = { "constant-field": "the handler is meant to change nothing" };
+    const model = { name: "heard", parameters: {}, system, properties: [stays], acceptWarnings };
+    const { properties, distinct } = await check(model);
     expect({ status: properties[0]?.status, distinct }).toEqual({ status: "held", distinct: 2 });
   });
 
