@@ -13,7 +13,7 @@ const testFiles = listTestFiles()
 
 const quickFiles = testFiles.filter((name) => !/\.(ci|full)\./.test(name));
 
-// The figures leave out the build, and the start of Vitest. With the other stages, CI takes ten minutes on two cores.
+// The figures leave out the build, and the start of Vitest.
 test.each([
   { suite: "npm test", minutes: 1, files: quickFiles },
   { suite: "npm run test:ci", minutes: 14, files: testFiles.filter((name) => name.includes(".ci.")) },
