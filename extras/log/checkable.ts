@@ -77,7 +77,7 @@ export function checkable<State, All extends Commands<State>>(
   const second: Address = "server 1";
   const system = actorSystem({
     nodes: { server: [one, one, one], client: calls.map(() => asking) },
-    network: bag({ noop: "leave" }),
+    network: bag(),
     faults: { timeout: { times: timeouts, only: [second] } },
   });
   const properties = [

@@ -85,7 +85,7 @@ function systemOf(options: Options) {
     },
     // A message whose delivery would change nothing stays in the network, as if it were delayed. This reduces the
     // number of states without losing any behaviour.
-    network: options.network === "set" ? set() : bag({ noop: "leave" }),
+    network: options.network === "set" ? set() : bag(),
     faults: { restart: options.restarts, loss: options.losses, duplication: options.duplications },
     observers: { votes, proposals },
     bounds: { epochs: options.epochs },

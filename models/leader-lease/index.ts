@@ -78,7 +78,7 @@ export const leaderLease = defineModel({
           server: Array.from({ length: SERVERS }, () => oneServer),
           client: Array.from({ length: clients }, () => oneClient),
         },
-        network: bag({ noop: "leave" }),
+        network: bag(),
         time: { drift: ppm / 1e6 },
         faults: { pause: { times: pauses, only: candidates, atMost: longestPause === 0 ? undefined : longestPause } },
         observers: { ...calls.observers, ...(facts && guarantees.observers) },

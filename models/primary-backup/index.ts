@@ -50,7 +50,7 @@ export const primaryBackup = defineModel({
           primary: Array.from({ length: primaries }, () => primary({ enough })),
           backup: Array.from({ length: backups }, () => backup),
         },
-        network: bag({ noop: "leave" }),
+        network: bag(),
       }),
       view: viewOf,
       properties: over<State, PrimaryBackupView>(viewOf, [

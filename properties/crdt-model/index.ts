@@ -51,7 +51,7 @@ export function crdtModel(options: CrdtModelOptions, ...others: readonly unknown
 function buildCrdtSystem(options: CrdtModelOptions, values: CrdtValues) {
   const system = actorSystem({
     nodes: { replica: Array.from({ length: values.replicas }, (_, index) => defineReplica(options, values, index)) },
-    network: bag({ noop: "leave" }),
+    network: bag(),
     faults: { duplication: values.duplicates },
     observers: { readings },
   });

@@ -92,7 +92,7 @@ export const lock = defineModel({
     system: actorSystem({
       nodes: { client: Array.from({ length: clients }, () => client), server: [server] },
       // Each message is delivered exactly once, in any order, even if the receiver ignores it.
-      network: bag({ noop: "consume" }),
+      network: bag(),
     }),
     properties: [
       mutualExclusion,

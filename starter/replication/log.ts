@@ -24,7 +24,7 @@ const nodesAndFaults = ({ replicas, clients, requests, restarts }: Values<typeof
     replica: Array.from({ length: replicas }, () => replica),
   },
   // Messages arrive in any order. Leader 0 may miss one, which only a retry makes up for.
-  network: bag({ noop: "leave" }),
+  network: bag(),
   faults: { restart: restarts, loss: { times: 1, only: ["leader 0"] as const } },
 });
 

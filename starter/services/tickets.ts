@@ -25,7 +25,7 @@ const customer = defineProcess({ name: "customer", once: { visit: flows.visit } 
 const systemOf = (crashes: number) =>
   actorSystem({
     nodes: { customer: [customer, customer], api: [api], queue: [jobs], worker: [worker, worker], db: [store] },
-    network: bag({ noop: "leave" }),
+    network: bag(),
     // Timers need no budget: the queue's visibility timeout, and any timer in your code, may fire at any point.
     faults: { restart: crashes },
   });

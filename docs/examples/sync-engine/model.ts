@@ -54,7 +54,7 @@ export default defineModel({
     });
     const nodes = { client: [client, client], server: [server] };
     const faults = { loss: 1, duplication: 1, timeout: 2 };
-    const network = bag({ noop: "consume" });
+    const network = bag();
     return { system: actorSystem({ nodes, network, faults, observers, bounds: { edits: 2 } }), properties };
   },
 });

@@ -15,7 +15,7 @@ import type { AnyActorSystem } from "./actors.ts";
 export function removeFaults(definition: AnyActorSystem, links: "heal" | "stay cut"): AnyActorSystem {
   const faults = links === "heal" ? {} : ({ partition: { times: 1, shape: "link", heals: false } } as const);
   // A set network stands for one that loses and duplicates at will.
-  const network = definition.network.kind === "set" ? bag({ noop: "consume" }) : definition.network;
+  const network = definition.network.kind === "set" ? bag() : definition.network;
   return { ...definition, network, faults, time: undefined };
 }
 

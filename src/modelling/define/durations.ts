@@ -17,7 +17,7 @@ import { describeKind } from "../values/value.ts";
 export interface Time {
   /**
    * The longest time for which a message is in flight. By default there is no limit. With a limit, each message in
-   * flight multiplies the number of zones. A limit needs `fifo()` or `bag({ noop: "consume" })`.
+   * flight multiplies the number of zones. A limit needs `fifo()` or `bag()`.
    */
   readonly delay?: number | undefined;
   /** A timer that is set for `d` takes between `d * (1 - drift)` and `d * (1 + drift)`. The default is 0. */

@@ -353,6 +353,12 @@ export class CheckedWalk<State> {
     return dedupeWarnings(all);
   }
 
+  /** Returns a warning if the runs so far may have passed only because a receiver has deferred a message. */
+  warnOfLeftMessages(): readonly string[] {
+    const checksProgress = this.liveness.monitors.length + this.evaluator.recoveries.length > 0;
+    return this.walk.system.warnOfLeftMessages?.(checksProgress) ?? [];
+  }
+
   /** Returns tentative warnings about what the audit's sample has left unexercised, unless a run has failed. */
   listUnexercised(): readonly LikelyMistake[] {
     const { audit, walk, definedAt } = this;
