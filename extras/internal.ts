@@ -63,6 +63,7 @@ export {
 } from "../src/modelling/trace/interpret.ts";
 export { type Replay, replay, type TraceStep } from "../src/modelling/trace/replay.ts";
 export { toSafeFileName, writeAtomically } from "../src/modelling/trace/trace-file.ts";
+export { isIdentical, toExactText } from "../src/modelling/values/entry-order.ts";
 export { hashValue } from "../src/modelling/values/hash.ts";
 export { listMembers } from "../src/modelling/values/parts.ts";
 export {

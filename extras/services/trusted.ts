@@ -37,10 +37,10 @@ function shareUnchangedParts(before: Value, after: Value): Value {
   if (!isComparable || Object.isFrozen(after)) return after;
   const [old, fresh] = [before, after] as [Record<string, Value>, Record<string, Value>];
   const names = Object.keys(fresh);
-  let isSame = names.length === Object.keys(old).length;
+  const oldNames = Object.keys(old);
+  let isSame = names.length === oldNames.length && names.every((name, at) => name === oldNames[at]);
   for (const name of names) {
-    if (!Object.hasOwn(old, name)) isSame = false;
-    else if (old[name] !== fresh[name]) {
+    if (Object.hasOwn(old, name) && old[name] !== fresh[name]) {
       fresh[name] = shareUnchangedParts(old[name], fresh[name]);
       isSame &&= fresh[name] === old[name];
     }

@@ -9,10 +9,10 @@ import { isErrorOfKind, SynodError } from "../errors.ts";
 import { listOpenWarnings } from "../modelling/define/accepted-warnings.ts";
 import { assumesViews } from "../modelling/define/host.ts";
 import type { Checkable } from "../modelling/define/model.ts";
+import { toStateKey } from "../modelling/define/system.ts";
 import { ThrownAfter } from "../modelling/trace/exception.ts";
 import { getInitialValues, listStepsWithChoices } from "../modelling/trace/interpret.ts";
 import { confirmRun, type TraceStep } from "../modelling/trace/replay.ts";
-import { canonicalText } from "../modelling/values/value.ts";
 import { Random } from "../random/walk/random.ts";
 import { listViolated, type SearchFindings } from "../search/analysis/findings.ts";
 import type { CheckContext } from "./context.ts";
@@ -40,7 +40,7 @@ export function confirmLongRuns<State>(model: Checkable<State>, findings: Search
     try {
       let values = getInitialValues(system, initial);
       while (steps.length < LIMITS.length && canContinue()) {
-        const all = enabled.getOrInsertComputed(canonicalText(values), () => {
+        const all = enabled.getOrInsertComputed(toStateKey(system, values), () => {
           const found = listStepsWithChoices(system, values);
           spent.successors += found.length;
           return found;

@@ -78,7 +78,7 @@ function toResultJson(outcome: AnyOutcome): object {
   return {
     ...pickFields(result, ["name", "parameters", "verdict", "inconclusive", "expected", "asExpected", "startsFrom"]),
     ...(result.method === "search" ? toSearchJson(result, traces) : toSimulationJson(result, traces)),
-    ...pickFields(result, ["leavesOut", "unchecked", "assumedViews", "faked", "idle", "notIdle"]),
+    ...pickFields(result, ["leavesOut", "unchecked", "unordered", "assumedViews", "faked", "idle", "notIdle"]),
     warnings: result.warnings.length > 0 ? result.warnings : undefined,
     ...pickFields(result, ["namedWarnings", "acceptedWarnings", "engine", "memory"]),
     records: buildLedger(outcome).records.map(toLedgerEntryJson),

@@ -5,9 +5,11 @@
  * A `recovers` property stops all faults and checks that the system then reaches a goal. A stalled run is such a
  * fault-free run that misses the goal.
  */
+
 import { type AttemptedStep, createFaultFreeTally, runWithTally } from "../modelling/define/fault-free-tally.ts";
 import type { Property } from "../modelling/define/property.ts";
 import type { System } from "../modelling/define/system.ts";
+import { toStateKey } from "../modelling/define/system.ts";
 import {
   type EnabledTransition,
   getInitialValues,
@@ -16,7 +18,6 @@ import {
   type StateVector,
 } from "../modelling/trace/interpret.ts";
 import { evaluateAtEnd } from "../modelling/trace/replay.ts";
-import { canonicalText } from "../modelling/values/value.ts";
 import { listStepOutcomes } from "./correction.ts";
 
 /** A state, and the outcome of a step from it in the correct model. */
@@ -46,7 +47,7 @@ export function* enumerateNearestSteps(
   for (const values of reached.values()) {
     for (const outcome of listEnabledSteps(sound, values)) yield [values, outcome];
     if (reached.size < MAX_STATES)
-      for (const { after } of listEnabledSteps(system, values)) reached.set(canonicalText(after), after);
+      for (const { after } of listEnabledSteps(system, values)) reached.set(toStateKey(system, after), after);
   }
 }
 

@@ -65,11 +65,12 @@ export function describeOmissions(result: ConfigurationResult, listed: readonly 
   );
 }
 
-/** States what is assumed of nodes that wrap the user's own objects: a complete `view`, a fake clock or randomness. */
-export function describeObjectAssumptions({ assumedViews = [], faked }: ConfigurationResult): string[] {
+/** States what is assumed of `unordered` fields, and of the user's own objects: a complete `view`, and any fakes. */
+export function describeObjectAssumptions({ unordered = [], assumedViews = [], faked }: ConfigurationResult): string[] {
   const { clock = [], random = [] } = faked ?? {};
   const withBoth = clock.filter((role) => random.includes(role));
   return compact(
+    formatLabelledNames("assumes that order does not matter in", unordered),
     formatLabelledNames("assumes that `view` shows all that matters of an object (spot checks agree)", assumedViews),
     formatLabelledNames("covers only a fake clock and one sequence of random numbers", withBoth),
     formatLabelledNames("covers only a fake clock", exclude(clock, random)),

@@ -1,6 +1,7 @@
 /** The history of a flow, and its encoding as a string. */
+
 import { types } from "node:util";
-import { canonicalText } from "synod";
+import { toExactText } from "../../internal.ts";
 import type { Settlement } from "../outcome.ts";
 
 /**
@@ -18,7 +19,7 @@ export const SERIAL = "serial";
 export const isInside = (id: string, outer: string): boolean => id.startsWith(`${outer}.`);
 
 /**
- * Encodes plain data so that equal values have equal strings. A string is much cheaper to copy, compare and audit than
+ * Encodes plain data so that identical values have equal strings. A string is much cheaper to copy, compare and audit than
  * a tree of objects. The first element of an encoded array is a type tag.
  */
 export function encoded(value: unknown): string {
@@ -32,15 +33,11 @@ function tagged(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return [0, ...Array.from(value, tagged)];
   if (types.isUint8Array(value)) return [Buffer.isBuffer(value) ? "buffer" : "bytes", ...value];
-  if (value instanceof Set) return ["set", ...sorted(value).map(tagged)];
-  if (value instanceof Map) return ["map", ...sorted(value).map(tagged)];
+  if (value instanceof Set) return ["set", ...[...value].map(tagged)];
+  if (value instanceof Map) return ["map", ...[...value].map(tagged)];
   const fields = Object.entries(value).filter(([, field]) => field !== undefined);
-  fields.sort(([one], [other]) => (one < other ? -1 : 1));
   return Object.fromEntries(fields.map(([name, field]) => [name, tagged(field)]));
 }
-
-const sorted = (items: Iterable<unknown>) =>
-  [...items].sort((one, other) => (canonicalText(one) < canonicalText(other) ? -1 : 1));
 
 export function decoded(text: string): unknown {
   return untagged(JSON.parse(text));
@@ -60,10 +57,10 @@ function untagged(value: unknown): unknown {
   return kind === undefined ? undefined : items;
 }
 
-/** Returns the canonical string of a value, or undefined if it is not plain data. */
+/** Returns a string that identifies a value, or undefined if it is not plain data. */
 export function plainText(value: unknown): string | undefined {
   try {
-    return canonicalText(value);
+    return toExactText(value);
   } catch {
     return undefined;
   }

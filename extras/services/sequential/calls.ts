@@ -22,18 +22,20 @@
  *   await a call could have infinitely many states.
  */
 
-import { type Answer, canonicalText, type Event, SynodError, sameValue } from "synod";
+import { type Answer, type Event, SynodError } from "synod";
 import {
   attachChoices,
   collectResponses,
   createDeliveryStimulus,
   type EventFilter,
   type EventResult,
+  isIdentical,
   type NodeResponse,
   type NodeSteps,
   type Stimulus,
   suggestName,
   TRUSTED,
+  toExactText,
   toPrivateBytes,
   type Value,
 } from "../../internal.ts";
@@ -87,7 +89,7 @@ export class CallChannel {
       const before = caller === callee ? local : self;
       if ("waits" in answer) {
         // If the handler has changed its state to make the caller wait, the caller is told that its request is queued.
-        if (!this.hasFaults || sameValue(local, calleeState)) return createJointResult(event, action, [served]);
+        if (!this.hasFaults || isIdentical(local, calleeState)) return createJointResult(event, action, [served]);
         return createJointResult(event, action, [served, [caller, this.notify(before, key, "queued")]]);
       }
       const immediate = createJointResult(event, action, [served, [caller, this.resume(before, key, answer)]]);
@@ -119,7 +121,7 @@ export class CallChannel {
       return collectResponses(stimulus, (path) => callee.respondWhileRunning(calleeState, stimulus, path));
     };
     const cache = this.served.getOrInsertComputed(calleeState as object, () => new Map());
-    return cache.getOrInsertComputed(canonicalText([connection, message]), respond);
+    return cache.getOrInsertComputed(toExactText([connection, message]), respond);
   }
 
   /** Notifies the caller's sequential code of an incident. */
@@ -148,7 +150,7 @@ export class CallChannel {
     const cache = this.resumed.getOrInsertComputed(self as object, () => new Map());
     const what = `${caller.node.identity.address}: ${key}`;
     const stimulus = { what, hasOtherInput: true, run, react: Reflect.get(this.sequential.code, TRUSTED) };
-    return cache.getOrInsertComputed(canonicalText([key, input]), () => caller.respond(self, stimulus));
+    return cache.getOrInsertComputed(toExactText([key, input]), () => caller.respond(self, stimulus));
   }
 }
 

@@ -40,7 +40,7 @@ export async function readCondition(
   const parts = listStateParts(system.components);
   const condition = parseCondition(text, parts);
   if (condition === undefined) return undefined;
-  const interner = new Interner();
+  const interner = new Interner(true);
   const intern = (value: Value) => interner.intern(value);
   const pool = new PageValuePool({ at: (id) => toPooledValue(interner.values[id], intern) });
   const reader = new ConditionReader(condition, parts, pool);

@@ -7,8 +7,13 @@
  * the earlier contents that each cell has had since the last sync. A crash may bring back any one of them, for each
  * cell independently. For example, if `term` goes from 1 to 2 to 3 without a sync, the earlier contents are 1 and 2,
  * and a crash leaves 1, 2 or 3.
+ *
+ * With `"subset"`, the order of a Map or a Set is a cell too, whose entries come before any others. It needs an earlier
+ * content only once an entry has been deleted or moved, since otherwise the latest order implies the earlier ones.
  */
+
 import type { Update } from "../define/system.ts";
+import { isIdentical, sortFields, toExactText, type UnorderedFields } from "../values/entry-order.ts";
 import { canonicalText, sameValue, type Value, type ValueRecord } from "../values/value.ts";
 import type { AnyNodeDefinition } from "./actors.ts";
 import { createOutcomeLimitError, MAX_OUTCOMES } from "./choice-options.ts";
@@ -16,7 +21,11 @@ import { createOutcomeLimitError, MAX_OUTCOMES } from "./choice-options.ts";
 type CollectionKind = "array" | "map" | "set";
 
 /** The whole disk, a field, or an item of a field. The cell of a field that is a collection holds an empty one. */
-type DiskLocation = readonly [] | readonly [field: string] | readonly [field: string, of: CollectionKind, key: Value];
+type DiskLocation =
+  | readonly []
+  | readonly [field: string]
+  | readonly [field: string, of: "order"]
+  | readonly [field: string, of: CollectionKind, key: Value];
 
 /** A location and its content, which is empty if nothing is stored there. */
 type DiskCell = readonly [location: DiskLocation, content: readonly [] | readonly [Value]];
@@ -62,8 +71,11 @@ function toDurableFields(cells: readonly DiskCell[]): ValueRecord {
       stored
         .filter(({ location }) => location[0] === name && location[1] === of)
         .map(({ location, value }) => [location[2], value] as const);
-    if (base instanceof Map) return new Map(listEntries("map"));
-    if (base instanceof Set) return new Set(listEntries("set").map(([, member]) => member));
+    const order = stored.find(({ location }) => location[0] === name && location[1] === "order")?.value as
+      | Value[]
+      | undefined;
+    if (base instanceof Map) return new Map(restoreOrder(listEntries("map"), order));
+    if (base instanceof Set) return new Set(restoreOrder(listEntries("set"), order).map(([, member]) => member));
     if (!Array.isArray(base)) return base;
     const elements = new Map(listEntries("array") as [number, Value][]);
     const length = 1 + Math.max(-1, ...elements.keys());
@@ -71,6 +83,27 @@ function toDurableFields(cells: readonly DiskCell[]): ValueRecord {
   };
   const fields = stored.filter(({ location }) => location.length === 1);
   return Object.fromEntries(fields.map(({ location: [name], value }) => [name, rebuildField(name, value)]));
+}
+
+/** Sorts entries by an earlier order of their keys. Those that it lacks come last. */
+function restoreOrder(entries: (readonly [Value, Value])[], keys: readonly Value[] = []) {
+  const positions = new Map(keys.map((key, at) => [canonicalText(key), at]));
+  const findPosition = ([key]: readonly [Value, Value]) => positions.get(canonicalText(key)) ?? keys.length;
+  return entries.toSorted((a, b) => findPosition(a) - findPosition(b));
+}
+
+/** Returns a cell for the order of each Map and Set from which a step has deleted an entry, or that it has reordered. */
+function listReplacedOrders({ durable = [], unsynced }: DiskDefinition, before: Value, after: Value): DiskCell[] {
+  const listKeys = (local: Value, name: string) => {
+    const field = (local as ValueRecord)[name];
+    return field instanceof Map || field instanceof Set ? [...field.keys()] : [];
+  };
+  return (unsynced === "prefix" ? [] : durable).flatMap((name): DiskCell[] => {
+    const old = listKeys(before, name);
+    const known = new Set(old.map((key) => canonicalText(key)));
+    const kept = listKeys(after, name).filter((key) => known.has(canonicalText(key)));
+    return old.length < 2 || sameValue(old, kept) ? [] : [[[name, "order"], [old]]];
+  });
 }
 
 /**
@@ -86,21 +119,21 @@ export function createWriteUpdate(
   const old = toDiskCells(disk, before);
   const now = toDiskCells(disk, after);
   // The old and the new content of each cell that differs between the two states.
-  const replaced: DiskCell[] = [];
+  const replaced = listReplacedOrders(disk, before, after);
   const latest: DiskCell[] = [];
   for (const [key, [location]] of new Map([...old, ...now])) {
     const oldContent = old.get(key)?.[1] ?? [];
     const newContent = now.get(key)?.[1] ?? [];
-    if (sameValue(oldContent, newContent)) continue;
+    if (isIdentical(oldContent, newContent)) continue;
     replaced.push([location, oldContent]);
     latest.push([location, newContent]);
   }
   if (!isSynced && replaced.length === 0) return undefined;
   const apply = (unsynced: Value): UnsyncedCells => {
     const earlier = [...(isSynced ? [] : (unsynced as UnsyncedCells)), ...replaced];
-    const byText = new Map(earlier.map((cell) => [canonicalText(cell), cell]));
+    const byText = new Map(earlier.map((cell) => [toExactText(cell), cell]));
     // A cell that is back at an earlier content need not list it: a crash may leave the latest content anyway.
-    for (const cell of latest) byText.delete(canonicalText(cell));
+    for (const cell of latest) byText.delete(toExactText(cell));
     return [...byText.keys()].sort().map((text) => byText.get(text) as DiskCell);
   };
   return { key: ["writes", isSynced, new Set(replaced), new Set(latest)], apply };
@@ -132,6 +165,7 @@ export function listCrashRemains(
   disk: DiskDefinition,
   local: Value,
   unsynced: UnsyncedCells,
+  unordered: UnorderedFields,
 ): CrashRemains[] {
   const { durable = [] } = disk;
   const byLocation = Map.groupBy(unsynced, ([location]) => canonicalText(location));
@@ -143,12 +177,12 @@ export function listCrashRemains(
   }
   const all = new Map<string, CrashRemains>();
   for (const cells of mixtures) {
-    const fields = toDurableFields([...cells.values()]);
-    const lost = durable.filter((name) => !sameValue(fields[name], (local as ValueRecord)[name]));
+    const fields = sortFields(toDurableFields([...cells.values()]), unordered);
+    const lost = durable.filter((name) => !isIdentical(fields[name], (local as ValueRecord)[name]));
     const survivor = { ...(local as ValueRecord), ...Object.fromEntries(lost.map((name) => [name, fields[name]])) };
     const remains = lost.length === 0 ? { local, unsynced, lost } : { local: survivor, unsynced: ALL_SYNCED, lost };
     // Several mixtures may give the same fields. Keep the first.
-    all.getOrInsert(canonicalText(fields), remains);
+    all.getOrInsert(toExactText(durable.map((name) => fields[name])), remains);
   }
   return [...all.values()];
 }

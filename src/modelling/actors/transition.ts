@@ -185,7 +185,7 @@ function selectReaction(
   chose: NodeEvent["chose"],
   isExpired: EnvironmentAnswers["isExpired"] = () => true,
 ): NodeReaction {
-  const audit = new PlainAudit((warning) => emitWarnings([warning]));
+  const audit = new PlainAudit((warning) => emitWarnings([warning]), undefined, undefined, new Set());
   const reactions = runChoicePaths(stimulus.what, (path) => {
     const reaction = reactInFull(node, before, stimulus, audit, { ...path, isExpired });
     if (reaction.requests !== undefined) requireDeclared(stimulus.what, node.definition, reaction.requests);

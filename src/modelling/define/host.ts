@@ -8,9 +8,10 @@
  *
  * The symbols are registered, because a model may import its own copy of Synod.
  */
-import { SynodError } from "../../errors.ts";
 
+import { SynodError } from "../../errors.ts";
 import type { DeferredWork } from "../values/deferred/deferred-work.ts";
+import type { UnorderedFields } from "../values/entry-order.ts";
 
 import type { SentViewRestorer } from "../values/purity/sent-views.ts";
 
@@ -36,6 +37,7 @@ export interface EngineHost {
   readonly scope?: SystemScope | undefined;
   /** Returns whether nothing in the system can observe a message's position among those that its step sends. */
   readonly isUnordered?: ((sent: { readonly to: Address; readonly message: Message }) => boolean) | undefined;
+  readonly unordered?: UnorderedFields | undefined;
   /** Returns an object that identifies the current run. Set only if the engine never backtracks within a run. */
   readonly currentRun?: (() => object) | undefined;
   /** Set if the engine skips all audits, because a replay will confirm whatever it finds. */
@@ -119,20 +121,26 @@ export function takeStatesFrom(system: ConfirmableSystem, source: ConfirmableSys
   if (own !== undefined && other !== undefined && own !== other) own.source = other;
 }
 
-/** What a verdict assumes about the objects of a system. */
+/** What a verdict assumes about the objects and collections of a system. */
 export interface ObjectAssumptions {
+  /** The fields that are declared `unordered`. The verdict assumes that nothing depends on their order. */
+  readonly unordered?: readonly string[];
   /** The roles with object nodes. The verdict assumes that their views are complete. */
   readonly assumedViews?: readonly string[];
   /** The roles whose objects have a `fake`. The verdict covers no other times, and no other random numbers. */
   readonly faked?: FakedRoles;
 }
 
-/** Returns what a result assumes about the roles with objects. Throws if a view is known to be incomplete. */
-export function getObjectAssumptions({ confirmation }: ConfirmableSystem): ObjectAssumptions {
+/** Returns what a result assumes about objects and collections. Throws if a view is known to be incomplete. */
+export function getObjectAssumptions({
+  confirmation,
+  unordered,
+}: ConfirmableSystem & Pick<EngineHost, "unordered">): ObjectAssumptions {
   if (confirmation?.scope.failure !== undefined) throw confirmation.scope.failure;
-  if (confirmation === undefined) return {};
+  const ofOrder = unordered?.size ? { unordered: [...unordered] } : {};
+  if (confirmation === undefined) return ofOrder;
   const { assumedViews, faked } = confirmation;
-  return { assumedViews, ...(faked.clock.length + faked.random.length > 0 && { faked }) };
+  return { ...ofOrder, assumedViews, ...(faked.clock.length + faked.random.length > 0 && { faked }) };
 }
 
 /** In a system with real objects, the field of a node's state that identifies all of its inputs. */

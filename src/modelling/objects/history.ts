@@ -3,9 +3,11 @@
  * be copied, so Synod returns to an earlier state by building the object again from its history (pool.ts). A history is
  * a linked list, from the latest input back to the first.
  */
+
 import { combineHash, hashText } from "../../base/hash.ts";
 import type { Address, Event, Message } from "../define/event.ts";
-import { canonicalText, type Value } from "../values/value.ts";
+import { toExactText } from "../values/entry-order.ts";
+import type { Value } from "../values/value.ts";
 import { type AnyObjectNode, SAVED_FIELD } from "./definition.ts";
 import { type FakeFields, readFakeFields } from "./fakes.ts";
 
@@ -35,7 +37,7 @@ export interface ObjectHistory {
 
 export const isCreation = ({ kind }: ObjectCause): boolean => kind === "create" || kind === "load";
 
-export const serialiseInput = ({ cause, chose }: ObjectInput): string => canonicalText([cause, chose]);
+export const serialiseInput = ({ cause, chose }: ObjectInput): string => toExactText([cause, chose]);
 
 /** Appends an input to a history. `text` is the serialised input. Without it, the result equals no other history. */
 export function extendHistory(history: ObjectHistory | undefined, input: ObjectInput, text?: string): ObjectHistory {

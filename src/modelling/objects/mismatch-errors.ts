@@ -10,6 +10,7 @@ import { hasKeys } from "../../base/records.ts";
 import { SynodError, summariseError } from "../../errors.ts";
 import type { ViewMutationError } from "../define/host.ts";
 import { showValue } from "../trace/describe.ts";
+import { isIdentical } from "../values/entry-order.ts";
 import { listDifferingFields } from "../values/parts.ts";
 import { sameValue, type Value } from "../values/value.ts";
 import { abbreviate, contrastValues, findOtherOrder, type ValueContrast } from "./contrast.ts";
@@ -145,7 +146,7 @@ const formatBriefValue = (value: Value): string => abbreviate(showValue(value));
 
 /** Describes what the result `own` has that the result `other` does not. */
 function describeResult(own: ObjectStepResult, other: ObjectStepResult): string {
-  const outputs = own.outputs.filter((each) => !other.outputs.some((theirs) => sameValue(each, theirs)));
+  const outputs = own.outputs.filter((each) => !other.outputs.some((theirs) => isIdentical(each, theirs)));
   if (own.state === undefined && outputs.length === 0) return `throws: ${toPrintable(summariseError(own.thrown))}`;
   const fields = own.state && other.state ? contrastFields(own.state, other.state) : [];
   const parts = [

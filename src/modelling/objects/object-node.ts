@@ -20,7 +20,8 @@ import {
   type SystemScope,
 } from "../define/host.ts";
 import { attachNodeWarnings, type NodeDefinition } from "../define/node.ts";
-import { requireKind, sameValue, type Value } from "../values/value.ts";
+import { isIdentical } from "../values/entry-order.ts";
+import { requireKind, type Value } from "../values/value.ts";
 import { type AnyObjectNode, type ObjectNodeDefinition, SAVED_FIELD } from "./definition.ts";
 import { listFakeFields, listFakes, validateFakes } from "./fakes.ts";
 import { createLoadCause, type ObjectCause } from "./history.ts";
@@ -128,7 +129,7 @@ function createNodeDefinition(definition: AnyObjectNode) {
     const before = getStateBefore(self);
     const after = computeNextState(before, cause, context) as ObjectNodeState;
     for (const field of Object.keys(before)) if (!Object.hasOwn(after, field)) delete self[field];
-    for (const field of Object.keys(after)) if (!sameValue(before[field], after[field])) self[field] = after[field];
+    for (const field of Object.keys(after)) if (!isIdentical(before[field], after[field])) self[field] = after[field];
   }
 
   const deliver = (self: ObjectNodeState, message: Message, context: EngineContext & { readonly from: Address }) =>

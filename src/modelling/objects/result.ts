@@ -6,7 +6,8 @@
 import { hash } from "node:crypto";
 import { SynodError, summariseError } from "../../errors.ts";
 import { sortSends } from "../define/network.ts";
-import { canonicalText } from "../values/value.ts";
+import { sortFields, toExactText } from "../values/entry-order.ts";
+import { listDefinedKeys, type ValueRecord } from "../values/value.ts";
 import { isCreation, listInputs, type ObjectHistory, type ObjectInput, serialiseInput } from "./history.ts";
 import type { LiveObject, ObjectStep, ObjectStepper } from "./stepper.ts";
 
@@ -28,7 +29,9 @@ export function toStepResult(stepper: ObjectStepper, { after, ...step }: ObjectS
 /** Hashes a text. A digest takes far less memory than a view. */
 const computeDigest = (text: string): string => hash("sha256", text, "base64");
 
-export const computeStateKey = (state: object): string => computeDigest(canonicalText(state));
+/** The order of the fields themselves is left out, since they are copied into the node's state one by one. */
+export const computeStateKey = (state: object): string =>
+  computeDigest(toExactText(listDefinedKeys(state as ValueRecord).map((name) => [name, Reflect.get(state, name)])));
 
 /** Returns the key of a history, given that of the one before it. */
 export const extendHistoryKey = (before: string | undefined, input: ObjectInput): string =>
@@ -53,7 +56,7 @@ export function computeResultDigest(
   const sent = outputs.filter((each) => each.kind === "sends");
   const others = outputs.filter((each) => each.kind !== "sends");
   const sorted = [...others, ...sortSends(sent, stepper.isUnordered)];
-  return computeDigest(`${key ?? summariseError(thrown)} ${canonicalText(sorted)}`);
+  return computeDigest(`${key ?? summariseError(thrown)} ${toExactText(sortFields(sorted, stepper.unordered))}`);
 }
 
 /** The result of a step, with the digest by which it is compared. */

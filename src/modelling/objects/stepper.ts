@@ -14,6 +14,7 @@ import type { HandlerContext } from "../define/node.ts";
 import { isRecord } from "../define/views.ts";
 import type { DeferredWork } from "../values/deferred/deferred-work.ts";
 import { watchDeferredWork, watchSilently } from "../values/deferred/watch.ts";
+import { isIdentical, sortFields, type UnorderedFields } from "../values/entry-order.ts";
 import { runWithOwnSources } from "../values/purity/ambient.ts";
 import { requireFinished } from "../values/purity/call.ts";
 import { freeze } from "../values/purity/freeze.ts";
@@ -149,9 +150,10 @@ class ContextChannel {
 
 /** Returns the option that was taken at this point the first time. Throws if it is no longer offered. */
 function repeatChoice<Option>({ chose = [], taken }: RunningObjectStep, options: readonly Option[]): Option {
-  const at = taken.length < chose.length ? options.findIndex((each) => sameValue(each, chose[taken.length])) : -1;
-  if (at < 0) throw NOT_OFFERED;
-  return options[at] as Option;
+  const wanted = chose[taken.length];
+  const equal = taken.length < chose.length ? options.filter((each) => sameValue(each, wanted)) : [];
+  if (equal.length === 0) throw NOT_OFFERED;
+  return equal.find((each) => isIdentical(each, wanted)) ?? (equal[0] as Option);
 }
 
 /**
@@ -174,11 +176,17 @@ export class ObjectStepper {
   readonly definition: AnyObjectNode;
   readonly identity: ObjectIdentity;
   readonly isUnordered: EngineHost["isUnordered"];
+  readonly unordered: UnorderedFields;
   private readonly deferred: DeferredWork | undefined;
 
-  constructor(definition: AnyObjectNode, { self, index, peers }: ObjectIdentity, { isUnordered, scope }: EngineHost) {
+  constructor(
+    definition: AnyObjectNode,
+    { self, index, peers }: ObjectIdentity,
+    { isUnordered, unordered, scope }: EngineHost,
+  ) {
     this.deferred = scope?.deferred;
     this.isUnordered = isUnordered;
+    this.unordered = unordered ?? new Set();
     this.definition = definition;
     this.identity = { self, index, peers };
   }
@@ -299,7 +307,7 @@ export class ObjectStepper {
       this.runBetweenSteps(live, () => this.readView(live)),
     );
     const clashingField = Object.keys(live.fakes).find((field) => field in view);
-    if (clashingField === undefined) return createSnapshot(view, live.fakes);
+    if (clashingField === undefined) return sortFields(createSnapshot(view, live.fakes), this.unordered);
     throw createReturnError(`${this.identity.self}: view has a field called ${clashingField}, which is for \`fake\``);
   }
 

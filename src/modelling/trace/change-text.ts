@@ -9,6 +9,7 @@ import { excerptAround, findFirstDifference } from "../../base/shorten.ts";
 import { sendHeartbeat } from "../../base/thread-status.ts";
 import type { Event } from "../define/event.ts";
 import { isRecord } from "../define/views.ts";
+import { isIdentical } from "../values/entry-order.ts";
 import { canonicalText, sameValue, type Value } from "../values/value.ts";
 import { formatDistinctly, formatEachField, showValue } from "./describe.ts";
 import { collectIfFew, diffArrays, formatChangePlace, getItemsByKey, type StateChange } from "./difference.ts";
@@ -162,6 +163,8 @@ function describeCollectionChange(
   describeEntry = describeFieldChange,
 ): Iterable<string> | undefined {
   if (before === after) return undefined;
+  if (sameValue(before, after) && !isIdentical(before, after))
+    return [`${place} is now in the order ${showValue(after)}`];
   if (before instanceof Set && after instanceof Set)
     return [
       ...describeMemberChanges(place, "gains", after, before),

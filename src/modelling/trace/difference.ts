@@ -6,7 +6,8 @@
 
 import type { Component } from "../define/system.ts";
 import { isRecord } from "../define/views.ts";
-import { canonicalText, type Value } from "../values/value.ts";
+import { isIdentical } from "../values/entry-order.ts";
+import { canonicalText, sameValue, type Value } from "../values/value.ts";
 import { showValue } from "./describe.ts";
 import type { StateVector } from "./interpret.ts";
 
@@ -29,10 +30,10 @@ const MAX_CHANGES = 200;
  * compared as a whole, and so is a component with more than `MAX_CHANGES` changes.
  */
 export function diffStates(components: readonly Component[], before: StateVector, after: StateVector): StateChange[] {
-  return components.flatMap(({ name, show = (value) => value }, index) => {
+  return components.flatMap(({ name, keepsOrder = false, show = (value) => value }, index) => {
     if (Object.is(before[index], after[index])) return [];
     const whole = { path: "", before: show(before[index]), after: show(after[index]) };
-    const changes = collectIfFew(diffFields(whole.before, whole.after, "")) ?? [whole];
+    const changes = collectIfFew(diffFields(whole.before, whole.after, "", keepsOrder)) ?? [whole];
     return changes.map((change) => ({ component: name, ...change }));
   });
 }
@@ -60,16 +61,22 @@ export function diffWithObservers(
 
 type FieldChange = Omit<StateChange, "component">;
 
-function* diffFields(before: Value, after: Value, path: string): Generator<FieldChange> {
-  if (Object.is(before, after) || canonicalText(before) === canonicalText(after)) return;
+function* diffFields(before: Value, after: Value, path: string, keepsOrder: boolean): Generator<FieldChange> {
+  if (Object.is(before, after)) return;
+  if (canonicalText(before) === canonicalText(after)) {
+    if (!keepsOrder || isIdentical(before, after)) return;
+    // Only an order has changed. It is shown for the innermost field that has it.
+    const isInField = isRecord(before) && isRecord(after) && sameValue(Object.keys(before), Object.keys(after));
+    if (!isInField && path !== "") return yield { path, before, after };
+  }
   if (isRecord(before) && isRecord(after)) {
     for (const key of new Set([...Object.keys(before), ...Object.keys(after)]))
-      yield* diffFields(before[key], after[key], path === "" ? key : `${path}.${key}`);
+      yield* diffFields(before[key], after[key], path === "" ? key : `${path}.${key}`, keepsOrder);
     return;
   }
   const items = listChangedRecords(before, after);
   if (items === undefined) yield { path, before, after };
-  else for (const [place, old, now] of items) yield* diffFields(old, now, `${path}[${place}]`);
+  else for (const [place, old, now] of items) yield* diffFields(old, now, `${path}[${place}]`, keepsOrder);
 }
 
 /**

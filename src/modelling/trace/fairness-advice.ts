@@ -5,10 +5,11 @@
  * An action is suggested only if its name does not look like a fault, and a small search shows that it leads to the
  * goal. whole-run.ts appends the advice to the message of the violation.
  */
+
 import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import type { Event } from "../define/event.ts";
 import type { System } from "../define/system.ts";
-import { canonicalText } from "../values/value.ts";
+import { toStateKey } from "../define/system.ts";
 import { describeEvent } from "./describe.ts";
 import { listEnabledSteps, type StateVector } from "./interpret.ts";
 
@@ -86,7 +87,7 @@ function leadsToGoal(system: System<unknown>, { values, isMet }: LivenessStall, 
   // The search is depth-first, since the goal may be many deliveries away.
   for (let step = pending.pop(); step !== undefined && seen.size < MAX_STATES; step = pending.pop()) {
     const { after } = step;
-    const text = canonicalText(after);
+    const text = toStateKey(system, after);
     if (seen.has(text)) continue;
     seen.add(text);
     if (tryOrUndefined(() => isMet(after))) return true;

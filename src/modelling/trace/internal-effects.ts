@@ -9,6 +9,7 @@ import type { UnsyncedCells } from "../actors/disk.ts";
 import { parseClockName } from "../define/clocks.ts";
 import { type DurationRange, SCALE, UNBOUNDED } from "../define/durations.ts";
 import type { Component, Effect, System } from "../define/system.ts";
+import { isSameState } from "../define/system.ts";
 import { sameValue, type ValueRecord } from "../values/value.ts";
 import { applyEffect, computeEventEffects, type EnabledTransition, type StateVector } from "./interpret.ts";
 
@@ -26,7 +27,9 @@ export function describeInternalEffects(
   const { components } = system;
   const texts = new Map<string, string>();
   if (!components.some(({ internal }) => internal)) return texts;
-  const effect = computeEventEffects(system, before, event).find((each) => sameValue(applyEffect(each, before), after));
+  const effect = computeEventEffects(system, before, event).find((each) =>
+    isSameState(system, applyEffect(each, before), after),
+  );
   const { stopped = [], started = [] } = effect?.timers ?? {};
   for (const name of stopped) texts.set(name, `stops the timer ${name}`);
   for (const [name, range] of started)

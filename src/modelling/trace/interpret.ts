@@ -24,6 +24,7 @@ import {
   type EventFilter,
   findZoneComponent,
   type Group,
+  isSameComponentValue,
   type ReadComponent,
   type System,
 } from "../define/system.ts";
@@ -31,7 +32,7 @@ import { freezeView } from "../define/views.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import { watchBytes } from "../values/purity/private-bytes.ts";
 import { toInternedForm } from "../values/stored-form.ts";
-import { canonicalText, sameValue, type Value } from "../values/value.ts";
+import { canonicalText, type Value } from "../values/value.ts";
 
 /** A state: the value of each component. */
 export type StateVector = readonly Value[];
@@ -162,7 +163,8 @@ export function createStepViews<State>(
         const value = watchBytes(freeze(all[component], true));
         return projection === undefined ? value : projection.of(value);
       };
-      hasChanged ||= before !== after && !sameValue(readFrom(before), readFrom(after));
+      hasChanged ||=
+        before !== after && !isSameComponentValue(system.components[component], readFrom(before), readFrom(after));
       return readFrom(values);
     };
   const createView = (values: StateVector) => freezeView(system.state(createReader(values)));

@@ -7,9 +7,11 @@
  * earlier calls of `view` affect it (../objects/real-step.ts). The error is then replayed and shrunk like any other
  * exception.
  */
+
 import { HISTORY, isViewMutationError, type SystemScope, type ViewMutationError } from "../define/host.ts";
 import type { System } from "../define/system.ts";
-import { canonicalText, isObject, type Value } from "../values/value.ts";
+import { toStateKey } from "../define/system.ts";
+import { isObject, type Value } from "../values/value.ts";
 import { createCatchingSystem, findException } from "./catching-system.ts";
 import { getInitialValues, listStepsWithChoices, type StateVector } from "./interpret.ts";
 import type { EventSequence } from "./replay-to-violation.ts";
@@ -82,7 +84,7 @@ export function findChangingView(
   const queues = new Map<number, (EventSequence & { readonly values: StateVector })[]>();
   const seen = new Set<string>();
   const add = (run: EventSequence, values: StateVector) => {
-    const text = canonicalText(values);
+    const text = toStateKey(system, values);
     if (seen.has(text)) return;
     seen.add(text);
     const rank = histories.indexOf(Reflect.get(Object(values[component]), HISTORY));

@@ -10,6 +10,7 @@ import type { Evidence } from "../define/evidence.ts";
 import { createFaultFreeTally, requireNoCutOff, runWithTally } from "../define/fault-free-tally.ts";
 import { isEvaluable, type Property } from "../define/property.ts";
 import type { System } from "../define/system.ts";
+import { toStateKey } from "../define/system.ts";
 import { runWithFullAudits } from "../values/purity/sampling.ts";
 import { canonicalText } from "../values/value.ts";
 import { citeEarlierSteps } from "./earlier-steps.ts";
@@ -121,7 +122,7 @@ function* listMatchingRuns(
         yield run;
         // Finite runs that reach the same state are merged. Infinite ones each get a key of their own, because a
         // liveness violation depends on the whole path.
-        next.set(events.loop === undefined ? canonicalText(after) : String(next.size), run);
+        next.set(events.loop === undefined ? toStateKey(system, after) : String(next.size), run);
       }
     }
     runs = [...next.values()];

@@ -11,7 +11,7 @@ import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import { tryToDisplay } from "../define/display.ts";
 import { type Address, type Event, roleOf } from "../define/event.ts";
 import { isRecovery, type Property } from "../define/property.ts";
-import { listComponentOwners, type System } from "../define/system.ts";
+import { isSameState, listComponentOwners, type System } from "../define/system.ts";
 import { isRecord } from "../define/views.ts";
 import { listMembers } from "../values/parts.ts";
 import { sameValue, type Value, type ValueRecord } from "../values/value.ts";
@@ -146,7 +146,9 @@ export class HistoryDescriber<State> {
   listRecorded(system: System<unknown>, before: StateVector, { event, after }: EnabledTransition): ObservedRecord[] {
     if (this.observers.length === 0) return [];
     const effects = computeEventEffects(system, before, event);
-    const effect = effects.find((each) => effects.length === 1 || sameValue(applyEffect(each, before), after));
+    const effect = effects.find(
+      (each) => effects.length === 1 || isSameState(system, applyEffect(each, before), after),
+    );
     // Each observer gets its own update. Group them by the identity of their array of events, to list each event once.
     const batches = new Map<readonly Value[], { readonly node: Address; readonly observers: number[] }>();
     for (const [component, { key }] of effect?.updates ?? []) {

@@ -6,9 +6,16 @@
  * bookkeeping are called idle. They can go on forever, and must not hide a deadlock.
  */
 
-import { type Component, type Effect, listCutOffs, type System, type Update } from "../define/system.ts";
+import {
+  type Component,
+  type Effect,
+  isSameComponentValue,
+  listCutOffs,
+  type System,
+  toStateKey,
+  type Update,
+} from "../define/system.ts";
 import { toInternedForm } from "../values/stored-form.ts";
-import { canonicalText, sameValue } from "../values/value.ts";
 import { applyEffect, computeGroupEffects, type StateVector } from "./interpret.ts";
 
 /** Returns whether a component holds only clocks or sync marks. */
@@ -23,12 +30,16 @@ export const hasIdleSteps = ({ components, mayStutter }: System<unknown>): boole
  */
 export function mayBeIdle({ components }: System<unknown>, effect: Effect, valueAt: (component: number) => unknown) {
   const isIgnored = (component: number) => isBookkeeping(components[component] as Component);
+  const isUnchanged = (component: number, value: unknown) =>
+    isSameComponentValue(components[component], value, valueAt(component));
   // Sending a message that a set network already has changes nothing.
-  const isNoop = (update: Update, old: unknown) =>
-    update.mayBeNoop && (old === undefined || sameValue(toInternedForm(update.apply(old)), old));
+  const isNoop = (update: Update, component: number) => {
+    const old = valueAt(component);
+    return update.mayBeNoop && (old === undefined || isUnchanged(component, toInternedForm(update.apply(old))));
+  };
   return (
-    effect.writes.every(([component, value]) => isIgnored(component) || sameValue(value, valueAt(component))) &&
-    effect.updates.every(([component, update]) => isIgnored(component) || isNoop(update, valueAt(component)))
+    effect.writes.every(([component, value]) => isIgnored(component) || isUnchanged(component, value)) &&
+    effect.updates.every(([component, update]) => isIgnored(component) || isNoop(update, component))
   );
 }
 
@@ -54,7 +65,7 @@ export class TerminalStateDetector {
   isTerminal(start: StateVector): boolean {
     const { system, nonTerminal, terminal } = this;
     for (const cache of [nonTerminal, terminal]) if (cache.size > MAX_CACHED_STATES) cache.clear();
-    const first = canonicalText(start);
+    const first = toStateKey(system, start);
     if (terminal.has(first)) return true;
     const isCutOff = (values: StateVector) => listCutOffs(system, values).length > 0;
     const isAtBound = isCutOff(start);
@@ -70,7 +81,7 @@ export class TerminalStateDetector {
       // Idle steps lead to a step that only a bound prevents, so the start is not stuck.
       if (!isAtBound && isCutOff(values)) return false;
       for (const after of next) {
-        const key = canonicalText(after);
+        const key = toStateKey(system, after);
         reached.getOrInsert(key, { values: after, parent: text });
       }
     }

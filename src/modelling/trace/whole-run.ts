@@ -13,8 +13,8 @@ import { explainMissingGoal, isExempt, isGoal, isTriggered } from "../define/eva
 import { type Event, stripOutcome } from "../define/event.ts";
 import { type Evidence, listFollowUpSections } from "../define/evidence.ts";
 import { type Ending, type Eventual, findStarvedEvent, type Possible } from "../define/liveness.ts";
-import { listCutOffs, type System } from "../define/system.ts";
-import { canonicalText, sameValue, type Value } from "../values/value.ts";
+import { isSameComponentValue, isSameState, listCutOffs, type System, toStateKey } from "../define/system.ts";
+import { canonicalText, type Value } from "../values/value.ts";
 import { describeEvent } from "./describe.ts";
 import { suggestFairness } from "./fairness-advice.ts";
 import { describeGoalState } from "./goal-state.ts";
@@ -36,7 +36,7 @@ export function checkGoalReachable<State>(
 ): Evidence | undefined {
   // Skip the purity checks on reducers. Searches already perform them, and they would double the time taken here.
   const trusting = system.fresh("trusting");
-  const seen = new Map([[canonicalText(from), from]]);
+  const seen = new Map([[toStateKey(system, from), from]]);
   // This is a breadth-first search, since the loop also visits the entries that are added to the Map meanwhile.
   for (const values of seen.values()) {
     const state = createStateView(system, values);
@@ -47,7 +47,7 @@ export function checkGoalReachable<State>(
         `no goal was found in ${pluralise(maxStates, "state")}, and there are more`,
         "Search further with --max-states.",
       );
-    for (const { after } of listEnabledSteps(trusting, values)) seen.set(canonicalText(after), after);
+    for (const { after } of listEnabledSteps(trusting, values)) seen.set(toStateKey(system, after), after);
   }
   const last = createStateView(system, [...seen.values()].at(-1) ?? from);
   return createDeadEndEvidence(property, createStateView(system, from), seen.size - 1, {
@@ -119,7 +119,8 @@ export function checkLiveness<State>(
   // Which connections have ended matters only to resets, so a loop without any can repeat whatever they are.
   const hasReset = steps.slice(loop).some(({ event }) => event.kind === "reset");
   const isRestored = (value: Value, at: number) =>
-    sameValue(value, end[at]) || (!hasReset && system.components[at]?.internal === "connections");
+    isSameComponentValue(system.components[at], value, end[at]) ||
+    (!hasReset && system.components[at]?.internal === "connections");
   if (!states[loop]?.every(isRestored)) return "its last state is not the one in which the loop begins";
   const isMet = (values: StateVector) => {
     const state = createStateView(system, values);
@@ -174,11 +175,13 @@ export function checkLiveness<State>(
 function examineLoop(system: System<unknown>, states: RunPath["states"], steps: RunPath["steps"]) {
   // Events are identified by their canonical text.
   const enabled = states.map((values) => collectEnabledEvents(system, values));
-  const progressSteps = steps.filter((_, at) => !sameValue(states[at], states[at + 1]));
+  const progressSteps = steps.filter((_, at) => !isSameState(system, states[at] ?? [], states[at + 1] ?? []));
   // An option or a call that changes nothing could be taken at any point of the loop, so it counts as taken.
   const isOptional = (event: Event) => event.chose !== undefined || "answer" in event;
   const stuttering = states.flatMap((values) =>
-    listEnabledSteps(system, values).filter(({ event, after }) => isOptional(event) && sameValue(after, values)),
+    listEnabledSteps(system, values).filter(
+      ({ event, after }) => isOptional(event) && isSameState(system, after, values),
+    ),
   );
   const taken = new Set([...progressSteps, ...stuttering].map(({ event }) => canonicalText(stripOutcome(event))));
   const untaken = [...(enabled[0] ?? [])]
@@ -194,7 +197,7 @@ function examineLoop(system: System<unknown>, states: RunPath["states"], steps: 
 
 /** Returns the events of non-stuttering steps and of steps cut off by a bound, keyed by their canonical text. */
 function collectEnabledEvents(system: System<unknown>, values: StateVector): ReadonlyMap<string, Event> {
-  const steps = listEnabledSteps(system, values).filter(({ after }) => !sameValue(after, values));
+  const steps = listEnabledSteps(system, values).filter(({ after }) => !isSameState(system, after, values));
   const events = [...steps, ...listCutOffs(system, values)].map(({ event }) => stripOutcome(event));
   return new Map(events.map((event) => [canonicalText(event), event]));
 }
@@ -205,7 +208,7 @@ function collectEnabledEvents(system: System<unknown>, values: StateVector): Rea
  */
 function describeRepeatingStep(system: System<unknown>, values: StateVector): string | undefined {
   const events = listEnabledSteps(system, values).flatMap(({ event, after }) =>
-    sameValue(after, values) ? event : [],
+    isSameState(system, after, values) ? event : [],
   );
   const event = events.find(({ chose, kind }) => chose !== undefined || kind === "timeout") ?? events[0];
   return event && `${describeEvent(toDisplayedEvent(event, system.show))} can repeat forever without a change`;

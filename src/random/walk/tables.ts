@@ -2,6 +2,7 @@
  * The tables that all parts of a walk (walk.ts) share: its interned values and its moves. This file also converts an
  * `Effect`, which is how a system describes a step, to a `WalkStep`, which random runs apply.
  */
+
 import { type Address, type Event, stripOutcome } from "../../modelling/define/event.ts";
 import type { Inbox } from "../../modelling/define/network.ts";
 import {
@@ -9,6 +10,7 @@ import {
   type EventFilter,
   findWiring,
   type GroupWiring,
+  hasNodes,
   type System,
 } from "../../modelling/define/system.ts";
 import type { Value } from "../../modelling/values/value.ts";
@@ -75,7 +77,7 @@ export class WalkTables implements CellStorage {
     this.wiring = wiring;
     this.exercised = exercised;
     this.audit = audit;
-    this.interner = shared?.interner ?? new ValueInterner(listAddresses(system));
+    this.interner = shared?.interner ?? new ValueInterner(listAddresses(system), hasNodes(system));
     this.moves = shared?.moves ?? new EventInterner(system, this.interner);
     this.mailboxes = new Map(inboxes.map(({ component }) => [system.components[component]!.inboxOf!, component]));
   }

@@ -71,7 +71,7 @@ export function buildRunPageData<State>(input: RunPageInput<State>): RunPageData
   const citedSteps = new Set(phrases.flatMap(({ step }) => step ?? []));
   const { steps, flights } = buildStepsAndFlights(system, run, lanes, citedSteps);
   // A state is stored as indices into a pool of distinct values.
-  const interner = new Interner();
+  const interner = new Interner(true);
   const intern = (value: Value) => interner.intern(value);
   const states = run.states.map((values, step) => [
     ...parts.map(({ component: at }) => intern(toShownValue(system, at, values[at]))),

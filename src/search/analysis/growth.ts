@@ -22,6 +22,7 @@ import type { PropertyEvaluator } from "../engine/evaluation/evaluator.ts";
 import { InboxDomain } from "../engine/inboxes.ts";
 import type { InternedDomain } from "../engine/interner.ts";
 import type { ExpansionStatistics, StateSpace } from "../engine/state-space.ts";
+import { findOrderGrowth } from "./order-growth.ts";
 import { sizeOf } from "./recorded-reads.ts";
 import type { Growth, SearchTimings, SlowProperty } from "./result.ts";
 
@@ -62,17 +63,25 @@ export function diagnoseGrowth<State>(space: StateSpace<State>): Growth | undefi
     components
       .flatMap((component, at) => listCandidates(component, space.domains[at] as InternedDomain))
       .sort((a, b) => b.count - a.count)[0];
+  const order = findOrderGrowth(space);
   // The user can neither see nor change what a hidden observer stores, so it is the last resort, and has no fields.
   const found =
     findLargest((each, domain) => (each.isHidden ? [] : measureFields(each, domain))) ??
     findLargest((each, domain) => (each.isHidden ? [] : measureComponent(each, domain))) ??
-    findLargest(measureComponent);
+    findLargest(measureComponent) ??
+    findLargest(({ name }, { size }) =>
+      name === order?.component ? [{ component: name, took: "values", count: size }] : [],
+    );
   if (found === undefined) return undefined;
   const at = components.findIndex(({ name }) => name === found.component);
   const isInbox = components[at]?.inboxOf !== undefined;
   const message = isInbox ? findCommonestMessage(listSeenValues(at) as readonly Inbox[]) : undefined;
   const growth = { ...found, ...(message !== undefined && { message }) };
-  return { ...growth, advice: listSuggestions(space, growth, at) };
+  const advice = listSuggestions(space, growth, at);
+  // A field that grows by itself matters more. Its values were counted without regard to order.
+  const position = growth.field === undefined && growth.took === "values" ? 0 : 1;
+  if (order) advice.splice(position, 0, `if the order of ${order.field} does not matter, add it to \`unordered\``);
+  return { ...growth, advice: advice.slice(0, MAX_SUGGESTIONS) };
 }
 
 /** Returns the ways to shrink the state space, most promising first. `at` is the index of the growing component. */
@@ -102,7 +111,7 @@ function listSuggestions<State>(space: StateSpace<State>, growth: GrowthCandidat
         suggestBounds("allow fewer faults", system, (isBudget, limit) => isBudget && limit !== 0)
       : suggestFewerReads(system, expansionStatistics.busiest),
   ];
-  return advice.filter((each) => each !== undefined).slice(0, MAX_SUGGESTIONS);
+  return advice.filter((each) => each !== undefined);
 }
 
 /** Returns whether timers have fired without a timeout budget. A system with time cannot have that budget. */

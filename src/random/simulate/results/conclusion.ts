@@ -65,6 +65,7 @@ interface SimulationOutline
   readonly withoutSimulator?: string | undefined;
   readonly expected?: string | undefined;
   readonly startsFrom?: string | undefined;
+  readonly unordered?: readonly string[] | undefined;
   readonly assumedViews?: readonly string[] | undefined;
   readonly faked?: SimulationResult["faked"] | undefined;
   readonly draws?: DrawsResult | undefined;
@@ -82,7 +83,7 @@ export function buildSimulationResult(
   findings: RunFindings,
 ): SimulationResult {
   const { name, expected, seed, strategy, shard, depth, seconds, skips, leavesOut = [] } = outline;
-  const { startsFrom, withoutSimulator, draws, assumedViews, faked } = outline;
+  const { startsFrom, withoutSimulator, draws, unordered, assumedViews, faked } = outline;
   const sums = aggregate(outline, totals, findings);
   const { runs, steps, cut, failures, properties, witnesses, rounds, furthest } = sums;
   const { part, doubts = [], seen: stateFacts = [] } = outline.basis ?? {};
@@ -115,7 +116,7 @@ export function buildSimulationResult(
     name,
     method: "runs",
     ...pickParameterFields(outline),
-    ...omitUndefined({ expected, startsFrom, inconclusive, withoutSimulator, draws, assumedViews, faked }),
+    ...omitUndefined({ expected, startsFrom, inconclusive, withoutSimulator, draws, unordered, assumedViews, faked }),
     verdict: inconclusive === undefined ? conclusiveVerdict : "inconclusive",
     asExpected: inconclusive === undefined && (expected !== undefined || !isViolated),
     seed,
