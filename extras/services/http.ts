@@ -1,7 +1,9 @@
 /** An HTTP service with idempotency keys. Repeating a request with the same key returns the original response. */
+
 import { canonicalText, type Draft } from "synod";
 import { copied, Failure, later, outcomeOf, type Settlement, withFields } from "./outcome.ts";
 import { defineProcess, type Handlers, type Handling, type Process } from "./process.ts";
+import { setSorted } from "./sorted-record.ts";
 import { requireOptions } from "./words.ts";
 
 interface Answered {
@@ -114,7 +116,7 @@ function handleInPhases(keyed: KeyedRequest, { connection, choose }: Handling): 
   const others = Object.fromEntries(Object.entries(self.keysInUse ?? {}).filter(([each]) => each !== key));
   const pauses = () => choose(["goes on", "pauses"]) === "pauses";
   const hold = (outcome?: Settlement): typeof later => {
-    Object.assign(self, { keysInUse: { ...others, [key]: { connection, ...(outcome && { outcome }) } } });
+    Object.assign(self, { keysInUse: setSorted(others, key, { connection, ...(outcome && { outcome }) }) });
     return later;
   };
   if (!running && pauses()) return hold();

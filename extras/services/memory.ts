@@ -1,4 +1,5 @@
 /** The part of a process's state that tracks its flows, and the pending steps derived from it. */
+
 import type { Address } from "synod";
 import type { Settlement } from "./outcome.ts";
 import type { Sending } from "./replay/awaitable.ts";
@@ -6,6 +7,7 @@ import { decoded, type Entry, encoded } from "./replay/history.ts";
 import type { Positions, Vertex } from "./replay/positions.ts";
 import type { Wait } from "./replay/run.ts";
 import type { Pending } from "./sequential/pending.ts";
+import { setSorted } from "./sorted-record.ts";
 
 export interface Memory {
   /** The running flows by name. Each is an encoded `Root`. */
@@ -112,8 +114,8 @@ export class Roots {
 
   /** Stores a flow, or removes it if it has nothing left to do. */
   write(self: Memory, key: string, { position, ...fields }: Root): void {
-    if (position !== undefined) self.flows[key] = `${encoded(fields)}\n${position}`;
-    else if (fields.caller !== undefined) self.flows[key] = encoded(fields);
+    if (position !== undefined) self.flows = setSorted(self.flows, key, `${encoded(fields)}\n${position}`);
+    else if (fields.caller !== undefined) self.flows = setSorted(self.flows, key, encoded(fields));
     else delete self.flows[key];
   }
 

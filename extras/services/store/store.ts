@@ -2,7 +2,9 @@
  * The core of a relational store that behaves like PostgreSQL, independent of the process layer. Each statement updates
  * the state and returns its result.
  */
+
 import { copied, Failure, later } from "../outcome.ts";
+import { setSorted } from "../sorted-record.ts";
 import { blockerOf, isBlocked } from "./locks.ts";
 import {
   type Changing,
@@ -58,8 +60,9 @@ export function execute(store: Store, { connection, level, statement }: Request,
   }
   if (statement.does === "rollback") return end(store, connection);
   const reading = level === "serializable" && { reading: { reads: [], since: store.past.length, isDoomed: false } };
-  store.open[connection] ??= { level, writes: {}, locks: [], entries: [], old: {}, ...reading };
-  const work: Work = { store, connection, me: store.open[connection], server };
+  if (store.open[connection] === undefined)
+    store.open = setSorted(store.open, connection, { level, writes: {}, locks: [], entries: [], old: {}, ...reading });
+  const work: Work = { store, connection, me: store.open[connection] as Transaction, server };
   try {
     if (statement.does === "commit") return commit(work);
     if (statement.does === "select" && !statement.lock) return select(work, statement);
@@ -257,7 +260,7 @@ function commit(work: Work): undefined {
       if (statement && (isScan ? isGone : statement.stage === "locks")) leaveOut(statement, key);
     }
     const table = tableOf(key);
-    if (row) store.tables[table] = { ...store.tables[table], [row.id]: row };
+    if (row) store.tables[table] = setSorted(store.tables[table], row.id, row);
     else if (before) delete store.tables[table]?.[before.id];
   }
   return end(store, connection);
