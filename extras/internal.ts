@@ -71,6 +71,7 @@ export {
   runWithoutSources,
   runWithShiftedClocks,
 } from "../src/modelling/values/purity/ambient.ts";
+export { callAudited } from "../src/modelling/values/purity/audit.ts";
 export { callUserCode } from "../src/modelling/values/purity/call.ts";
 export { freeze, MUTATORS } from "../src/modelling/values/purity/freeze.ts";
 export { detached } from "../src/modelling/values/purity/return-values.ts";

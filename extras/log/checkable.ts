@@ -1,4 +1,5 @@
 /** Builds a model of a log with a few concurrent calls to its commands, for `synod check` and `check`. */
+
 import {
   type Address,
   actorSystem,
@@ -16,6 +17,7 @@ import { pairsOf } from "synod/properties";
 import { NOOP } from "../../models/paxos/messages.ts";
 import { client } from "../../models/replicated-log/client.ts";
 import { onLearn, type Program, type Server, server, soundRules } from "../../models/replicated-log/server.ts";
+import { callAudited, detached } from "../internal.ts";
 import { type Commands, commandText, errorIn, programOf, type ReplicatedLog, replyIn } from "./log.ts";
 import { unpacked } from "./sharing.ts";
 
@@ -103,12 +105,13 @@ function serverFor(program: Program): ReturnType<typeof server> {
   const executing = (self: Server): Program => ({
     ...bare,
     apply(before, command) {
-      // The checker reorders a state, which that record would not survive. So it is rebuilt from the log.
+      // The checker copies a state, which that record would not survive. So it is rebuilt from the log.
       const stored = commandsBefore(self).reduce((last, each) => program.apply(last, each).state, program.initial);
       const outcome = program.apply(stored, command);
       const { state, sharing } = unpacked(outcome.state);
-      // The reordering reveals a dependence on key order, so the checker's state is used wherever it is complete.
-      return sharing === undefined ? program.apply(before, command) : { ...outcome, state };
+      if (sharing !== undefined) return { ...outcome, state };
+      // Real servers need not agree on the order of keys, so the audit repeats the command with other orders.
+      return callAudited(`the command ${command}`, detached(before), (each) => program.apply(each, command));
     },
   });
   const learn: typeof plain.on.learn = (self, message, context) =>

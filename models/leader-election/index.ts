@@ -194,6 +194,7 @@ export const leaderElection = defineModel({
         twoProposersActive,
       ]),
       idle: stops === "nobody" ? ["server: stops"] : [],
+      acceptWarnings: { "deferred-message": "time passes without waiting for a message that has no effect" },
       startsFrom: gone === "nobody" ? undefined : `the crash of server ${gone}`,
     };
   },

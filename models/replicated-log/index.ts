@@ -58,6 +58,7 @@ export const replicatedLog = defineModel({
         ...(options.facts ? own().filter(({ kind }) => kind === "sometimes") : []),
       ],
       idle: idleIn(options),
+      acceptWarnings: { "deferred-message": "a message that arrives too early is resent until it has an effect" },
     };
   },
 });

@@ -55,6 +55,7 @@ export function systemOf(options: Options, variant: Variant = {}) {
   return actorSystem({
     nodes: { server: all.map(() => one), client: Array.from({ length: clients }, () => asking) },
     network: bag({ noop }),
+    unordered: ["votes", "chosen", "voters", "sessions", "replies"],
     faults: {
       timeout: impatient === "all" ? timeouts : { times: timeouts, only: impatientNodes[impatient] },
       restart: restarts,
