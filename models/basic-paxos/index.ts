@@ -58,6 +58,7 @@ export const basicPaxos = defineModel({
       ]),
       landmarks: costWitnesses,
       idle: idleIn(options),
+      acceptWarnings: { "deferred-message": "a message that arrives too early counts as delayed" },
     };
   },
 });
@@ -84,8 +85,8 @@ function systemOf(options: Options) {
       client: several(options.clients ? options.proposers : 0, client),
     },
     // A message whose delivery would change nothing stays in the network, as if it were delayed. This reduces the
-    // number of states without losing any behaviour.
-    network: options.network === "set" ? set() : bag(),
+    // number of states, and makes it the product of those of each epoch.
+    network: options.network === "set" ? set() : bag({ noop: "leave" }),
     faults: { restart: options.restarts, loss: options.losses, duplication: options.duplications },
     observers: { votes, proposals },
     bounds: { epochs: options.epochs },

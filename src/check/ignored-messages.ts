@@ -48,7 +48,7 @@ class SkippedDeliveries {
   /** Returns a copy of a system without those deliveries. */
   removeFrom<State>(system: System<State>): System<State> {
     const groups = system.groups.map((group): Group => {
-      if (!group.reads.some((component) => system.components[component]!.maySkipIgnored)) return group;
+      if (!group.reads.some((component) => system.components[component]?.maySkipIgnored)) return group;
       return { ...group, expand: (values, filter) => group.expand(values, filter).filter(this.isTaken) };
     });
     const expands = groups.map(({ expand }) => expand);
@@ -63,6 +63,11 @@ class SkippedDeliveries {
       fresh: (mode) => this.removeFrom(system.fresh(mode)),
     };
   }
+}
+
+/** Returns a system on whose `bag()` a message stays in flight for as long as its receiver would ignore it. */
+export function delayIgnoredMessages<State>(system: System<State>): System<State> {
+  return new SkippedDeliveries(new Set()).removeFrom(system);
 }
 
 /** Ends a search whose skips have proved wrong. */

@@ -53,6 +53,13 @@ export const edits = [
     wrong: "if (snapshot.executed !== self.executed) install",
   },
   {
+    violates: "resends-suffice",
+    at: "paxos/burst",
+    file: "client.ts",
+    right: "for (const [number, command] of [...waiting].sort(([a], [b]) => a - b))",
+    wrong: "for (const [number, command] of [...waiting].sort(([a], [b]) => a - b).slice(1))",
+  },
+  {
     violates: "all-learn",
     at: "paxos/burst",
     file: "leader.ts",

@@ -1,11 +1,11 @@
 // The stored projects compile against today's package, and pass a small search. projects.full.test.ts runs their
 // whole checks and their tests.
 import { expect, test } from "vitest";
-import { fixServicesProject, restoreProject, STARTERS, upgradePaxosProject } from "./projects.ts";
+import { fixServicesProject, restoreProject, STARTERS, upgradeProject } from "./projects.ts";
 
 test.each(STARTERS)("the stored %s project has no type errors after the changelog's upgrade steps", async (starter) => {
   const { folder, node } = await restoreProject(starter);
-  if (starter === "paxos") upgradePaxosProject(folder);
+  upgradeProject(starter, folder);
   expect(node("typescript/bin/tsc", "--noEmit")).toMatchObject({ status: 0, stdout: "" });
 });
 
@@ -14,8 +14,9 @@ test.each([
   ["paxos", "paxos/burst"],
   ["raft", "raft-log/"],
   ["replication", "log/"],
-] as const)("the stored %s project passes the search %s unchanged", async (starter, configuration) => {
-  const { synod } = await restoreProject(starter);
+] as const)("the stored %s project passes the search %s after those steps", async (starter, configuration) => {
+  const { folder, synod } = await restoreProject(starter);
+  upgradeProject(starter, folder);
   const { status, stdout } = synod("check", configuration, "--strict", "--reporter", "json");
   expect({ status, report: JSON.parse(stdout) }).toMatchObject({
     status: 0,

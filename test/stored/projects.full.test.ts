@@ -1,8 +1,8 @@
-// The stored projects pass their checks and their own tests with today's package, without any upgrade step.
+// The stored projects pass their checks and their own tests with today's package, after the upgrade steps.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { fixServicesProject, restoreProject, STARTERS } from "./projects.ts";
+import { fixServicesProject, restoreProject, STARTERS, upgradeProject } from "./projects.ts";
 
 const COUNTS = {
   lock: { searches: 2, random: 0, tests: 1 },
@@ -17,6 +17,7 @@ describe.each(STARTERS)("the stored %s project", (starter) => {
 
   async function restoreCorrectProject() {
     const project = await restoreProject(starter);
+    upgradeProject(starter, project.folder);
     if (starter === "services") fixServicesProject(project.folder);
     return project;
   }

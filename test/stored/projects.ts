@@ -25,8 +25,17 @@ export function restoreProject(starter: (typeof STARTERS)[number]) {
   });
 }
 
-/** Applies the changelog's upgrade step for a project from `init --paxos`, which changes only a type. */
-export function upgradePaxosProject(folder: string): void {
+/** Applies the changelog's upgrade steps. */
+export function upgradeProject(starter: (typeof STARTERS)[number], folder: string): void {
+  const useRealNetwork = (file: string) => replaceInFile(join(folder, file), /bag\(\{ noop: "leave" \}\)/, "bag()");
+  if (starter === "paxos") upgradePaxosProject(folder);
+  if (starter === "replication") useRealNetwork("replication/log.ts");
+  if (starter === "services") useRealNetwork("services/tickets.ts");
+}
+
+function upgradePaxosProject(folder: string): void {
+  const accepted = 'acceptWarnings: { "deferred-message": "clients resend their requests" }, $&';
+  replaceInFile(join(folder, "paxos/model.ts"), /leavesOut:/g, accepted);
   const line = "export type Incoming<Sent extends { type: string } = Message> = MessageContext<Sent, Recorded>;";
   replaceInFile(join(folder, "paxos/state.ts"), /^export type Incoming<[^;]+;/m, line);
 }

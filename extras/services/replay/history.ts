@@ -19,7 +19,7 @@ export const SERIAL = "serial";
 export const isInside = (id: string, outer: string): boolean => id.startsWith(`${outer}.`);
 
 /**
- * Encodes plain data so that identical values have equal strings. A string is much cheaper to copy, compare and audit than
+ * Encodes plain data, with the order of its entries, as a string. That is much cheaper to copy, compare and audit than
  * a tree of objects. The first element of an encoded array is a type tag.
  */
 export function encoded(value: unknown): string {

@@ -8,6 +8,7 @@
  * crash of either node, and the next message is from before a later crash.
  */
 
+import { compareSortKeys } from "../../base/lists.ts";
 import { sum } from "../../base/numbers.ts";
 import type { Address, Event } from "../define/event.ts";
 import { type Inbox, isBuiltIn } from "../define/network.ts";
@@ -20,7 +21,7 @@ import { createDropUpdate, listInboxOperations, type NetworkedNodes } from "./tr
 
 /**
  * Maps each link to the number of orphans on each of its ended connections. The counts are positive, and the oldest
- * connection comes first. Links without such messages have no entry.
+ * connection comes first. The links are sorted, and those without such messages have no entry.
  */
 type OrphanCounts = ReadonlyMap<string, readonly number[]>;
 
@@ -114,5 +115,5 @@ function updateOrphanCounts(
       });
     }
   }
-  return orphans;
+  return new Map([...orphans].sort(([one], [other]) => compareSortKeys(one, other)));
 }

@@ -92,7 +92,7 @@ function restoreOrder(entries: (readonly [Value, Value])[], keys: readonly Value
   return entries.toSorted((a, b) => findPosition(a) - findPosition(b));
 }
 
-/** Returns a cell for the order of each Map and Set from which a step has deleted an entry, or that it has reordered. */
+/** Returns a cell for the order of each Map and Set in which a step has deleted or moved an entry. */
 function listReplacedOrders({ durable = [], unsynced }: DiskDefinition, before: Value, after: Value): DiskCell[] {
   const listKeys = (local: Value, name: string) => {
     const field = (local as ValueRecord)[name];

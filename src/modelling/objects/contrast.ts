@@ -2,8 +2,8 @@
 import { toPrintable } from "../../base/printable.ts";
 import { excerptAround, findFirstDifference } from "../../base/shorten.ts";
 import { formatDistinctly } from "../trace/describe.ts";
-import { isComposite, listChildren, listKeys } from "../values/parts.ts";
-import { sameValue, toPathSegment, type Value } from "../values/value.ts";
+import { listChildren } from "../values/parts.ts";
+import { sameValue, type Value } from "../values/value.ts";
 
 /** The path at which two values differ, and the shortened text of each value at that path. */
 export interface ValueContrast {
@@ -39,20 +39,4 @@ export function contrastValues(path: string, one: Value, other: Value): ValueCon
   const isLong = texts.some(({ length }) => length > MAX_CHARACTERS);
   const inner = isLong ? pairChildren(path, one, other).find(([, a, b]) => !sameValue(a, b)) : undefined;
   return inner === undefined ? contrastTexts(path, ...texts) : contrastValues(...inner);
-}
-
-/** Returns the first object, Map or Set whose keys have another order in two equal values, with both orders. */
-export function findOtherOrder(one: Value, other: Value, path = ""): ValueContrast | undefined {
-  if (!isComposite(one) || !isComposite(other)) return undefined;
-  const [own, theirs] = [formatKeyOrder(one), formatKeyOrder(other)];
-  if (own !== theirs) return contrastTexts(path || "the view", own, theirs);
-  for (const [place, a, b] of pairChildren(path, one, other)) {
-    const found = findOtherOrder(a, b, place);
-    if (found !== undefined) return found;
-  }
-  return undefined;
-}
-
-function formatKeyOrder(collection: object): string {
-  return `[${listKeys(collection).map(toPathSegment).join(", ")}]`;
 }

@@ -13,7 +13,7 @@ import { showValue } from "../trace/describe.ts";
 import { isIdentical } from "../values/entry-order.ts";
 import { listDifferingFields } from "../values/parts.ts";
 import { sameValue, type Value } from "../values/value.ts";
-import { abbreviate, contrastValues, findOtherOrder, type ValueContrast } from "./contrast.ts";
+import { abbreviate, contrastValues, type ValueContrast } from "./contrast.ts";
 import { getCauseName, listInputs, type ObjectHistory, type ObjectInput } from "./history.ts";
 import { listHistoryKeys, type ObjectStepResult } from "./result.ts";
 import type { ObjectOutput, ObjectStepper } from "./stepper.ts";
@@ -21,8 +21,6 @@ import type { ObjectOutput, ObjectStepper } from "./stepper.ts";
 /** What an object with a given history does in one further step. */
 export interface ObjectBehaviour {
   readonly history: ObjectHistory;
-  /** The state before the step. */
-  readonly view: object;
   readonly result: ObjectStepResult;
 }
 
@@ -79,7 +77,7 @@ export function createIncompleteViewError(
     `the view is the same, but then ${formatInput(input)}`,
     `  in the first case ${describeResult(first.result, second.result)}`,
     `  in the second ${describeResult(second.result, first.result)}`,
-    adviseOnView(first.view, second.view),
+    VIEW_ADVICE,
   ];
   return new ObjectMismatchError(
     "incompleteView",
@@ -90,15 +88,9 @@ export function createIncompleteViewError(
   );
 }
 
-/** Suggests what to add to the view. The two views are equal, but their keys may be in different orders. */
-function adviseOnView(one: object, other: object): string {
-  const missing = "what tells the two objects apart to the view, such as buffered updates or the state of a session";
-  const order = findOtherOrder(one, other);
-  if (order === undefined)
-    return `Add ${missing}. If they only encode the same content differently, use a canonical encoding.`;
-  const { path, own, other: theirs } = order;
-  return `The views differ in the order of the keys of ${path}, which Synod ignores: first ${own}, and then ${theirs}. If the order matters, show the entries as an array. Otherwise add ${missing}.`;
-}
+const VIEW_ADVICE =
+  "Add what tells the two objects apart to the view, such as buffered updates or the state of a session. " +
+  "If they only encode the same content differently, use a canonical encoding.";
 
 /** The limit on the steps that are shown of each history. */
 const MAX_SHOWN_STEPS = 6;

@@ -66,7 +66,7 @@ export function diagnoseMismatch(
     const before = rebuildObject(stepper, history);
     const view = stepper.readState(before);
     const result = repeatAndDispose(stepper, before, input);
-    return { history, view, result, digest: `${computeStateKey(view)} ${result.digest}` };
+    return { history, result, digest: `${computeStateKey(view)} ${result.digest}` };
   }
 
   for (const history of [one, other]) {

@@ -20,7 +20,7 @@ import {
   type SystemScope,
 } from "../define/host.ts";
 import { attachNodeWarnings, type NodeDefinition } from "../define/node.ts";
-import { isIdentical } from "../values/entry-order.ts";
+import { isIdentical, sortFields } from "../values/entry-order.ts";
 import { requireKind, type Value } from "../values/value.ts";
 import { type AnyObjectNode, type ObjectNodeDefinition, SAVED_FIELD } from "./definition.ts";
 import { listFakeFields, listFakes, validateFakes } from "./fakes.ts";
@@ -107,11 +107,13 @@ function createNodeDefinition(definition: AnyObjectNode) {
   // directly, with a context of its own. All such calls share this scope.
   const standaloneScope: SystemScope = {};
 
-  /** Takes a step of the object behind the state `before`, in the way that the calling engine needs. */
-  function computeNextState(before: ObjectNodeState, cause: ObjectCause, context: EngineContext): object {
+  /** Takes a step of the object behind a state, in the way that the calling engine needs. */
+  function computeNextState(state: ObjectNodeState, cause: ObjectCause, context: EngineContext): object {
     const host: EngineHost = Reflect.get(context, HOST) ?? {};
     const { scope = standaloneScope, currentRun, isTrusting } = host;
     const table = getViewTable(definition, scope, context, host);
+    // An audit may have reordered the `unordered` fields.
+    const before = host.unordered ? sortFields(state, host.unordered) : state;
     try {
       // This kind of system never merges objects with equal views (real-step.ts).
       if (scope.hasRealObjects) return stepRealObject(table, before, cause, context);

@@ -16,7 +16,7 @@ import { sendHeartbeat } from "../../base/thread-status.ts";
 import { SynodError } from "../../errors.ts";
 import { restoreBuild } from "../define/builds.ts";
 import { readVisibleComponents, type TrackedViews } from "../define/evaluate.ts";
-import { type Address, type Event, isSameEvent, type Message } from "../define/event.ts";
+import { type Address, type Event, isSameEvent, type Message, toEventOrderText } from "../define/event.ts";
 import { createFaultTest } from "../define/exempt-faults.ts";
 import {
   createFilterForOutcome,
@@ -75,8 +75,19 @@ export function computeEventEffects(system: System<unknown>, values: StateVector
   return listTurnVariants(system, event).flatMap((wanted) => {
     const filter = createFilterForOutcome(wanted);
     const effects = system.groups.flatMap((group) => computeGroupEffects(group, values, filter));
-    return effects.filter((each) => isSameEvent(each.event, wanted));
+    return preferSameOrder(
+      effects.filter((each) => isSameEvent(each.event, wanted)),
+      wanted,
+    );
   });
+}
+
+/** Of the steps for an event, keeps those whose entries are in its order, if there are any. */
+export function preferSameOrder<Step extends { readonly event: Event }>(steps: Step[], wanted: Event): Step[] {
+  if (steps.length < 2) return steps;
+  const order = toEventOrderText(wanted);
+  const identical = steps.filter(({ event }) => toEventOrderText(event) === order);
+  return identical.length > 0 ? identical : steps;
 }
 
 /**
@@ -114,7 +125,8 @@ export function applyEffect(
 /** Returns an enabled step with its choice, which is the number of earlier steps that have the same event. */
 export function getStepWithChoice<Step extends { readonly event: Event }>(enabled: readonly Step[], at: number) {
   const step = enabled[at] as Step;
-  return { ...step, choice: enabled.slice(0, at).filter(({ event }) => isSameEvent(event, step.event)).length };
+  const same = enabled.filter(({ event }) => isSameEvent(event, step.event));
+  return { ...step, choice: preferSameOrder(same, step.event).indexOf(step) };
 }
 
 /** Returns the enabled steps, each with its choice. */
@@ -122,7 +134,7 @@ export function listStepsWithChoices(system: System<unknown>, values: StateVecto
   const counts = new Map<string, number>();
   return listEnabledSteps(system, values).map((step) => ({
     ...step,
-    choice: incrementCount(counts, canonicalText(step.event)) - 1,
+    choice: incrementCount(counts, canonicalText(step.event) + toEventOrderText(step.event)) - 1,
   }));
 }
 

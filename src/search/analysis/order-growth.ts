@@ -16,7 +16,7 @@ export interface OrderGrowth {
   readonly field: string;
 }
 
-/** Returns the component that order multiplies the most, if any, and its field with the most orders of equal contents. */
+/** Returns the component that order multiplies the most, if any, and the field that contributes the most. */
 export function findOrderGrowth({ system, domains }: StateSpace<unknown>): OrderGrowth | undefined {
   const candidates = system.components.flatMap(({ name, keepsOrder, internal }, at) => {
     if (!keepsOrder || internal !== undefined) return [];

@@ -13,6 +13,7 @@ import type { Inbox } from "../../modelling/define/network.ts";
 import { createFilterForOutcome, type System } from "../../modelling/define/system.ts";
 import { describeEvent } from "../../modelling/trace/describe.ts";
 import type { AddressedMessage } from "../../modelling/trace/interpret.ts";
+import { preferSameOrder } from "../../modelling/trace/interpret.ts";
 import { listSentMessages } from "../../modelling/trace/message-tracker.ts";
 import type { WalkCell, WalkCells } from "../../random/walk/step.ts";
 
@@ -108,7 +109,10 @@ export class RoleUnderTest {
     for (const { reads, expand } of groups) {
       if (!reads.includes(local)) continue;
       const read = reads.map((component) => before[component]?.value);
-      const effect = expand(read, eventFilter).find((each) => isSameEvent(each.event, event));
+      const [effect] = preferSameOrder(
+        expand(read, eventFilter).filter((each) => isSameEvent(each.event, event)),
+        event,
+      );
       if (effect === undefined) continue;
       if (effect.readsClock)
         throw createUndrivableError(

@@ -4,6 +4,7 @@
  */
 
 import { findByName, listNames } from "../../base/lists.ts";
+import { delayIgnoredMessages } from "../../check/ignored-messages.ts";
 import { createDefinitionError, createUnknownPropertyError } from "../../errors.ts";
 import type { InFlight } from "../../modelling/actors/actors.ts";
 import type { CostRun, CostTable } from "../../modelling/define/costs.ts";
@@ -85,7 +86,7 @@ export function measureCost<State>(model: Checkable<State>, span: CostSpan, plac
   const isLocal = ({ from, to }: InFlight<Message>) => getMachine(from) === getMachine(to);
   const isCounted = (sent: InFlight<Message>) =>
     !isLocal(sent) && ![sent.from, sent.to].some((node) => outside.includes(roleOf(node)));
-  const run = new DelayCounter(system, isLocal);
+  const run = new DelayCounter(delayIgnoredMessages(system), isLocal);
 
   const isReachedNow = (witness: Sometimes<State>) => isReached(witness, createStateView(system, run.values));
 

@@ -1,4 +1,4 @@
-// The order in which a step sends to one receiver may follow a Map, unless something in the system can tell that order.
+// A step may send to one receiver in the order of an `unordered` Map, unless something can tell that order.
 import {
   type Address,
   actorSystem,
@@ -68,7 +68,10 @@ const BAG = bag({ noop: "consume" });
 
 function modelWith(outbox: Loose, more: Loose = {}, property = atMost(2)): Checkable {
   const nodes = { user: [user, user], outbox: [outbox], sink: [sink] };
-  return modelOf<Loose>(actorSystem({ nodes, network: BAG, faults: { timeout: 1 }, ...more }), property);
+  return modelOf<Loose>(
+    actorSystem({ nodes, network: BAG, faults: { timeout: 1 }, unordered: ["pending"], ...more }),
+    property,
+  );
 }
 
 const METHODS: [string, (model: Checkable) => Promise<{ verdict: string }>][] = [

@@ -197,7 +197,7 @@ describe("a property cannot mutate shared state", () => {
   });
   const system = actorSystem({
     nodes: { server: [server, server] },
-    network: bag({ noop: "leave" }),
+    network: bag(),
     observers: { seen: { initial: [2, 1] as number[], observe: (seen: number[]) => seen } },
   });
   // biome-ignore lint/suspicious/noExplicitAny: these properties do what their types forbid

@@ -155,7 +155,7 @@ describe("an incomplete view", () => {
   const padding = "x".repeat(100);
   const row = objectNode({
     create: () => ({ cells: {}, log: "" }),
-    view: ({ cells, log }) => ({ cells, log: { padding, log } }),
+    view: ({ cells, log }) => ({ cells: Object.keys(cells).sort(), log: { padding, log } }),
     actions: {
       set: {
         enabled: ({ log }) => log.log === "",
@@ -165,9 +165,8 @@ describe("an incomplete view", () => {
     },
   });
 
-  test("names the order of keys, and shows where long results differ", async () => {
+  test("shows where long results differ", async () => {
     const { hint } = await errorOf(check(modelWith([row])));
-    expect(hint).toContain("order of the keys of cells, which Synod ignores: first [a, b], and then [b, a]");
     expect(hint).toMatch(/leaves log\.log = …x+a,b\n.*leaves log\.log = …x+b,a\n/);
   });
 

@@ -160,6 +160,8 @@ describe("nothing-is-left-behind", () => {
 
 test("leaders-propose-new-requests reports only the delivery that it has tried", async () => {
   replaceRules({ isAcknowledged: () => true });
-  const result = await check(paxos({ servers: 2, requests: 1, timeouts: 0, lemmas: true }));
+  const result = await check(paxos({ servers: 2, requests: 1, timeouts: 0, lemmas: true }), {
+    until: ["leaders-propose-new-requests"],
+  });
   expect(JSON.stringify(result)).toContain("if request 1 of client 0 arrived now");
 });

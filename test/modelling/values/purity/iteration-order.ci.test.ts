@@ -1,6 +1,5 @@
-// Maps, Sets and objects are unordered in a state. A handler that depends on their iteration order is rejected because
-// it is not a function of the state: equal states would behave differently, and the search would only explore one of
-// them.
+// Maps, Sets and objects have no order in `unordered` fields and in transition systems. A function that depends on it
+// is rejected: equal states would behave differently, and the search would explore only one of them.
 
 import {
   type Action,
@@ -66,7 +65,7 @@ function fickle<Heard extends object>(
     },
   });
   const chosen: Observer<string, string> = { initial: "", observe: (_, name) => name };
-  return actorSystem({ nodes: { node: [node] }, network: bag({ noop: "consume" }), observers: { chosen } });
+  return actorSystem({ nodes: { node: [node] }, network: bag(), unordered: ["heard"], observers: { chosen } });
 }
 
 test.each<[string, () => Checkable["system"]]>([
@@ -154,6 +153,7 @@ test("a handler may send to each member of a Set, since sends to different recip
   const system = actorSystem({
     nodes: { publisher: [publisher], reader: [reader, reader] },
     network: fifo(),
+    unordered: ["readers"],
   });
   const inOrder = always<ReturnType<(typeof system)["state"]>>("in order", ({ nodes }) =>
     nodes.reader.some(({ read }) => read[0] === "b") ? violation("b was read first") : undefined,
@@ -189,7 +189,8 @@ const crowd = actorSystem({
       }),
     ),
   },
-  network: bag({ noop: "consume" }),
+  network: bag(),
+  unordered: ["set", "map", "record"],
 });
 
 /** Each function returns the first member once both have joined. */

@@ -44,7 +44,7 @@ export function withHandler(noteIn: Noting) {
     on: {},
     actions: { step: { enabled: ({ count }) => count < END, run } },
   });
-  return actorSystem({ nodes: { node: [node] }, network: bag({ noop: "consume" }) });
+  return actorSystem({ nodes: { node: [node] }, network: bag(), unordered: ["names"] });
 }
 
 export const impure = { code: "SYN013" };

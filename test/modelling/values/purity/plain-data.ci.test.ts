@@ -29,7 +29,7 @@ async function runInTurn(initial: () => object, ...handlers: (Handler | { enable
     on: {},
     actions: Object.fromEntries(actions),
   });
-  const system = actorSystem({ nodes: { node: [node] }, network: bag({ noop: "leave" }) });
+  const system = actorSystem({ nodes: { node: [node] }, network: bag(), unordered: ["loose"] });
   let out: unknown;
   const watch = always<State>("watch", ({ nodes: { node } }) => {
     if (node[0].step === handlers.length) out = node[0].out;
@@ -388,8 +388,8 @@ describe("iteration order", () => {
   test.each(cases)("is audited at each position of a $kind of size $size", async ({ all, size }) => {
     for (let position = 0; position < size; position++) {
       // Most other entries would give the same result at this position.
-      const isB = (self: State) => keysOf(self.all)[position] === "b";
-      const initial = () => ({ all: all() });
+      const isB = (self: State) => keysOf(self.loose)[position] === "b";
+      const initial = () => ({ loose: all() });
       const refused = errorWith("SYN013", "is not deterministic");
       await expect(runInTurn(initial, (self) => (self.out = isB(self)))).rejects.toMatchObject(refused);
       await expect(runInTurn(initial, { enabled: isB })).rejects.toMatchObject(refused);
@@ -402,18 +402,35 @@ describe("iteration order", () => {
   });
 
   test("is audited in the middle of an object with values of several types", async () => {
-    const middle: Handler = (self) => (self.out = Object.keys(self.all)[1]);
-    const checked = runInTurn(() => ({ all: { a: 1, b: "", c: true } }), middle);
+    const middle: Handler = (self) => (self.out = Object.keys(self.loose)[1]);
+    const checked = runInTurn(() => ({ loose: { a: 1, b: "", c: true } }), middle);
     await expect(checked).rejects.toMatchObject({ code: "SYN013" });
   });
 
-  test("causes a warning in an object that equals a constant", async () => {
+  /** Returns the warnings about a transition system that computes `out` in each of these ways in turn. */
+  async function listWarnings(variables: object, ...computations: Handler[]) {
+    const initial = { ...variables, step: 0, out: null };
+    const actions = computations.map((compute, at) => ({
+      name: `step ${at}`,
+      reads: Object.keys(initial),
+      next: (state: State) => (state.step === at ? { step: at + 1, out: compute(state) } : undefined),
+    }));
+    const system = transitionSystem<State>({ initial, actions });
+    return (await check({ name: "order", parameters: {}, system, properties: [always("true", () => true)] })).warnings;
+  }
+
+  test("is that of a node's object even if it equals a constant", async () => {
     const BOTH = { a: 1, b: 1 };
-    const { warnings } = await runInTurn(
+    const result = await runInTurn(
       () => ({ all: BOTH }),
       (self) => (self.all = { b: 1, a: 1 }),
       (self) => (self.out = Object.keys(self.all)[0]),
     );
+    expect(result).toEqual({ out: "b", warnings: [] });
+  });
+
+  test("causes a warning in a variable that equals a constant", async () => {
+    const warnings = await listWarnings({ all: { a: 1, b: 1 } }, ({ all }) => Object.keys(all)[0]);
     expect(warnings).toEqual([expect.stringContaining("depends on the order of entries in its state")]);
   });
 
@@ -430,21 +447,21 @@ describe("iteration order", () => {
 
   test("in a constant does not hide the warning about two equal Sets", async () => {
     const BOTH = { a: 1, b: 1 };
-    const { warnings } = await runInTurn(
-      () => ({ all: BOTH, one: new Set(["a", "b", "c"]), other: new Set(["c", "b", "a"]) }),
-      (self) => (self.out = JSON.stringify(self.all)),
-      (self) => (self.out = [...self.one].join() === [...self.other].join()),
+    const warnings = await listWarnings(
+      { all: BOTH, one: new Set(["a", "b", "c"]), other: new Set(["c", "b", "a"]) },
+      ({ all }) => JSON.stringify(all),
+      ({ one, other }) => [...one].join() === [...other].join(),
     );
     expect(warnings).toEqual([expect.stringContaining("step 0 depends"), expect.stringContaining("step 1 depends")]);
   });
 
-  test.each(Object.entries(kinds))("causes a warning when two equal %ss are compared by order", async (_, make) => {
+  test.each(Object.entries(kinds))("tells two equal %ss of a node apart", async (_, make) => {
     const initial = () => ({ a: make(["a", "b", "c"]), b: make(["c", "b", "a"]) });
     const compare: Handler = (self) => (self.out = keysOf(self.a).join() === keysOf(self.b).join());
-    expect((await runInTurn(initial, compare)).warnings).toEqual([expect.stringContaining("the order of entries")]);
+    expect(await runInTurn(initial, compare)).toEqual({ out: false, warnings: [] });
   });
 
-  test("in a message causes a warning", async () => {
+  test("in a message is that of the sender", async () => {
     type Offer = { readonly type: "offer"; readonly names: ReadonlySet<string> };
     const node = defineNode<{ first: string }, Offer>({
       name: "node",
@@ -453,10 +470,9 @@ describe("iteration order", () => {
       on: { offer: (_, { names }) => ({ first: [...names][0] }) },
     });
     const system = actorSystem({ nodes: { node: [node] }, network: bag({ noop: "leave" }) });
-    const { warnings } = await check({ name: "offer", parameters: {}, system, properties: [] });
-    expect(warnings).toEqual([
-      expect.stringContaining("depends on the order of entries, or the identity of objects, in its message"),
-    ]);
+    const neverA = always<State>("never-a", ({ nodes }) => nodes.node[0].first !== "a");
+    const result = await check({ name: "offer", parameters: {}, system, properties: [neverA] });
+    expect(result).toMatchObject({ verdict: "held", distinct: 2, warnings: [] });
   });
 });
 

@@ -175,7 +175,8 @@ test("removing dead messages does not change the verdict of `possible`", async (
     ["none", "violated"],
   ] as const) {
     const porter = [{ ways: { "start go": "done" }, says: { done: [`door 0 ${key}`, "door 0 stale"] } }];
-    expect(await checkBothWays({ cast: { door, guest: [guest], porter }, properties: [opens] })).toMatchObject({
+    const play = { cast: { door, guest: [guest], porter }, properties: [opens] };
+    expect(await checkBothWays(play)).toMatchObject({
       verdict,
     });
   }

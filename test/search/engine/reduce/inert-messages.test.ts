@@ -86,7 +86,7 @@ test("restores a message that only has an effect later", async () => {
 });
 
 test("keeps in-flight messages that a property reads", async () => {
-  const { verdict, reduction } = await check(house([politeness]), { reduce: true });
+  const { verdict, reduction } = await check(house([politeness], bag()), { reduce: true });
   expect({ verdict, messages: reduction?.messages }).toEqual({ verdict: "held", messages: [] });
 });
 
@@ -143,7 +143,8 @@ const positive = always<Bureau>("reports are positive", ({ network }) =>
 
 function bureau(wrong: number, property: Property<Bureau>): Checkable<Bureau> {
   const system = actorSystem({ nodes: { clerk: [clerk(wrong)], office: [office] }, network: bag({ noop: "leave" }) });
-  return { name: "bureau", parameters: {}, system, properties: [property] } as Checkable<Bureau>;
+  const acceptWarnings = { "deferred-message": "the test is about messages that stay in flight" };
+  return { name: "bureau", parameters: {}, system, properties: [property], acceptWarnings } as Checkable<Bureau>;
 }
 
 test("removes stale messages that a property only reads when they are sent", async () => {

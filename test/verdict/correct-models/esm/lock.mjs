@@ -52,5 +52,7 @@ export const lockSystem = (options = {}, nodes = {}) =>
     ...options,
   });
 
+const acceptWarnings = { "deferred-message": "the server takes a request only while the lock is free" };
+
 export const lockModel = (name, properties = [mutualExclusion], system = lockSystem()) =>
-  defineModel({ name, about: "a lock server", build: () => ({ system, properties }) });
+  defineModel({ name, about: "a lock server", build: () => ({ system, properties, acceptWarnings }) });

@@ -1,0 +1,213 @@
+// The order of the entries of a Map, a Set or an object is part of a node's state, and of a message.
+import {
+  actorSystem,
+  always,
+  bag,
+  type Checkable,
+  check,
+  defineNode,
+  defineObjectNode,
+  endsOnlyWhen,
+  eventually,
+  possible,
+  simulate,
+  step,
+} from "synod";
+import { describe, expect, test } from "vitest";
+import type { Loose } from "../../search/analysis/tally.ts";
+import { modelOf } from "../../support/model-of.ts";
+
+const KINDS: Record<string, { of(keys: Iterable<string>): Loose; keysOf(collection: Loose): string[] }> = {
+  "a Set": { of: (keys) => new Set(keys), keysOf: (set) => [...set] },
+  "a Map": { of: (keys) => new Map([...keys].map((key) => [key, 1])), keysOf: (map) => [...map.keys()] },
+  "an object": { of: (keys) => Object.fromEntries([...keys].map((key) => [key, 1])), keysOf: Object.keys },
+};
+
+const METHODS: [string, (model: Checkable) => Promise<{ verdict: string }>][] = [
+  ["the explicit search", (model) => check(model, { engine: "explicit" })],
+  ["diagrams", (model) => check(model, { engine: "diagrams" })],
+  ["random runs", (model) => simulate(model, { seed: 1, runs: 20, depth: 20 })],
+];
+
+const senderOf = (...messages: object[]) =>
+  defineNode<object, Loose>({
+    name: "sender",
+    initial: () => ({}),
+    start(_, { send }) {
+      for (const message of messages) send("node 0", { type: "put", ...message });
+    },
+    on: {},
+  });
+
+function modelWith(node: Loose, property: Loose, messages: object[] = [], more: object = {}) {
+  const nodes = { sender: [senderOf(...messages)], node: [node] };
+  return modelOf<Loose>(actorSystem({ nodes, network: bag(), ...more }), property);
+}
+
+const never = (isBad: (node: Loose) => boolean) => always<Loose>("good", ({ nodes }) => !isBad(nodes.node[0]));
+const nodeWith = (initial: () => object, more: object) =>
+  defineNode<Loose, Loose>({ name: "node", initial, on: {}, ...more });
+const PUTS = [..."abc"].map((key) => ({ key }));
+
+describe.each(Object.entries(KINDS))("the order of %s", (_, { of, keysOf }) => {
+  const on = {
+    put: (self: Loose, { key }: Loose) => void Object.assign(self, { keys: of([...keysOf(self.keys), key]) }),
+  };
+  const initial = () => ({ keys: of([]) });
+  const plain = nodeWith(initial, { on });
+  const object = defineObjectNode<Loose, Loose, Loose>({
+    name: "node",
+    create: initial,
+    view: (each) => ({ ...each }),
+    on,
+  });
+  const isBac = ({ keys }: Loose) => keysOf(keys).join("") === "bac";
+
+  test.each(METHODS)("is kept in a node and in an object node by %s", async (_, examine) => {
+    for (const node of [plain, object])
+      expect((await examine(modelWith(node, never(isBac), PUTS))).verdict).toBe("violated");
+  });
+
+  test.each(METHODS)("is kept in a message by %s", async (_, examine) => {
+    const put = (self: Loose, { keys }: Loose) => void self.firsts.push(keysOf(keys)[0]);
+    const node = nodeWith(() => ({ firsts: [] }), { on: { put } });
+    for (const order of ["ab", "ba"]) {
+      const model = modelWith(
+        node,
+        never(({ firsts }) => firsts.join("") === order),
+        [{ keys: of("ab") }, { keys: of("ba") }],
+      );
+      expect((await examine(model)).verdict).toBe("violated");
+    }
+  });
+
+  test.each(METHODS)("is kept in an option of choose by %s", async (_, examine) => {
+    const run = (self: Loose, { choose }: Loose) => void Object.assign(self, { keys: choose([of("abc"), of("bac")]) });
+    const actions = { pick: { enabled: ({ keys }: Loose) => keysOf(keys).length === 0, run } };
+    const object = defineObjectNode<Loose, Loose, Loose>({
+      name: "node",
+      create: initial,
+      view: (each) => ({ ...each }),
+      on: {},
+      actions,
+    });
+    for (const node of [nodeWith(initial, { actions }), object])
+      expect((await examine(modelWith(node, never(isBac)))).verdict).toBe("violated");
+  });
+
+  test("adds no states to a field that is declared unordered, which a pass lists", async () => {
+    const isFull = never(({ keys }) => keysOf(keys).length > 3);
+    for (const node of [plain, object]) {
+      expect(await check(modelWith(node, isFull, PUTS))).toMatchObject({ verdict: "held", distinct: 16 });
+      const declared = modelWith(node, isFull, PUTS, { unordered: ["keys"] });
+      expect(await check(declared)).toMatchObject({ verdict: "held", distinct: 8, unordered: ["keys"] });
+      expect(await simulate(declared, { seed: 1, runs: 2 })).toMatchObject({ unordered: ["keys"] });
+    }
+  });
+
+  describe("changes in a step that only moves an entry", () => {
+    const rotate = (self: Loose) => {
+      const [first = "", ...others] = keysOf(self.keys);
+      self.keys = of([...others, first]);
+    };
+    const node = nodeWith(() => ({ keys: of("abc") }), { timers: { rotate: { run: rotate } } });
+    const isFirst = (key: string) => (state: Loose) => keysOf(state.nodes.node[0].keys)[0] === key;
+
+    test("which a trace shows", async () => {
+      const { properties } = await check(
+        modelWith(
+          node,
+          step<Loose>("stays", (_, after) => isFirst("a")(after)),
+        ),
+      );
+      expect(properties[0]?.counterexample?.steps).toMatchObject([{ changes: [{ path: "keys" }] }]);
+    });
+
+    test.each([eventually, possible])("which counts as progress for $name", async (define) => {
+      expect((await check(modelWith(node, define("first", isFirst("c"))))).verdict).toBe("held");
+    });
+
+    test("which is no stuttering in a loop", async () => {
+      const { properties } = await check(modelWith(node, eventually("first", isFirst("d"))));
+      expect(properties[0]?.counterexample).toMatchObject({ loop: 0, steps: { length: 3 } });
+    });
+
+    test("so that its state is not terminal", async () => {
+      const { properties } = await check(
+        modelWith(
+          node,
+          endsOnlyWhen("never", () => false),
+        ),
+      );
+      expect(properties[0]?.status).not.toBe("violated");
+    });
+  });
+});
+
+describe.each(["prefix", "subset"])("with unsynced: %s", (unsynced) => {
+  const writing = (write: (keys: Set<string>) => void, more: object = {}) => {
+    const node = nodeWith(() => ({ keys: new Set("abc"), hasWritten: false, recovered: "" }), {
+      durable: ["keys", "hasWritten"],
+      unsynced,
+      actions: {
+        write: {
+          enabled: ({ hasWritten }: Loose) => !hasWritten,
+          run(self: Loose, { sync, record }: Loose) {
+            self.hasWritten = true;
+            sync();
+            write(self.keys);
+            record("written");
+          },
+        },
+      },
+      restart(self: Loose) {
+        if (self.hasWritten)
+          self.recovered = [...self.keys].sort((a, b) => ("unordered" in more ? a.localeCompare(b) : 0)).join("");
+      },
+    });
+    const options = {
+      faults: { restart: 1 },
+      observers: { isWritten: { initial: false, observe: () => true } },
+      ...more,
+    };
+    const neverRecovers = (keys: string) =>
+      always<Loose>("other", ({ nodes, observed }) => !observed.isWritten || nodes.node[0].recovered !== keys);
+    return (keys: string) => check(modelWith(node, neverRecovers(keys), [], options));
+  };
+
+  test("a crash may keep or undo the move of an entry", async () => {
+    const recovers = writing((keys) => keys.delete("a") && keys.add("a"));
+    expect((await recovers("bca")).verdict).toBe("violated");
+    expect((await recovers("abc")).verdict).toBe("violated");
+  });
+
+  test("an unordered field loses entries, but has no order to lose", async () => {
+    const recovers = writing((keys) => keys.delete("a") && keys.add("d"), { unordered: ["keys"] });
+    expect((await recovers("bcd")).verdict).toBe("violated");
+    expect((await recovers("other")).verdict).toBe("held");
+  });
+});
+
+test("a search that order has multiplied names the field", async () => {
+  const node = nodeWith(() => ({ round: { voters: new Set() } }), {
+    on: { put: ({ round }: Loose, { key }: Loose) => void round.voters.add(key) },
+  });
+  const model = modelWith(
+    node,
+    never(() => false),
+    [..."abcdefg"].map((key) => ({ key })),
+  );
+  const { growth } = await check(model, { maxStates: 1000 });
+  expect(growth?.advice[0]).toBe("if the order of voters does not matter, add it to `unordered`");
+});
+
+test("a name in `unordered` must be a string", () => {
+  expect(() =>
+    modelWith(
+      nodeWith(() => ({}), {}),
+      never(() => false),
+      [],
+      { unordered: [1] },
+    ),
+  ).toThrow("a name in `unordered` is a number");
+});
