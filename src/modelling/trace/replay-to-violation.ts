@@ -6,7 +6,6 @@
 
 import { pluralise } from "../../base/numbers.ts";
 import { createUndecidedError } from "../../errors.ts";
-import { toEventOrderText } from "../define/event.ts";
 import type { Evidence } from "../define/evidence.ts";
 import { createFaultFreeTally, requireNoCutOff, runWithTally } from "../define/fault-free-tally.ts";
 import { isEvaluable, type Property } from "../define/property.ts";
@@ -74,7 +73,7 @@ const MAX_STEP_KEY_LENGTH = 2000;
 /** Returns a key that is equal for runs with the same initial state and the same events. */
 export function serialiseEvents({ initial, steps, loop }: EventSequence): string {
   const keys = steps.map(({ event, choice }) => {
-    const text = canonicalText([event, choice]) + toEventOrderText(event);
+    const text = canonicalText([event, choice]);
     return text.length > MAX_STEP_KEY_LENGTH ? sha256(text) : text;
   });
   return `[${initial},${canonicalText(loop)},[${keys.join(",")}]]`;
