@@ -47,6 +47,8 @@ export type { Always, Step } from "../src/modelling/define/property.ts";
 export {
   type Component,
   type EventFilter,
+  isSameComponentValue,
+  isSameState,
   type System,
   startSystemAt,
 } from "../src/modelling/define/system.ts";

@@ -8,9 +8,10 @@ import {
   type Evidence,
   getInitialValues,
   hashValue,
+  isSameComponentValue,
+  isSameState,
   pluralise,
   type StateVector,
-  sameValue,
   type Value,
 } from "../internal.ts";
 import { errorAt } from "./definition.ts";
@@ -219,7 +220,8 @@ export class Search<State, Line> {
     // Replicas often have equal states, but share no parts, which makes them slow to compare.
     const hash = (hashValue(value) + component) | 0;
     const known = this.valuesByHash.getOrInsertComputed(hash, () => [value]);
-    const at = known.findIndex((each) => sameValue(each, value));
+    const { components } = this.subject.steps.system;
+    const at = known.findIndex((each) => isSameComponentValue(components[component], each, value));
     return `${hash}.${at < 0 ? known.push(value) - 1 : at}`;
   }
 
@@ -263,7 +265,8 @@ export class Search<State, Line> {
     const found = this.stepsFrom(trail.values, wanted);
     if (found.length === 0 && passed > this.lackedFaultsAt && this.subject.steps.lacksFaults(trail.values, wanted))
       this.lackedFaultsAt = passed;
-    const stutters = ({ after }: { readonly after: StateVector }) => Number(sameValue(after, trail.values));
+    const stutters = ({ after }: { readonly after: StateVector }) =>
+      Number(isSameState(this.subject.steps.system, after, trail.values));
     const next = advanced(point, position);
     const blank = isBlank ? { first: position, ...point.blank, count: (point.blank?.count ?? 0) + 1 } : point.blank;
     return found

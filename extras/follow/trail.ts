@@ -3,6 +3,7 @@ import {
   describeEvent,
   type Event,
   IMPURITY_HINT,
+  isSameState,
   listStepsForEvent,
   type Replay,
   replay,
@@ -10,7 +11,6 @@ import {
   type StateVector,
   SynodError,
   type System,
-  sameValue,
   startSystemAt,
   type TraceStep,
 } from "../internal.ts";
@@ -60,7 +60,7 @@ export function replayOf(system: System<unknown>, end: Trail, limits: Limits, ev
     const { values } = start;
     const { event, from } = start.step;
     const outcomes = runWithFullAudits(() => listStepsForEvent(audited, from.values, event));
-    const choice = outcomes.findIndex(({ after }) => sameValue(after, values));
+    const choice = outcomes.findIndex(({ after }) => isSameState(audited, after, values));
     if (choice < 0)
       throw new SynodError(
         "notReproduced",

@@ -60,7 +60,7 @@ class SkippedDeliveries {
       ...(splitting && { splitting: { ...splitting, groups: expands } }),
       ...(wiring && { wiring: { ...wiring, groups: expands } }),
       onNetworkRead: (type) => void this.reads.add(type),
-      fresh: (mode) => this.removeFrom(system.fresh(mode)),
+      fresh: (...options) => this.removeFrom(system.fresh(...options)),
     };
   }
 }

@@ -13,12 +13,12 @@ import { NEVER_WAITED } from "../modelling/define/fault-free-tally.ts";
 import { takeStatesFrom } from "../modelling/define/host.ts";
 import { type BuiltStage, type Checkable, requireProperty } from "../modelling/define/model.ts";
 import type { Property } from "../modelling/define/property.ts";
-import { type System, startSystemAt } from "../modelling/define/system.ts";
+import { isSameComponentValue, type System, startSystemAt } from "../modelling/define/system.ts";
 import { dedupeWarnings } from "../modelling/define/tentative-warnings.ts";
 import { ThrownAfter } from "../modelling/trace/exception.ts";
 import { replay } from "../modelling/trace/replay.ts";
 import type { EventSequence } from "../modelling/trace/replay-to-violation.ts";
-import { sameValue, type Value } from "../modelling/values/value.ts";
+import type { Value } from "../modelling/values/value.ts";
 import { negateWitness, reproduceViolation } from "../search/analysis/counterexample.ts";
 import type { SearchFindings } from "../search/analysis/findings.ts";
 import { reviseResult } from "../search/analysis/revise-result.ts";
@@ -194,7 +194,7 @@ function findInitialIndex<State>(whole: System<State>, part: System<State>, numb
   const matches = (all: readonly Value[]) =>
     whole.components.every(({ name, isBudget = false }, at) => {
       const place = findComponent(part, name);
-      return isBudget || place < 0 || sameValue(all[at], values[place]);
+      return isBudget || place < 0 || isSameComponentValue(whole.components[at], all[at], values[place]);
     });
   const found = whole.initial.findIndex(matches);
   return found < 0 ? number : found;

@@ -8,8 +8,7 @@
 
 import { type AttemptedStep, createFaultFreeTally, runWithTally } from "../modelling/define/fault-free-tally.ts";
 import type { Property } from "../modelling/define/property.ts";
-import type { System } from "../modelling/define/system.ts";
-import { toStateKey } from "../modelling/define/system.ts";
+import { type System, toStateKey } from "../modelling/define/system.ts";
 import {
   type EnabledTransition,
   getInitialValues,

@@ -20,7 +20,7 @@ import { listSearches, listSimulations } from "./run.ts";
 import { describeStepSampling } from "./shortcuts.ts";
 import { describeAcceptedWarnings } from "./text.ts";
 import {
-  describeObjectAssumptions,
+  describeStateAssumptions,
   describeStepsNotRun,
   describeUnchecked,
   describeUnexercised,
@@ -129,7 +129,7 @@ function describeConditions(passes: readonly ConfigurationResult[], verbose: boo
     const unexercised = listUnexercised(result).filter((each) => verbose || !isExercisedBy(ledgers, each));
     const texts = compact(
       ...methodTexts,
-      ...describeObjectAssumptions(result),
+      ...describeStateAssumptions(result),
       ...describeUnchecked(unchecked),
       describeUnexercised(unexercised),
       ...describeStepsNotRun(result, verbose ? [] : passes),

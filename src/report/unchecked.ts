@@ -54,19 +54,19 @@ const isPass = ({ verdict }: ConfigurationResult): boolean => verdict === "held"
  * gets only the assumptions about objects, since an incomplete `view` may have hidden a witness.
  */
 export function describeOmissions(result: ConfigurationResult, listed: readonly string[] = []): string[] {
-  if (!isPass(result)) return result.verdict === "inconclusive" ? describeObjectAssumptions(result) : [];
+  if (!isPass(result)) return result.verdict === "inconclusive" ? describeStateAssumptions(result) : [];
   const { unchecked = [], leavesOut } = result;
   return compact(
     ...describeUnchecked(unchecked.filter(({ name }) => !listed.includes(name))),
     describeUnexercised(listUnexercised(result)),
     ...describeStepsNotRun(result),
     leavesOut && `not covered: ${toPrintable(leavesOut.join("; "), 400)}`,
-    ...describeObjectAssumptions(result),
+    ...describeStateAssumptions(result),
   );
 }
 
 /** States what is assumed of `unordered` fields, and of the user's own objects: a complete `view`, and any fakes. */
-export function describeObjectAssumptions({ unordered = [], assumedViews = [], faked }: ConfigurationResult): string[] {
+export function describeStateAssumptions({ unordered = [], assumedViews = [], faked }: ConfigurationResult): string[] {
   const { clock = [], random = [] } = faked ?? {};
   const withBoth = clock.filter((role) => random.includes(role));
   return compact(

@@ -4,7 +4,7 @@ import type { LimitKind } from "../base/long-work.ts";
 import type { Site } from "../base/site.ts";
 import type { ResultWarnings, WarningAcceptances } from "../modelling/define/accepted-warnings.ts";
 import type { Evidence, PropertyRole } from "../modelling/define/evidence.ts";
-import type { ObjectAssumptions } from "../modelling/define/host.ts";
+import type { StateAssumptions } from "../modelling/define/host.ts";
 import type { JobPart } from "../modelling/define/job-part.ts";
 import type { ParameterAssignment } from "../modelling/define/parameters.ts";
 import type { StoppedTimer } from "../modelling/define/system.ts";
@@ -193,7 +193,7 @@ export interface VerdictBasis {
 }
 
 /** `CheckResult` and `SimulationResult` add to this how far the search or the runs have got. */
-export interface CommonResult extends ParameterAssignment, ResultWarnings, ObjectAssumptions {
+export interface CommonResult extends ParameterAssignment, ResultWarnings, StateAssumptions {
   readonly name: string;
   readonly method: "search" | "runs";
   readonly verdict: "held" | "no-failure" | "violated" | "inconclusive";

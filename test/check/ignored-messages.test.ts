@@ -122,6 +122,10 @@ describe('with noop: "leave"', () => {
     expect(await simulate(jobsOn(leave, property), { seed: 1, runs: 20 })).toMatchObject(inDoubt);
   });
 
+  test("a step property that an ignored delivery would violate has no verdict", async () => {
+    expect(await check(jobsOn(leave, everyStepCounts))).toMatchObject(inDoubt);
+  });
+
   test("a custom network has no verdict", async () => {
     const custom: Network = { ...leave, with: (inbox, sent) => leave.with(inbox, sent) };
     expect(await check(jobsOn(custom, atMostOnce))).toMatchObject(inDoubt);

@@ -15,7 +15,7 @@ const worker = defineProcess({ name: "worker", initial: () => ({ added: 0 }), on
 const systemOf = (isFenced: boolean) =>
   actorSystem({
     nodes: { worker: [worker, worker], lock: [lease], file: [file(isFenced)] },
-    network: bag({ noop: "leave" }),
+    network: bag(),
     faults: { timeout: 1 },
   });
 

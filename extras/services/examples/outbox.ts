@@ -29,7 +29,7 @@ const systemOf = (hasOutbox: boolean) =>
       queue: [defineQueue<number>()],
       db: [defineStore<Flows.Tables>()],
     },
-    network: bag({ noop: "leave" }),
+    network: bag(),
     faults: { restart: 1, timeout: 1 },
   });
 

@@ -51,7 +51,7 @@ const systemOf = (options: Options, { crashes, doubled, timeouts }: Faults) =>
       provider: [provider],
       api: [api(options)],
     },
-    network: bag({ noop: "leave" }),
+    network: bag(),
     faults: {
       restart: crashes,
       duplication: { times: doubled, messages: ["webhook"] },

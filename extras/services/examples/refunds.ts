@@ -21,7 +21,7 @@ const systemOf = (isFixed: boolean) =>
       api: [defineProcess({ name: "api", flows: { refund: isFixed ? flows.refundOnce : flows.refund } })],
       db: [store],
     },
-    network: bag({ noop: "leave" }),
+    network: bag(),
   });
 
 type Shop = ReturnType<ReturnType<typeof systemOf>["state"]>;

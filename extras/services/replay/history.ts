@@ -65,14 +65,3 @@ export function plainText(value: unknown): string | undefined {
     return undefined;
   }
 }
-
-/** Returns a copy of plain data in which objects, Sets and Maps have their entries in the opposite order. */
-export function reversed<T>(value: T): T;
-export function reversed(value: unknown): unknown {
-  if (typeof value !== "object" || value === null) return value;
-  if (Array.isArray(value)) return value.map((each) => reversed(each));
-  if (types.isUint8Array(value)) return Buffer.isBuffer(value) ? Buffer.from(value) : value.slice();
-  if (value instanceof Set) return new Set(reversed([...value]).reverse());
-  if (value instanceof Map) return new Map(reversed([...value]).reverse());
-  return Object.fromEntries(reversed(Object.entries(value)).reverse());
-}

@@ -96,7 +96,9 @@ function isMistake(thrown: unknown): boolean {
 }
 
 function signatureOf(waits: readonly Wait[], connections: readonly Connection[], ended?: Settlement): string {
-  const open = waits.map((wait) => (wait.kind === "call" ? [wait.id, wait.to, wait.message] : [wait.id, wait.kind]));
+  const open = waits.map((wait) =>
+    wait.kind === "call" ? [wait.id, wait.to, plainText(wait.message)] : [wait.id, wait.kind],
+  );
   const result = plainText(ended) ?? "an object";
   return canonicalText([new Set(open), new Set(connections.map(({ id }) => id)), result]);
 }

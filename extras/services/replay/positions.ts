@@ -10,7 +10,7 @@ import { SynodError } from "synod";
 import { runWithShiftedClocks } from "../../internal.ts";
 import { CONNECTION_LOST } from "../outcome.ts";
 import type { Instance } from "./event-loop.ts";
-import { decoded, type Entry, encoded, type History, isInside, reversed } from "./history.ts";
+import { decoded, type Entry, encoded, type History, isInside } from "./history.ts";
 import { type Beginning, type Position, replay, type Step, withoutNativePromises } from "./position.ts";
 import { type Access, type Forgettable, notRepeatable, type Wait } from "./run.ts";
 import { relevantStack } from "./stack.ts";
@@ -23,9 +23,6 @@ const HISTORY_BUDGET = 128;
 const WEIGHTS = { region: 1, here: 16 };
 /** The maximum number of replays used to show that what a finished flow has left open has no effect. */
 const MAX_PROBES = 32;
-
-const DEPENDS_ON_ORDER =
-  "depends on the order of keys in its request or in a result, which is always sorted; use an array if order matters";
 
 /** The entry for a call whose connection breaks. */
 export const cutOf = (id: string): Entry => [id, { failed: CONNECTION_LOST, isCut: true }];
@@ -177,17 +174,14 @@ export class Positions {
   }
 
   /**
-   * Replays a history twice to detect nondeterminism. The second replay sees shifted clocks, keys in reverse order, and
-   * whatever the first one left in module variables.
+   * Replays a history twice to detect nondeterminism. The second replay sees shifted clocks, and whatever the first one
+   * left in module variables.
    */
   private replayedTwice(origin: Origin, history: History): Position {
     this.instances = new Map();
     const run = () => this.replayed(origin, stepsOf(history));
     const first = withoutNativePromises(run);
-    const agrees = (given: readonly [Origin, History]) =>
-      runWithShiftedClocks(() => this.tried(...given))?.signature === first.signature;
-    if (agrees(reversed([origin, history]))) return first;
-    if (agrees([origin, history])) return { ...first, warnings: new Set([...first.warnings, DEPENDS_ON_ORDER]) };
+    if (runWithShiftedClocks(() => this.tried(origin, history))?.signature === first.signature) return first;
     const { what } = this.beginningOf(origin);
     throw new SynodError("impure", `${what} is not deterministic: it behaves differently when it runs again`, {
       hint: 'It must not depend on clocks, random numbers or memory that outlives it, such as a limiter or cache from a package. See "Shared memory" in docs/extras/services.md.',

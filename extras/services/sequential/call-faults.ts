@@ -6,11 +6,12 @@
  * Like an answer, the notification of a crash may also be delayed. Throughout, `self` is the state of the caller.
  */
 
-import { type Event, sameValue } from "synod";
+import type { Event } from "synod";
 import {
   attachChoices,
   type EventFilter,
   type EventResult,
+  isIdentical,
   type NodeResponse,
   type NodeSteps,
   type Value,
@@ -103,7 +104,7 @@ function listHandledThenCrashed(
       reached.length > 0 ? [[handled]] : crashAndRestart(callee, local).map((restarted) => [handled, restarted]);
     return sequences.filter((responses) => {
       const summary = summariseResponses(responses);
-      if (seen.some((each) => sameValue(each, summary))) return false;
+      if (seen.some((each) => isIdentical(each, summary))) return false;
       seen.push(summary);
       return true;
     });

@@ -3,6 +3,7 @@
  * imports and re-exports through the files of the project. It does not analyse scopes, so a name that a file declares
  * twice has two definitions.
  */
+
 import type { Function as FunctionNode, Node, Statement } from "@babel/types";
 import { tryOrUndefined } from "../try-or-undefined.ts";
 import {
@@ -10,6 +11,7 @@ import {
   findAstPaths,
   findIdentifiers,
   findNodes,
+  getLastName,
   isCall,
   isFunction,
   isMember,
@@ -81,6 +83,13 @@ export class Bindings {
         (each) => isCalled || isFunction(each) || "source" in each || getFileOf(each) !== getFileOf(node),
       );
     });
+  }
+
+  /** Returns the name under which a callee is exported, if an import has renamed it, and otherwise its own. */
+  getOriginalName(callee: Node): string {
+    const declarations = callee.type === "Identifier" && this.load(getFileOf(callee)).declarations.get(callee.name);
+    const specifier = (declarations || []).map(([, parent]) => parent).find((each) => each?.type === "ImportSpecifier");
+    return specifier === undefined ? getLastName(callee) : readName(specifier.imported);
   }
 
   /** Returns whether a callee is from the user's project, as opposed to a global or an import from a package. */

@@ -6,10 +6,12 @@
  * A pass needs proof from the text of the invariant itself. Its helpers are only found by name, so they can merely make
  * the meaning unclear.
  */
+
 import type { Node } from "@babel/types";
-import { findAstPaths, findNodes, formatChain, getLastName, isCall, isNullish, unwrapExpression } from "./ast-path.ts";
+import { findAstPaths, findNodes, formatChain, isCall, isNullish, unwrapExpression } from "./ast-path.ts";
 import { Bindings } from "./bindings.ts";
 import { listReturnedExpressions } from "./effects.ts";
+import { readName } from "./tree.ts";
 
 export type MeaningOfFalse = "holds" | "violated" | "unclear";
 
@@ -30,11 +32,12 @@ export function interpretFalse(fn: (...args: never) => unknown, file: string): M
     if (check === undefined) return "violated";
 
     const isViolation = (node: Node) =>
-      isCall(node) && VIOLATION.test(getLastName(node.callee)) && !bindings.isProjectFunction(node.callee);
+      isCall(node) && VIOLATION.test(bindings.getOriginalName(node.callee)) && !bindings.isProjectFunction(node.callee);
     const isGuard = (node: Node) =>
       node.type === "LogicalExpression" &&
       node.operator === "&&" &&
-      bindings.collectReachable(node.right).some((code) => findNodes(code, isCall).some(isViolation));
+      (isEvidenceLiteral(findValue(node.right)) ||
+        bindings.collectReachable(node.right).some((code) => findNodes(code, isCall).some(isViolation)));
     const hasGuard = (code: Node) => findAstPaths(code, isGuard).length > 0;
     if (!bindings.collectHelpers(check).some(hasGuard)) return "violated";
 
@@ -51,6 +54,12 @@ export function interpretFalse(fn: (...args: never) => unknown, file: string): M
     };
     return listReturnedExpressions(check).every(isFalseOnlyIfGood) ? "holds" : "unclear";
   });
+}
+
+/** Returns whether an expression is a violation that is written out, as in `{ message, details }`. */
+function isEvidenceLiteral(node: Node): boolean {
+  const fields = node.type === "ObjectExpression" ? node.properties : [];
+  return ["message", "details"].every((name) => fields.some((each) => "key" in each && readName(each.key) === name));
 }
 
 /** Returns the part of an expression that gives its value, without the probes of coverage or mutation testing. */

@@ -8,13 +8,14 @@
  * cell independently. For example, if `term` goes from 1 to 2 to 3 without a sync, the earlier contents are 1 and 2,
  * and a crash leaves 1, 2 or 3.
  *
- * With `"subset"`, the order of a Map or a Set is a cell too, whose entries come before any others. It needs an earlier
- * content only once an entry has been deleted or moved, since otherwise the latest order implies the earlier ones.
+ * With `"subset"`, a lost deletion puts an entry of a Map or a Set back where it was, and all moves of entries are lost
+ * or kept together. For that, a further cell lists the keys in their earliest order, once one is deleted or moved.
  */
 
+import { dedupe, sortBy } from "../../base/lists.ts";
 import type { Update } from "../define/system.ts";
 import { isIdentical, sortFields, toExactText, type UnorderedFields } from "../values/entry-order.ts";
-import { canonicalText, sameValue, type Value, type ValueRecord } from "../values/value.ts";
+import { canonicalText, dedupeByValue, sameValue, type Value, type ValueRecord } from "../values/value.ts";
 import type { AnyNodeDefinition } from "./actors.ts";
 import { createOutcomeLimitError, MAX_OUTCOMES } from "./choice-options.ts";
 
@@ -58,10 +59,15 @@ function toFieldCells(name: string, value: Value): DiskCell[] {
   return value instanceof Set ? toItemCells("set", new Set(), value.entries()) : [[[name], [value]]];
 }
 
+type Entry = readonly [key: Value, item: Value];
+
+/** Puts the entries of a field that have survived a crash in order. */
+type EntryArranger = (field: string | undefined, entries: Entry[]) => Entry[];
+
 /**
  * The inverse of `toDiskCells`. An array ends at its last surviving element, and lost elements before that are null.
  */
-function toDurableFields(cells: readonly DiskCell[]): ValueRecord {
+function toDurableFields(cells: readonly DiskCell[], arrange: EntryArranger): ValueRecord {
   const stored = cells.flatMap(([location, content]) => content.map((value) => ({ location, value })));
   // With `unsynced: "prefix"`, one cell holds all fields.
   const whole = stored.find(({ location }) => location.length === 0);
@@ -71,11 +77,8 @@ function toDurableFields(cells: readonly DiskCell[]): ValueRecord {
       stored
         .filter(({ location }) => location[0] === name && location[1] === of)
         .map(({ location, value }) => [location[2], value] as const);
-    const order = stored.find(({ location }) => location[0] === name && location[1] === "order")?.value as
-      | Value[]
-      | undefined;
-    if (base instanceof Map) return new Map(restoreOrder(listEntries("map"), order));
-    if (base instanceof Set) return new Set(restoreOrder(listEntries("set"), order).map(([, member]) => member));
+    if (base instanceof Map) return new Map(arrange(name, listEntries("map")));
+    if (base instanceof Set) return new Set(arrange(name, listEntries("set")).map(([, member]) => member));
     if (!Array.isArray(base)) return base;
     const elements = new Map(listEntries("array") as [number, Value][]);
     const length = 1 + Math.max(-1, ...elements.keys());
@@ -85,24 +88,39 @@ function toDurableFields(cells: readonly DiskCell[]): ValueRecord {
   return Object.fromEntries(fields.map(({ location: [name], value }) => [name, rebuildField(name, value)]));
 }
 
-/** Sorts entries by an earlier order of their keys. Those that it lacks come last. */
-function restoreOrder(entries: (readonly [Value, Value])[], keys: readonly Value[] = []) {
-  const positions = new Map(keys.map((key, at) => [canonicalText(key), at]));
-  const findPosition = ([key]: readonly [Value, Value]) => positions.get(canonicalText(key)) ?? keys.length;
-  return entries.toSorted((a, b) => findPosition(a) - findPosition(b));
+function listKeys(local: Value, name: string): Value[] {
+  const field = (local as ValueRecord)[name];
+  return field instanceof Map || field instanceof Set ? [...field.keys()] : [];
+}
+
+const isOrderCell = ([location]: DiskCell) => location[1] === "order";
+
+/** Returns the keys in an order cell of a field, if there is one among the cells. */
+const findEarliestKeys = (cells: readonly DiskCell[], name: string | undefined) =>
+  cells.find((cell) => isOrderCell(cell) && cell[0][0] === name)?.[1][0] as Value[] | undefined;
+
+/** Orders entries as they were before the unsynced writes or, with `keepsMoves`, as those writes have moved them. */
+function createArranger(unsynced: UnsyncedCells, local: Value, keepsMoves: boolean): EntryArranger {
+  return (name = "", entries) => {
+    const latest = listKeys(local, name).map((key) => canonicalText(key));
+    const earliest = (findEarliestKeys(unsynced, name) ?? []).map((key) => canonicalText(key));
+    const [present, moved] = [new Set(latest), latest.values()];
+    // The keys that are still present fill the places of such keys in their latest order.
+    const keys = dedupe([...earliest, ...latest]).map((key) =>
+      keepsMoves && present.has(key) ? moved.next().value : key,
+    );
+    const positions = new Map(keys.map((key, at) => [key, at]));
+    return sortBy(entries, ([key]) => positions.get(canonicalText(key)) ?? keys.length);
+  };
 }
 
 /** Returns a cell for the order of each Map and Set in which a step has deleted or moved an entry. */
 function listReplacedOrders({ durable = [], unsynced }: DiskDefinition, before: Value, after: Value): DiskCell[] {
-  const listKeys = (local: Value, name: string) => {
-    const field = (local as ValueRecord)[name];
-    return field instanceof Map || field instanceof Set ? [...field.keys()] : [];
-  };
   return (unsynced === "prefix" ? [] : durable).flatMap((name): DiskCell[] => {
     const old = listKeys(before, name);
     const known = new Set(old.map((key) => canonicalText(key)));
     const kept = listKeys(after, name).filter((key) => known.has(canonicalText(key)));
-    return old.length < 2 || sameValue(old, kept) ? [] : [[[name, "order"], [old]]];
+    return sameValue(old, kept) ? [] : [[[name, "order"], [old]]];
   });
 }
 
@@ -119,7 +137,7 @@ export function createWriteUpdate(
   const old = toDiskCells(disk, before);
   const now = toDiskCells(disk, after);
   // The old and the new content of each cell that differs between the two states.
-  const replaced = listReplacedOrders(disk, before, after);
+  const replaced: DiskCell[] = [];
   const latest: DiskCell[] = [];
   for (const [key, [location]] of new Map([...old, ...now])) {
     const oldContent = old.get(key)?.[1] ?? [];
@@ -128,15 +146,22 @@ export function createWriteUpdate(
     replaced.push([location, oldContent]);
     latest.push([location, newContent]);
   }
-  if (!isSynced && replaced.length === 0) return undefined;
+  const orders = listReplacedOrders(disk, before, after);
+  if (!isSynced && replaced.length + orders.length === 0) return undefined;
   const apply = (unsynced: Value): UnsyncedCells => {
-    const earlier = [...(isSynced ? [] : (unsynced as UnsyncedCells)), ...replaced];
+    const known = isSynced ? [] : (unsynced as UnsyncedCells);
+    const extended = orders.map(([location, [keys]]): DiskCell => {
+      const all = [...(findEarliestKeys(known, location[0]) ?? []), ...(keys as Value[])];
+      return [location, [dedupeByValue(all)]];
+    });
+    const kept = known.filter((cell) => !isOrderCell(cell) || findEarliestKeys(orders, cell[0][0]) === undefined);
+    const earlier = [...kept, ...extended, ...replaced];
     const byText = new Map(earlier.map((cell) => [toExactText(cell), cell]));
     // A cell that is back at an earlier content need not list it: a crash may leave the latest content anyway.
     for (const cell of latest) byText.delete(toExactText(cell));
     return [...byText.keys()].sort().map((text) => byText.get(text) as DiskCell);
   };
-  return { key: ["writes", isSynced, new Set(replaced), new Set(latest)], apply };
+  return { key: ["writes", isSynced, new Set(replaced), new Set(latest), orders], apply };
 }
 
 /** Returns the update that replaces the unsynced writes. */
@@ -168,7 +193,10 @@ export function listCrashRemains(
   unordered: UnorderedFields,
 ): CrashRemains[] {
   const { durable = [] } = disk;
-  const byLocation = Map.groupBy(unsynced, ([location]) => canonicalText(location));
+  const byLocation = Map.groupBy(
+    unsynced.filter((cell) => !isOrderCell(cell)),
+    ([location]) => canonicalText(location),
+  );
   // Begin with the latest contents. Each unsynced cell multiplies the mixtures by the contents that it may have.
   let mixtures = [toDiskCells(disk, local)];
   for (const [location, earlier] of byLocation) {
@@ -176,8 +204,14 @@ export function listCrashRemains(
     if (mixtures.length > MAX_OUTCOMES) throw createOutcomeLimitError(what, "Sync more often, or write fewer items.");
   }
   const all = new Map<string, CrashRemains>();
-  for (const cells of mixtures) {
-    const fields = sortFields(toDurableFields([...cells.values()]), unordered);
+  const arrangers = (unsynced.some(isOrderCell) ? [true, false] : [true]).map((keepsMoves) =>
+    createArranger(unsynced, local, keepsMoves),
+  );
+  const contents = arrangers.flatMap((arrange) =>
+    mixtures.map((cells) => toDurableFields([...cells.values()], arrange)),
+  );
+  for (const content of contents) {
+    const fields = sortFields(content, unordered);
     const lost = durable.filter((name) => !isIdentical(fields[name], (local as ValueRecord)[name]));
     const survivor = { ...(local as ValueRecord), ...Object.fromEntries(lost.map((name) => [name, fields[name]])) };
     const remains = lost.length === 0 ? { local, unsynced, lost } : { local: survivor, unsynced: ALL_SYNCED, lost };

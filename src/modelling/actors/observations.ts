@@ -6,8 +6,6 @@
  * that is impure or depends on something that the state does not preserve.
  */
 
-import { tryOrUndefined } from "../../base/try-or-undefined.ts";
-import { createHandlerWarning } from "../../base/warning.ts";
 import { createReturnError } from "../../errors.ts";
 import type { Address, Message } from "../define/event.ts";
 import type { InboxEnvelope } from "../define/network.ts";
@@ -17,8 +15,6 @@ import { callAudited } from "../values/purity/audit.ts";
 import { callUserCode, requireFinished } from "../values/purity/call.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import { createUndefinedFieldError } from "../values/purity/message-audit.ts";
-import { type EntryOrder, listOrders, measureLargestCollection } from "../values/purity/orders.ts";
-import { copyMessage } from "../values/purity/plain-copy.ts";
 import { watchBytes } from "../values/purity/private-bytes.ts";
 import { AuditSampler } from "../values/purity/sampling.ts";
 import { findWrittenForm } from "../values/purity/sent-forms.ts";
@@ -49,27 +45,6 @@ export const createPassage = (
 ): MessagePassage => Object.freeze({ kind, from, to, message });
 
 const NO_UPDATES: Effect["updates"] = [];
-
-/**
- * Returns whether an observer's result changes when the entries within its events, such as those of a Set or a Map, are
- * reordered. That matters because the engines treat events that differ only in that order as the same event.
- */
-function dependsOnOrder<Each>(events: readonly Each[], observed: Value, run: (events: readonly Each[]) => Value) {
-  const size = Math.max(...events.map(measureLargestCollection));
-  const differsIn = (order: EntryOrder) => {
-    const others = copyMessage(events, order);
-    const givesSameResult = () => {
-      const reordered = runWithShiftedClocks(() => run(others));
-      return sameValue(observed, reordered);
-    };
-    // An exception counts as a difference.
-    return !tryOrUndefined(givesSameResult);
-  };
-  return size > 1 && listOrders(size).some(differsIn);
-}
-
-const createOrderWarning = (what: string) =>
-  createHandlerWarning("entry-order", what, `${what} depends on the order of entries in what it observes; sort them`);
 
 const isReading = (value: unknown) => value === undefined || typeof value === "string" || Number.isFinite(value);
 
@@ -222,13 +197,8 @@ export class Observations {
       return observed === undefined ? seen : observed;
     };
     const { deferred } = this.shared;
-    const run = (seen: Value, given = events) => callUserCode(what, () => given.reduce(foldEvent, seen), { deferred });
-    const runAudited = (seen: Value) => {
-      const observed = callAudited(what, seen, run);
-      if (dependsOnOrder(events, observed, (others) => run(seen, others)))
-        this.shared.findings.warnings.add(createOrderWarning(what));
-      return observed;
-    };
+    const run = (seen: Value) => callUserCode(what, () => events.reduce(foldEvent, seen), { deferred });
+    const runAudited = (seen: Value) => callAudited(what, seen, run);
     return (seen) => {
       if (this.shared.mode !== "checked") return run(seen);
       if (this.callSampler.shouldAudit(name)) return runAudited(seen);

@@ -2,9 +2,11 @@
  * Runs the `start` handlers of the nodes, which together lead to the initial states. A state is an array with one value
  * for each node, inbox, observer and budget. A `start` handler that calls `choose` yields several initial states.
  */
+
 import type { Event } from "../define/event.ts";
 import type { RecordedEvent } from "../define/observer-table.ts";
 import type { CutOff, Group, StartChoice } from "../define/system.ts";
+import { toExactText } from "../values/entry-order.ts";
 import { dedupeByValue, type Value } from "../values/value.ts";
 import { createOutcomeLimitError, MAX_OUTCOMES } from "./choice-options.ts";
 import { listTakenOptions } from "./environment.ts";
@@ -61,7 +63,7 @@ export function runStartHandlers(steps: readonly NodeSteps[], before: readonly V
     alsoEnabled: () => handlers,
   };
   // Different choices may lead to the same state. Keep one of each.
-  if (states.length > 1) states = dedupeByValue(states, ({ values }) => values);
+  if (states.length > 1) states = dedupeByValue(states, ({ values }) => toExactText(values));
   return {
     initial: states.map(({ values }) => values),
     choices: states.map(({ choices }) => choices),

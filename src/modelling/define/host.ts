@@ -36,7 +36,7 @@ export const HOST = Symbol.for("synod.host");
 export interface EngineHost {
   readonly scope?: SystemScope | undefined;
   /** Returns whether nothing in the system can observe a message's position among those that its step sends. */
-  readonly isUnordered?: ((sent: { readonly to: Address; readonly message: Message }) => boolean) | undefined;
+  readonly ignoresSendOrder?: ((sent: { readonly to: Address; readonly message: Message }) => boolean) | undefined;
   readonly unordered?: UnorderedFields | undefined;
   /** Returns an object that identifies the current run. Set only if the engine never backtracks within a run. */
   readonly currentRun?: (() => object) | undefined;
@@ -122,7 +122,7 @@ export function takeStatesFrom(system: ConfirmableSystem, source: ConfirmableSys
 }
 
 /** What a verdict assumes about the objects and collections of a system. */
-export interface ObjectAssumptions {
+export interface StateAssumptions {
   /** The fields that are declared `unordered`. The verdict assumes that nothing depends on their order. */
   readonly unordered?: readonly string[];
   /** The roles with object nodes. The verdict assumes that their views are complete. */
@@ -132,10 +132,10 @@ export interface ObjectAssumptions {
 }
 
 /** Returns what a result assumes about objects and collections. Throws if a view is known to be incomplete. */
-export function getObjectAssumptions({
+export function getStateAssumptions({
   confirmation,
   unordered,
-}: ConfirmableSystem & Pick<EngineHost, "unordered">): ObjectAssumptions {
+}: ConfirmableSystem & Pick<EngineHost, "unordered">): StateAssumptions {
   if (confirmation?.scope.failure !== undefined) throw confirmation.scope.failure;
   const ofOrder = unordered?.size ? { unordered: [...unordered] } : {};
   if (confirmation === undefined) return ofOrder;

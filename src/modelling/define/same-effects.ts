@@ -7,8 +7,8 @@ import { sameValue, type Value } from "../values/value.ts";
 import type { Effect } from "./system.ts";
 
 /** Returns whether two arrays of effects are equal. Updates are compared by key. */
-export function areSameEffects(effects: readonly Effect[], others: readonly Effect[]): boolean {
-  return sameValue(effects.map(toComparable), others.map(toComparable));
+export function areSameEffects(effects: readonly Effect[], others: readonly Effect[], isSame = sameValue): boolean {
+  return isSame(effects.map(toComparable), others.map(toComparable));
 }
 
 /** Returns what effects write, by the names of the components, for a message that shows how two results differ. */

@@ -55,7 +55,7 @@ export function computeResultDigest(
 ): string {
   const sent = outputs.filter((each) => each.kind === "sends");
   const others = outputs.filter((each) => each.kind !== "sends");
-  const sorted = [...others, ...sortSends(sent, stepper.isUnordered)];
+  const sorted = [...others, ...sortSends(sent, stepper.ignoresSendOrder)];
   return computeDigest(`${key ?? summariseError(thrown)} ${toExactText(sortFields(sorted, stepper.unordered))}`);
 }
 

@@ -175,17 +175,17 @@ function callEngine<Result>(running: RunningObjectStep, ask: (engine: EngineCont
 export class ObjectStepper {
   readonly definition: AnyObjectNode;
   readonly identity: ObjectIdentity;
-  readonly isUnordered: EngineHost["isUnordered"];
+  readonly ignoresSendOrder: EngineHost["ignoresSendOrder"];
   readonly unordered: UnorderedFields;
   private readonly deferred: DeferredWork | undefined;
 
   constructor(
     definition: AnyObjectNode,
     { self, index, peers }: ObjectIdentity,
-    { isUnordered, unordered, scope }: EngineHost,
+    { ignoresSendOrder, unordered, scope }: EngineHost,
   ) {
     this.deferred = scope?.deferred;
-    this.isUnordered = isUnordered;
+    this.ignoresSendOrder = ignoresSendOrder;
     this.unordered = unordered ?? new Set();
     this.definition = definition;
     this.identity = { self, index, peers };

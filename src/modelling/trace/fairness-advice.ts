@@ -8,8 +8,7 @@
 
 import { tryOrUndefined } from "../../base/try-or-undefined.ts";
 import type { Event } from "../define/event.ts";
-import type { System } from "../define/system.ts";
-import { toStateKey } from "../define/system.ts";
+import { type System, toStateKey } from "../define/system.ts";
 import { describeEvent } from "./describe.ts";
 import { listEnabledSteps, type StateVector } from "./interpret.ts";
 

@@ -8,8 +8,7 @@ import type { AnyNodeDefinition } from "../actors/actors.ts";
 import type { UnsyncedCells } from "../actors/disk.ts";
 import { parseClockName } from "../define/clocks.ts";
 import { type DurationRange, SCALE, UNBOUNDED } from "../define/durations.ts";
-import type { Component, Effect, System } from "../define/system.ts";
-import { isSameState } from "../define/system.ts";
+import { type Component, type Effect, isSameState, type System } from "../define/system.ts";
 import { sameValue, type ValueRecord } from "../values/value.ts";
 import { applyEffect, computeEventEffects, type EnabledTransition, type StateVector } from "./interpret.ts";
 

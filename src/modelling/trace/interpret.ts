@@ -16,7 +16,7 @@ import { sendHeartbeat } from "../../base/thread-status.ts";
 import { SynodError } from "../../errors.ts";
 import { restoreBuild } from "../define/builds.ts";
 import { readVisibleComponents, type TrackedViews } from "../define/evaluate.ts";
-import { type Address, type Event, isSameEvent, type Message, toEventOrderText } from "../define/event.ts";
+import { type Address, type Event, isSameEvent, type Message, toEventKey, toEventOrderText } from "../define/event.ts";
 import { createFaultTest } from "../define/exempt-faults.ts";
 import {
   createFilterForOutcome,
@@ -32,7 +32,7 @@ import { freezeView } from "../define/views.ts";
 import { freeze } from "../values/purity/freeze.ts";
 import { watchBytes } from "../values/purity/private-bytes.ts";
 import { toInternedForm } from "../values/stored-form.ts";
-import { canonicalText, type Value } from "../values/value.ts";
+import type { Value } from "../values/value.ts";
 
 /** A state: the value of each component. */
 export type StateVector = readonly Value[];
@@ -134,7 +134,7 @@ export function listStepsWithChoices(system: System<unknown>, values: StateVecto
   const counts = new Map<string, number>();
   return listEnabledSteps(system, values).map((step) => ({
     ...step,
-    choice: incrementCount(counts, canonicalText(step.event) + toEventOrderText(step.event)) - 1,
+    choice: incrementCount(counts, toEventKey(step.event)) - 1,
   }));
 }
 

@@ -9,8 +9,7 @@
  */
 
 import { HISTORY, isViewMutationError, type SystemScope, type ViewMutationError } from "../define/host.ts";
-import type { System } from "../define/system.ts";
-import { toStateKey } from "../define/system.ts";
+import { type System, toStateKey } from "../define/system.ts";
 import { isObject, type Value } from "../values/value.ts";
 import { createCatchingSystem, findException } from "./catching-system.ts";
 import { getInitialValues, listStepsWithChoices, type StateVector } from "./interpret.ts";

@@ -10,11 +10,11 @@ import { pluralise } from "../../base/numbers.ts";
 import { createUndecidedError } from "../../errors.ts";
 import { toDisplayedEvent } from "../define/display.ts";
 import { explainMissingGoal, isExempt, isGoal, isTriggered } from "../define/evaluate.ts";
-import { type Event, stripOutcome } from "../define/event.ts";
+import { type Event, stripOutcome, toEventKey } from "../define/event.ts";
 import { type Evidence, listFollowUpSections } from "../define/evidence.ts";
 import { type Ending, type Eventual, findStarvedEvent, type Possible } from "../define/liveness.ts";
 import { isSameComponentValue, isSameState, listCutOffs, type System, toStateKey } from "../define/system.ts";
-import { canonicalText, type Value } from "../values/value.ts";
+import type { Value } from "../values/value.ts";
 import { describeEvent } from "./describe.ts";
 import { suggestFairness } from "./fairness-advice.ts";
 import { describeGoalState } from "./goal-state.ts";
@@ -173,7 +173,7 @@ export function checkLiveness<State>(
  * takes. `untaken` are all the events that are enabled throughout and never taken, whether they are fair or not.
  */
 function examineLoop(system: System<unknown>, states: RunPath["states"], steps: RunPath["steps"]) {
-  // Events are identified by their canonical text.
+  // Events are identified by their keys.
   const enabled = states.map((values) => collectEnabledEvents(system, values));
   const progressSteps = steps.filter((_, at) => !isSameState(system, states[at] ?? [], states[at + 1] ?? []));
   // An option or a call that changes nothing could be taken at any point of the loop, so it counts as taken.
@@ -183,7 +183,7 @@ function examineLoop(system: System<unknown>, states: RunPath["states"], steps: 
       ({ event, after }) => isOptional(event) && isSameState(system, after, values),
     ),
   );
-  const taken = new Set([...progressSteps, ...stuttering].map(({ event }) => canonicalText(stripOutcome(event))));
+  const taken = new Set([...progressSteps, ...stuttering].map(({ event }) => toEventKey(stripOutcome(event))));
   const untaken = [...(enabled[0] ?? [])]
     .filter(([text]) => !taken.has(text) && enabled.every((events) => events.has(text)))
     .map(([, event]) => event);
@@ -195,11 +195,11 @@ function examineLoop(system: System<unknown>, states: RunPath["states"], steps: 
   return { starved: enabled.find((events) => events.has(starvedText))?.get(starvedText), untaken };
 }
 
-/** Returns the events of non-stuttering steps and of steps cut off by a bound, keyed by their canonical text. */
+/** Returns the events of non-stuttering steps and of steps cut off by a bound, by their keys. */
 function collectEnabledEvents(system: System<unknown>, values: StateVector): ReadonlyMap<string, Event> {
   const steps = listEnabledSteps(system, values).filter(({ after }) => !isSameState(system, after, values));
   const events = [...steps, ...listCutOffs(system, values)].map(({ event }) => stripOutcome(event));
-  return new Map(events.map((event) => [canonicalText(event), event]));
+  return new Map(events.map((event) => [toEventKey(event), event]));
 }
 
 /**

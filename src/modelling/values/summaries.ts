@@ -13,8 +13,8 @@ import { type EntryOrder, listOrders, measureLargestCollection, reorderValue } f
 import { classifyValue, createRootPath, sameValue, type Value } from "./value.ts";
 
 /**
- * A summary is a tagged array. New objects, Maps and Sets are listed entry by entry, because stored values are equal
- * regardless of their order. Parts of the source and constants keep their identity.
+ * A summary is a tagged array. New objects, Maps and Sets are listed entry by entry, because stored values may be
+ * equal regardless of their order. Parts of the source and constants keep their identity.
  */
 type DerivedSummary = readonly [tag: "value" | "constant" | "array" | "object" | "map" | "set", ...parts: Value[]];
 

@@ -4,10 +4,10 @@
  * coverage use these attributes.
  */
 
-import { type Event, roleOf, stripOutcome } from "../../modelling/define/event.ts";
+import { type Event, roleOf, stripOutcome, toEventKey } from "../../modelling/define/event.ts";
 import type { Fairness } from "../../modelling/define/liveness.ts";
 import type { System } from "../../modelling/define/system.ts";
-import { canonicalText, type Value } from "../../modelling/values/value.ts";
+import type { Value } from "../../modelling/values/value.ts";
 
 /** An interned event with its fairness. Equal events are the same object. */
 export interface EventWithFairness {
@@ -32,7 +32,7 @@ export function createEventTable(system: Pick<System<unknown>, "fairness">) {
   const intern = (event: Event): EventWithFairness => byIdentity.get(event) ?? internByText(event);
 
   function internByText(event: Event): EventWithFairness {
-    const known = byText.getOrInsertComputed(canonicalText(event), () => add(event));
+    const known = byText.getOrInsertComputed(toEventKey(event), () => add(event));
     if (Object.isFrozen(event)) byIdentity.set(event, known);
     return known;
   }

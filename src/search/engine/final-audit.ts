@@ -9,7 +9,7 @@
 import type { SynodError } from "../../errors.ts";
 import { findImpureFunction, type ImpureFunction } from "../../modelling/actors/impure-function.ts";
 import { areSameEffects, toDisplayedEffects } from "../../modelling/define/same-effects.ts";
-import type { Effect, Group, System } from "../../modelling/define/system.ts";
+import { type Effect, type Group, hasNodes, type System } from "../../modelling/define/system.ts";
 import { HIGHEST_RANDOM, runWithShiftedClocks } from "../../modelling/values/purity/ambient.ts";
 import { diagnoseImpurity } from "../../modelling/values/purity/diagnosis.ts";
 import { type AuditSampleRate, isSampled, SkippedAudits } from "../../modelling/values/purity/sampling.ts";
@@ -109,6 +109,7 @@ function createGroupImpurityError(
   const readNames = reads.map((component) => names[component] as string);
   return diagnoseImpurity({
     ...culprit,
+    keepsOrder: hasNodes(system),
     state: Object.fromEntries(readNames.map((name, at) => [name, values[at]])),
     run: (state) => (system.fresh("trusting").groups[group] as Group).expand(readNames.map((name) => state[name])),
     describeDifference: (one, other) => (areSameEffects(one, other) ? undefined : "it leads to another state"),

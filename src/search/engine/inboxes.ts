@@ -48,7 +48,6 @@ export class MessageTable {
 /** Assigns an id to each distinct content of one node's inbox. */
 export class InboxDomain implements InternedDomain {
   readonly name: string;
-  readonly keepsOrder = true;
   readonly messages: MessageTable;
   private readonly lists = new TupleTable();
   /** The inboxes that have been built as values, by id. `ids` is the reverse map. */

@@ -12,8 +12,7 @@ import { suggestName } from "../../modelling/define/names.ts";
 import type { Inbox } from "../../modelling/define/network.ts";
 import { createFilterForOutcome, type System } from "../../modelling/define/system.ts";
 import { describeEvent } from "../../modelling/trace/describe.ts";
-import type { AddressedMessage } from "../../modelling/trace/interpret.ts";
-import { preferSameOrder } from "../../modelling/trace/interpret.ts";
+import { type AddressedMessage, preferSameOrder } from "../../modelling/trace/interpret.ts";
 import { listSentMessages } from "../../modelling/trace/message-tracker.ts";
 import type { WalkCell, WalkCells } from "../../random/walk/step.ts";
 

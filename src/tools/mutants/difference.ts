@@ -11,9 +11,10 @@ import { findFirstDifference } from "../../base/shorten.ts";
 import { ALL_SYNCED, type UnsyncedCells } from "../../modelling/actors/disk.ts";
 import { tryToDisplay } from "../../modelling/define/display.ts";
 import { type Event, unwrapInterrupted } from "../../modelling/define/event.ts";
-import type { Effect, System } from "../../modelling/define/system.ts";
+import { type Effect, isSameComponentValue, type System } from "../../modelling/define/system.ts";
 import { isRecord } from "../../modelling/define/views.ts";
 import { showValue } from "../../modelling/trace/describe.ts";
+import { isIdentical } from "../../modelling/values/entry-order.ts";
 import { canonicalText, sameValue, type Value } from "../../modelling/values/value.ts";
 import type { CallDifference, GroupCall } from "./recording.ts";
 
@@ -93,7 +94,7 @@ function listEffectChanges(original: Effect, changed: Effect, system: System<unk
   // A component with a `definition` is a node's state, which is compared by field. An `internal` one is Synod's own.
   const state = system.components.flatMap(({ name, definition, internal, show }, component) => {
     const [one, other] = [original, changed].map(({ writes }) => writes.find(([at]) => at === component)?.[1]);
-    if (internal !== undefined || sameValue(one, other)) return [];
+    if (internal !== undefined || isSameComponentValue(system.components[component], one, other)) return [];
     if (definition === undefined) return [`sets ${name} to ${formatInsteadOf(one, other)}`];
     return listDifferingFields(one, other, show).map(({ field, values }) => `sets ${field} to ${values}`);
   });
@@ -137,7 +138,7 @@ function listDifferingFields(one: Value, other: Value, show: ((value: Value) => 
   const [original, changed] = [tryToDisplay(one, show), tryToDisplay(other, show)];
   if (!isRecord(original) || !isRecord(changed)) return [];
   return Object.keys({ ...original, ...changed })
-    .filter((field) => !sameValue(original[field], changed[field]))
+    .filter((field) => !isIdentical(original[field], changed[field]))
     .map((field) => ({ field, values: formatInsteadOf(original[field], changed[field]) }));
 }
 
@@ -164,7 +165,7 @@ function listMessageChanges(original: Effect, changed: Effect, { components, sho
   const listSent = ({ updates }: Effect) =>
     updates.flatMap(([to, { sends = [] }]) => sends.map(({ message }) => ({ to, message })));
   const listSentOnlyBy = (one: Effect, other: Effect) =>
-    listSent(one).filter((sent) => !listSent(other).some((each) => sameValue(each, sent)));
+    listSent(one).filter((sent) => !listSent(other).some((each) => isIdentical(each, sent)));
   const missing = listSentOnlyBy(original, changed);
   const added = listSentOnlyBy(changed, original);
   if (missing.length + added.length === 0)
@@ -174,7 +175,7 @@ function listMessageChanges(original: Effect, changed: Effect, { components, sho
     const [one, other] = [missing, added].map((all) => all.find(({ message }) => message.type === type));
     if (other === undefined) return `does not send ${type}`;
     if (one === undefined) return `also sends ${type}`;
-    if (sameValue(one.message, other.message)) return `sends ${type} to another node`;
+    if (isIdentical(one.message, other.message)) return `sends ${type} to another node`;
     const showMessage = (message: Value) => show?.(message, components[one.to]?.inboxOf) ?? message;
     const fields = listDifferingFields(one.message, other.message, showMessage).map(
       (each) => `${each.field} ${each.values}`,

@@ -18,6 +18,7 @@ import {
   type System,
   type Update,
 } from "../../modelling/define/system.ts";
+import { isIdentical } from "../../modelling/values/entry-order.ts";
 import { isProbing } from "../../modelling/values/purity/probe.ts";
 import { sameValue, type Value } from "../../modelling/values/value.ts";
 
@@ -206,11 +207,12 @@ export function findFirstDifference(
   isOver: () => boolean,
 ): CallDifference | "none" | "unknown" {
   const systems = listSystems(mutant).map((system) => system.fresh());
+  const isSameValue = hasNodes(mutant.system) ? isIdentical : sameValue;
   /** Caches the pairs that are known to be equal. Handlers are memoised, so most pairs of effects occur many times. */
   const equal = new Map<Effect, Effect>();
   const isSameEffect = (effect: Effect, other: Effect) => {
     if (equal.get(effect) === other) return true;
-    if (effect.action !== other.action || !areSameEffects([effect], [other])) return false;
+    if (effect.action !== other.action || !areSameEffects([effect], [other], isSameValue)) return false;
     equal.set(effect, other);
     return true;
   };
@@ -230,7 +232,7 @@ export function findFirstDifference(
       (effects as readonly Effect[]).map((effect) => completeWrites(effect, group?.reads ?? [], call.values)),
     );
     const hasSameActions = original.every(({ action }, index) => action === changed[index]?.action);
-    if (!hasSameActions || !areSameEffects(original, changed))
+    if (!hasSameActions || !areSameEffects(original, changed, isSameValue))
       return { call: { ...call, answer: original }, answer: changed };
   }
   return "none";

@@ -8,8 +8,7 @@ import { checkWithin } from "../../check/check.ts";
 import { pickParameterFields } from "../../modelling/define/instances.ts";
 import type { Checkable } from "../../modelling/define/model.ts";
 import { always, violation } from "../../modelling/define/property.ts";
-import type { System } from "../../modelling/define/system.ts";
-import { sameValue } from "../../modelling/values/value.ts";
+import { isSameComponentValue, type System } from "../../modelling/define/system.ts";
 import type { Counterexample } from "../../verdict/result.ts";
 import type { CpuBudget } from "./budget.ts";
 import { findFirstCounterexample } from "./mutant.ts";
@@ -29,7 +28,10 @@ export async function findRunToCall(
    */
   const addArrivalView = (each: System<unknown>): System<() => boolean> => ({
     ...each,
-    state: (read) => () => reads.every((component, at) => sameValue(read(component), call.values[at])),
+    state: (read) => () =>
+      reads.every((component, at) =>
+        isSameComponentValue(each.components[component], read(component), call.values[at]),
+      ),
     fresh: (...options) => addArrivalView(each.fresh(...options)),
   });
   const arrives = always<() => boolean>("arrives", (isThere) => (isThere() ? violation("arrived") : undefined));

@@ -191,9 +191,9 @@ test("a schema and a package's global registry may build themselves on first use
   expect((await checked(source)).heard).toEqual(["end"]);
 });
 
-test("warns of a flow that depends on the order of keys in a result", async () => {
-  const source = swallowing("await say(Object.keys(await say({ pen: 1, ink: 1 })))");
-  expect((await checked(source)).warnings).toEqual([expect.stringContaining("main depends on the order of keys")]);
+test("a flow sees the keys of a result in their own order", async () => {
+  const source = swallowing("await say(Object.keys(await say({ pen: 1, ink: 1 })).join())");
+  expect(await checked(source)).toMatchObject({ heard: [expect.stringContaining("pen,ink")], warnings: [] });
 });
 
 test("packages and files can be replaced, also by loaded code", async () => {

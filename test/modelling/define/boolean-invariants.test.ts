@@ -1,6 +1,17 @@
 // An invariant or a step property may return a boolean or null. A `false` that may mean a violation never passes.
 
-import { always, alwaysEach, check, type Property, simulate, step, stepEach, transitionSystem, violation } from "synod";
+import {
+  always,
+  alwaysEach,
+  check,
+  violation as fail,
+  type Property,
+  simulate,
+  step,
+  stepEach,
+  transitionSystem,
+  violation,
+} from "synod";
 import { describe, expect, test } from "vitest";
 
 type Counter = { readonly n: number };
@@ -21,6 +32,7 @@ const STYLES: Readonly<Record<string, (limit: number) => Check>> = {
   "null or a violation": (limit) => (state) => (state.n < limit ? null : violation("large")),
   "good || violation(…)": (limit) => (state) => state.n < limit || violation("large"),
   "bad && violation(…)": (limit) => (state) => state.n >= limit && violation("large"),
+  "that under another name": (limit) => (state) => state.n >= limit && fail("large"),
   "several of those": (limit) => (state) => {
     if (state.n === 1) return true;
     if (state.n === 2) return;

@@ -95,6 +95,47 @@ describe.each(Object.entries(KINDS))("the order of %s", (_, { of, keysOf }) => {
       expect((await examine(modelWith(node, never(isBac)))).verdict).toBe("violated");
   });
 
+  test.each(METHODS)("is kept in a returned state that changes nothing else by %s", async (_, examine) => {
+    const node = nodeWith(() => ({ keys: of("abc") }), {
+      on: { put: (self: Loose) => ({ ...self, keys: of("bac") }) },
+    });
+    expect((await examine(modelWith(node, never(isBac), [{}]))).verdict).toBe("violated");
+  });
+
+  test.each(METHODS)("is kept in an initial state by %s", async (_, examine) => {
+    const start = (_: Loose, { choose }: Loose) => ({ keys: of(choose(["abc", "bac", "cab"])) });
+    expect((await examine(modelWith(nodeWith(initial, { start }), never(isBac)))).verdict).toBe("violated");
+  });
+
+  test.each(METHODS)("is kept in an event that an observer gets by %s", async (_, examine) => {
+    function put(self: Loose, message: Loose, { record }: Loose) {
+      on.put(self, message);
+      record(self.keys);
+    }
+    const observers = { order: { initial: "", observe: (_: string, keys: Loose) => keysOf(keys).join("") } };
+    const avoiding = (order: string) => always<Loose>("good", ({ observed }) => observed.order !== order);
+    const modelAvoiding = (order: string) =>
+      modelWith(nodeWith(initial, { on: { put } }), avoiding(order), PUTS, { observers });
+    expect((await examine(modelAvoiding("bac"))).verdict).toBe("violated");
+    expect((await examine(modelAvoiding("aaa"))).verdict).toMatch(/held|no-failure/);
+  });
+
+  test("tells two messages apart for fairness", async () => {
+    function put(self: Loose, { keys }: Loose, { send }: Loose) {
+      if (keysOf(keys)[0] === "b") self.isDone = true;
+      else {
+        self.turn = !self.turn;
+        send("node 0", { type: "put", keys });
+      }
+    }
+    function start(_: Loose, { send }: Loose) {
+      for (const order of ["ab", "ba"]) send("node 0", { type: "put", keys: of(order) });
+    }
+    const node = nodeWith(() => ({ isDone: false, turn: false }), { start, on: { put } });
+    const finishes = eventually<Loose>("finishes", ({ nodes }) => nodes.node[0].isDone);
+    expect((await check(modelWith(node, finishes))).verdict).toBe("held");
+  });
+
   test("adds no states to a field that is declared unordered, which a pass lists", async () => {
     const isFull = never(({ keys }) => keysOf(keys).length > 3);
     for (const node of [plain, object]) {
@@ -181,11 +222,31 @@ describe.each(["prefix", "subset"])("with unsynced: %s", (unsynced) => {
     expect((await recovers("abc")).verdict).toBe("violated");
   });
 
+  test("a crash puts a deleted entry back where it was", async () => {
+    const recovers = writing((keys) => keys.delete("a"));
+    expect((await recovers("abc")).verdict).toBe("violated");
+    expect((await recovers("bca")).verdict).toBe("held");
+  });
+
   test("an unordered field loses entries, but has no order to lose", async () => {
     const recovers = writing((keys) => keys.delete("a") && keys.add("d"), { unordered: ["keys"] });
     expect((await recovers("bcd")).verdict).toBe("violated");
     expect((await recovers("other")).verdict).toBe("held");
   });
+});
+
+test("a handler must not depend on the position of a key that has been undefined", async () => {
+  function put(self: Loose, { key }: Loose) {
+    self.answers[key] = key;
+    self.all = Object.values(self.answers).join("");
+  }
+  const node = nodeWith(() => ({ answers: { a: undefined, b: undefined, c: undefined }, all: "" }), { on: { put } });
+  const model = modelWith(
+    node,
+    never(({ all }) => all.length > 3),
+    PUTS,
+  );
+  await expect(check(model)).rejects.toMatchObject({ code: "SYN013", hint: expect.stringContaining("Use null") });
 });
 
 test("a search that order has multiplied names the field", async () => {

@@ -9,6 +9,7 @@ import { inspect, isDeepStrictEqual } from "node:util";
 import { current, isDraft, isDraftable } from "immer";
 import { SynodError } from "../../../errors.ts";
 import { isBytes, toBytesSnapshot } from "../bytes.ts";
+import { isIdentical } from "../entry-order.ts";
 import { listMembers } from "../parts.ts";
 import { listDefinedKeys, mapParts, type Value } from "../value.ts";
 import { requireFinished } from "./call.ts";
@@ -74,13 +75,15 @@ export function resolveNextState(
 ): object {
   // An object of another kind, or one that the reducer has stored in its state, was returned by accident.
   if (Object.getPrototypeOf(copy) !== Object.getPrototypeOf(before) || containsObject(drafted, itself)) return drafted;
-  // So was a message or an event. An object that equals the drafted state changes nothing.
-  if ([drafted, ...exchanged].some((each) => isDeepStrictEqual(each, copy))) return drafted;
+  // So was a message or an event.
+  if (exchanged.some((each) => isDeepStrictEqual(each, copy))) return drafted;
+  const hasMutated = drafted !== before;
+  // An object that equals the drafted state can change only the order of its entries.
+  if (isDeepStrictEqual(drafted, copy)) return hasMutated || isIdentical(drafted, copy) ? drafted : copy;
   const fields = Array.isArray(copy) ? [] : listDefinedKeys(before as Record<string, Value>);
   const missing = fields.filter((field) => !Object.hasOwn(copy, field));
   // An object that has none of the state's fields is not meant as a state.
   if (fields.length > 0 && missing.length === fields.length) return drafted;
-  const hasMutated = drafted !== before;
   const isWhole = missing.length === 0 || isOtherVariant(copy, hasMutated);
   if (!hasMutated) {
     if (isWhole) return copy;
