@@ -18,14 +18,13 @@ export class LeftMessages {
     if (network.kind === "set") return [];
     const left = [...this.types].sort();
     const read = left.find((type) => this.typesRead.has(type) || this.typesRead.has(undefined));
+    const affected = [
+      read !== undefined && "a property reads it",
+      checksProgress && "progress may need it",
+      !isBuiltIn(network) && "the custom network may depend on it",
+    ].find(Boolean);
     const type = read ?? left[0];
-    if (type === undefined || (read === undefined && !checksProgress && isBuiltIn(network))) return [];
-    const affected =
-      read !== undefined
-        ? "a property reads it"
-        : checksProgress
-          ? "progress may need it"
-          : "the custom network may depend on it";
+    if (type === undefined || affected === undefined) return [];
     const sentence =
       `noop: "leave" keeps an ignored ${type} message in flight, and ${affected}; ` +
       "use bag(), on which it is dropped, unless the real receiver defers it";
