@@ -81,7 +81,7 @@ function describeCoverageLimits(
   const searches = listSearches(passes);
   const uncovered = listCommonOmissions(passes);
   const values = searches.length > 0 ? listUnsearchedValues(listSimulations(passes), searches) : [];
-  const sizes = verbose || values.length <= MAX_NAMED_PARAMETERS ? values : [`other sizes such as ${values[0]}`];
+  const sizes = verbose || values.length <= MAX_NAMED_PARAMETERS ? values : [`sizes such as ${values[0]}`];
   // What every search leaves out, but not every pass, is covered by random runs alone.
   const sampled = [...exclude(listCommonOmissions(searches), uncovered), ...sizes];
   const scope = isComplete ? "" : " by the configurations that passed";

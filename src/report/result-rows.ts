@@ -7,7 +7,7 @@ import { addSeparators, formatCount } from "../base/numbers.ts";
 import { listFailures } from "../job/result/failures.ts";
 import type { CompletedOutcome, ConfigurationResult } from "../job/result/outcome.ts";
 import { countRunsMade } from "../random/simulate/results/result.ts";
-import { isFromDiagrams } from "../search/analysis/result.ts";
+import { type CheckResult, isFromDiagrams } from "../search/analysis/result.ts";
 import { describeNearRuns } from "./near.ts";
 import {
   compact,
@@ -108,9 +108,21 @@ function describeRow({ result, about: [, description] = ["", ""] }: ResultRow): 
 function formatFigure(result: ConfigurationResult): string {
   const [failure] = listFailures(result);
   if (failure !== undefined) return formatCount((failure.shrunk ?? failure).counterexample.steps.length);
-  return result.method === "runs"
-    ? formatCount(countRunsMade(result))
-    : addSeparators(result.exactDistinct ?? String(result.distinct));
+  return result.method === "runs" ? formatCount(countRunsMade(result)) : formatStates(result);
+}
+
+/** From this count on, the digits would crowd out the description of a row. JSON has them all. */
+const MANY_STATES = 1e10;
+const ROUNDED = new Intl.NumberFormat("en", {
+  notation: "compact",
+  compactDisplay: "long",
+  maximumSignificantDigits: 3,
+});
+
+function formatStates({ distinct, exactDistinct }: CheckResult): string {
+  // No word for more than trillions is widely known.
+  const isRounded = distinct >= MANY_STATES && distinct < 1e15;
+  return isRounded ? ROUNDED.format(distinct) : addSeparators(exactDistinct ?? String(distinct));
 }
 
 /** Renders the caveats and warnings below a row. A result without a verdict has a report of its own, and gets none. */

@@ -70,7 +70,7 @@ export function describeStateAssumptions({ unordered = [], assumedViews = [], fa
   const { clock = [], random = [] } = faked ?? {};
   const withBoth = clock.filter((role) => random.includes(role));
   return compact(
-    formatLabelledNames("assumes that order does not matter in", unordered),
+    formatLabelledNames("assumes no order in", unordered),
     formatLabelledNames("assumes that `view` shows all that matters of an object (spot checks agree)", assumedViews),
     formatLabelledNames("covers only a fake clock and one sequence of random numbers", withBoth),
     formatLabelledNames("covers only a fake clock", exclude(clock, random)),
