@@ -10,7 +10,7 @@ import { LARGEST, pinned, spaces, WITH_FACTS } from "./spaces.ts";
 const TAKEOVER = "five-guarantees-takeover";
 
 const withoutDepth = [
-  holdsIn("served-three", { distinct: 32_093_386_060, notIdle: [] }, 0),
+  holdsIn("served-three", { distinct: 32_093_546_242, notIdle: [] }, 0),
   holdsIn(TAKEOVER, { distinct: WITH_FACTS[TAKEOVER], warnings: [] }, 0),
 ];
 
