@@ -16,7 +16,8 @@ import { sendHeartbeat } from "../../base/thread-status.ts";
 import { SynodError } from "../../errors.ts";
 import { restoreBuild } from "../define/builds.ts";
 import { readVisibleComponents, type TrackedViews } from "../define/evaluate.ts";
-import { type Address, type Event, isSameEvent, type Message, toEventKey, toEventOrderText } from "../define/event.ts";
+import { type Address, type Event, isSameEvent, type Message } from "../define/event.ts";
+import { toEventKey, toEventOrderText } from "../define/event-order.ts";
 import { createFaultTest } from "../define/exempt-faults.ts";
 import {
   createFilterForOutcome,

@@ -4,7 +4,8 @@
  * coverage use these attributes.
  */
 
-import { type Event, roleOf, stripOutcome, toEventKey } from "../../modelling/define/event.ts";
+import { type Event, roleOf, stripOutcome } from "../../modelling/define/event.ts";
+import { toEventKey } from "../../modelling/define/event-order.ts";
 import type { Fairness } from "../../modelling/define/liveness.ts";
 import type { System } from "../../modelling/define/system.ts";
 import type { Value } from "../../modelling/values/value.ts";
