@@ -32,7 +32,7 @@ export const correctModelFaults: readonly CaughtByTest[] = [
   {
     what: "the order of the sends to one receiver was an error on a bag",
     file: "src/modelling/define/network.ts",
-    right: "isUnordered?.(each) ?",
+    right: "ignoresSendOrder?.(each) ?",
     wrong: "false ?",
     test: SEND_ORDER,
     name: "only another node's messages are observed",

@@ -153,7 +153,7 @@ export const engineFaults: readonly CaughtByTest[] = [
   {
     what: "a crash can lose only the latest of the unsynced writes",
     file: "src/modelling/actors/disk.ts",
-    right: "[...(isSynced ? [] : (unsynced as UnsyncedCells)), ...replaced]",
+    right: "[...kept, ...extended, ...replaced]",
     wrong: "replaced",
     ...byFixedCase("several-unsynced-writes"),
   },

@@ -130,6 +130,7 @@ test("a handler that chooses may depend on the members of a Set, even if it catc
   const system = actorSystem({
     nodes: { manager: [manager], worker: Array.from({ length: 9 }, () => worker) },
     network,
+    unordered: ["done"],
   });
   expect(verdictOn(system, [...times(5, { message: { type: "done" } }), ...times(1, { action: "close" })])).toBe(
     "explained",
