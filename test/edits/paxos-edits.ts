@@ -53,7 +53,7 @@ export const edits = [
     wrong: "if (snapshot.executed !== self.executed) install",
   },
   {
-    violates: "resends-suffice",
+    violates: "termination",
     at: "paxos/burst",
     file: "client.ts",
     right: "for (const [number, command] of [...waiting].sort(([a], [b]) => a - b))",
