@@ -153,3 +153,21 @@ test.each([
 test("accepts a model whose crashes end connections", () => {
   expect(() => verdictOn(actorSystem({ ...both, faults: { restart: 1 } }), [])).not.toThrow(/does not support/);
 });
+
+test.each([..."abc"])("a log may show that %s came first in a Set, long after the lines that filled it", (first) => {
+  const node = defineNode<{ seen: Set<string>; ticks: number; first: string }, { type: "put"; key: string }>({
+    name: "node",
+    initial: () => ({ seen: new Set(), ticks: 0, first: "" }),
+    start(_, { send, self }) {
+      for (const key of "abc") send(self, { type: "put", key });
+    },
+    on: { put: ({ seen }, { key }) => void seen.add(key) },
+    actions: {
+      tick: { run: (self) => void self.ticks++ },
+      pick: { run: (self) => ({ ...self, first: [...self.seen][0] ?? "" }) },
+    },
+  });
+  const picks = { event: { action: "pick" }, after: { nodes: { node: { 0: { first } } } } };
+  const lines = [...times(3, { message: { type: "put" } }), ...times(2, { action: "tick" }), picks];
+  expect(verdictOn(actorSystem({ nodes: { node: [node] }, network }), lines)).toBe("explained");
+});

@@ -25,3 +25,11 @@ test("rejects a misspelled invariant and an empty list of calls", () => {
 test.each([async () => false, () => violation("wrong")])("`holds` must return true or false: %#", async (holds) => {
   await expect(check(checkable(counter, { calls, holds: holds as never }))).rejects.toMatchObject({ code: "SYN017" });
 });
+
+test("rejects a command that depends on the order of keys", async () => {
+  const queue = replicatedLog({
+    initial: { jobs: { a: 1, b: 2 } },
+    commands: { first: ({ jobs }) => ({ reply: Object.keys(jobs)[0] }) },
+  });
+  await expect(check(checkable(queue, { calls: [["first"]] }))).rejects.toMatchObject({ code: "SYN013" });
+});

@@ -3,7 +3,7 @@ import { actorSystem, bag, defineNode } from "synod";
 import { expect, test } from "vitest";
 import type { Effect, System } from "../../../src/modelling/define/system.ts";
 import { describeStepDifference } from "../../../src/tools/mutants/difference.ts";
-import type { CallDifference } from "../../../src/tools/mutants/recording.ts";
+import { type CallDifference, findFirstDifference } from "../../../src/tools/mutants/recording.ts";
 
 const node = defineNode<{ count: number; secret: number }, { readonly type: "note" }>({
   name: "node",
@@ -38,4 +38,24 @@ test("the difference of a mutant leaves out hidden fields", () => {
   expect(describeStepDifference(difference, system)).toBe(
     "on go, node 0 sets count to 2 instead of 1, sends note with other content",
   );
+});
+
+test("a mutant that changes only the order of a Set differs, and the sentence shows both orders", () => {
+  const modelStoring = (keys: string) => {
+    const cache = defineNode<{ keys: Set<string> }, never>({
+      name: "cache",
+      initial: () => ({ keys: new Set() }),
+      on: {},
+      actions: { fill: { run: () => ({ keys: new Set(keys) }) } },
+    });
+    const system = actorSystem({ nodes: { cache: [cache] }, network: bag() }) as System<unknown>;
+    return { name: "cache", parameters: {}, system, properties: [] };
+  };
+  const original = modelStoring("ab").system;
+  const calls = original.groups.map(({ reads, expand }, group) => {
+    const values = reads.map((component) => original.initial[0]?.[component]);
+    return { system: 0, group, method: "expand", values, eventFilter: undefined, answer: expand(values) } as const;
+  });
+  const difference = findFirstDifference(calls, modelStoring("ba"), () => false) as CallDifference;
+  expect(describeStepDifference(difference, original)).toBe("on fill, cache 0 sets keys to {b, a} instead of {a, b}");
 });
