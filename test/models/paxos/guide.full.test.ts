@@ -41,7 +41,7 @@ test("the page's commands work, and the lecture's rule fails only if requests ca
   const { stdout, code } = await run(folder, ["check", "paxos/burst"]);
   expect(code).toBe(1);
   expect(stdout).toContain("✗ termination  paxos/burst  violated by a run that ends after 12 steps");
-  expect(stdout).toMatch(/client 0 → server 0 +request number 3, command a3 +votes\[0\]/);
+  expect(stdout).toMatch(/client 0 → server 0 +request number 3, command a3 +voted slot 0/);
   expect(stdout).toContain("client 0 has no reply to request a1");
   expect(typeErrorsIn(folder, { module: "nodenext" }, ["paxos"])).toBe("");
   expect(await run(folder, ["check", "paxos/burst", "--set", "outstanding=1"])).toMatchObject({ code: 0 });
