@@ -9,10 +9,10 @@
  * and a crash leaves 1, 2 or 3.
  *
  * With `"subset"`, a lost deletion puts an entry of a Map or a Set back where it was, and all moves of entries are lost
- * or kept together. For that, a further cell lists the keys in their earliest order, once one is deleted or moved.
+ * or kept together. For that, a further cell lists the keys in both orders, once one is deleted or moved.
  */
 
-import { dedupe, sortBy } from "../../base/lists.ts";
+import { sortBy } from "../../base/lists.ts";
 import type { Update } from "../define/system.ts";
 import { isIdentical, sortFields, toExactText, type UnorderedFields } from "../values/entry-order.ts";
 import { canonicalText, dedupeByValue, sameValue, type Value, type ValueRecord } from "../values/value.ts";
@@ -95,22 +95,33 @@ function listKeys(local: Value, name: string): Value[] {
 
 const isOrderCell = ([location]: DiskCell) => location[1] === "order";
 
-/** Returns the keys in an order cell of a field, if there is one among the cells. */
-const findEarliestKeys = (cells: readonly DiskCell[], name: string | undefined) =>
-  cells.find((cell) => isOrderCell(cell) && cell[0][0] === name)?.[1][0] as Value[] | undefined;
+/** The content of an order cell: the keys since the last sync, with the deleted ones, without and with their moves. */
+type KeyOrders = { readonly earliest: readonly Value[]; readonly moved: readonly Value[] };
 
-/** Orders entries as they were before the unsynced writes or, with `keepsMoves`, as those writes have moved them. */
-function createArranger(unsynced: UnsyncedCells, local: Value, keepsMoves: boolean): EntryArranger {
+const findKeyOrders = (cells: readonly DiskCell[], name: string | undefined) =>
+  cells.find((cell) => isOrderCell(cell) && cell[0][0] === name)?.[1][0] as KeyOrders | undefined;
+
+const indexKeys = (keys: readonly Value[]) => new Map(keys.map((key, at) => [canonicalText(key), at]));
+
+/** Adds what a later list of the keys shows. From the first that is new or out of order, they have gone to the end. */
+function extendKeyOrders(known: KeyOrders | undefined, keys: readonly Value[]): KeyOrders {
+  const { earliest = [], moved = [] } = known ?? {};
+  const before = indexKeys(moved);
+  const positions = keys.map((key) => before.get(canonicalText(key)) ?? -1);
+  const firstMoved = positions.findIndex((position, at) => position <= (positions[at - 1] ?? -1));
+  const appended = firstMoved < 0 ? [] : keys.slice(firstMoved);
+  const atEnd = indexKeys(appended);
+  return {
+    earliest: dedupeByValue([...earliest, ...keys]),
+    moved: [...moved.filter((key) => !atEnd.has(canonicalText(key))), ...appended],
+  };
+}
+
+/** Orders entries as they were before the unsynced writes, or as those writes have moved them. */
+function createArranger(unsynced: UnsyncedCells, local: Value, order: keyof KeyOrders): EntryArranger {
   return (name = "", entries) => {
-    const latest = listKeys(local, name).map((key) => canonicalText(key));
-    const earliest = (findEarliestKeys(unsynced, name) ?? []).map((key) => canonicalText(key));
-    const [present, moved] = [new Set(latest), latest.values()];
-    // The keys that are still present fill the places of such keys in their latest order.
-    const keys = dedupe([...earliest, ...latest]).map((key) =>
-      keepsMoves && present.has(key) ? moved.next().value : key,
-    );
-    const positions = new Map(keys.map((key, at) => [key, at]));
-    return sortBy(entries, ([key]) => positions.get(canonicalText(key)) ?? keys.length);
+    const positions = indexKeys(extendKeyOrders(findKeyOrders(unsynced, name), listKeys(local, name))[order]);
+    return sortBy(entries, ([key]) => positions.get(canonicalText(key)) ?? positions.size);
   };
 }
 
@@ -150,11 +161,13 @@ export function createWriteUpdate(
   if (!isSynced && replaced.length + orders.length === 0) return undefined;
   const apply = (unsynced: Value): UnsyncedCells => {
     const known = isSynced ? [] : (unsynced as UnsyncedCells);
-    const extended = orders.map(([location, [keys]]): DiskCell => {
-      const all = [...(findEarliestKeys(known, location[0]) ?? []), ...(keys as Value[])];
-      return [location, [dedupeByValue(all)]];
-    });
-    const kept = known.filter((cell) => !isOrderCell(cell) || findEarliestKeys(orders, cell[0][0]) === undefined);
+    const extended = orders.map(
+      ([location, [keys]]): DiskCell => [
+        location,
+        [extendKeyOrders(findKeyOrders(known, location[0]), keys as Value[])],
+      ],
+    );
+    const kept = known.filter((cell) => !isOrderCell(cell) || !orders.some(([[name]]) => name === cell[0][0]));
     const earlier = [...kept, ...extended, ...replaced];
     const byText = new Map(earlier.map((cell) => [toExactText(cell), cell]));
     // A cell that is back at an earlier content need not list it: a crash may leave the latest content anyway.
@@ -204,9 +217,8 @@ export function listCrashRemains(
     if (mixtures.length > MAX_OUTCOMES) throw createOutcomeLimitError(what, "Sync more often, or write fewer items.");
   }
   const all = new Map<string, CrashRemains>();
-  const arrangers = (unsynced.some(isOrderCell) ? [true, false] : [true]).map((keepsMoves) =>
-    createArranger(unsynced, local, keepsMoves),
-  );
+  const orders = unsynced.some(isOrderCell) ? (["moved", "earliest"] as const) : (["moved"] as const);
+  const arrangers = orders.map((order) => createArranger(unsynced, local, order));
   const contents = arrangers.flatMap((arrange) =>
     mixtures.map((cells) => toDurableFields([...cells.values()], arrange)),
   );

@@ -228,6 +228,12 @@ describe.each(["prefix", "subset"])("with unsynced: %s", (unsynced) => {
     expect((await recovers("bca")).verdict).toBe("held");
   });
 
+  test("a lost deletion does not swap the entries that stay", async () => {
+    const recovers = writing((keys) => keys.delete("a") && keys.add("a") && keys.delete("b"));
+    expect((await recovers("bca")).verdict).toBe(unsynced === "subset" ? "violated" : "held");
+    expect((await recovers("cba")).verdict).toBe("held");
+  });
+
   test("an unordered field loses entries, but has no order to lose", async () => {
     const recovers = writing((keys) => keys.delete("a") && keys.add("d"), { unordered: ["keys"] });
     expect((await recovers("bcd")).verdict).toBe("violated");
@@ -247,6 +253,47 @@ test("a handler must not depend on the position of a key that has been undefined
     PUTS,
   );
   await expect(check(model)).rejects.toMatchObject({ code: "SYN013", hint: expect.stringContaining("Use null") });
+});
+
+describe("a node that takes some steps in turn", () => {
+  function checkSteps(initial: () => object, steps: Loose[], isBad: (node: Loose) => boolean, more: object = {}) {
+    const next = {
+      enabled: ({ done }: Loose) => done < steps.length,
+      run: (self: Loose) => steps[self.done++](self),
+    };
+    const node = nodeWith(() => ({ ...initial(), done: 0 }), { actions: { next } });
+    return check(modelWith(node, never(isBad), [], more));
+  }
+
+  test("may depend on the order of the keys beside one that stays undefined", async () => {
+    const initial = () => ({ entry: { key: "k", value: 1, ttl: undefined }, saved: "" });
+    const save = (self: Loose) => void Object.assign(self, { saved: JSON.stringify(self.entry) });
+    expect((await checkSteps(initial, [save], ({ saved }) => saved.length > 99)).verdict).toBe("held");
+  });
+
+  test("may set undefined fields beside an unordered one", async () => {
+    const initial = () => ({ leader: undefined, term: undefined, votes: new Set() });
+    const elect = (self: Loose) => void Object.assign(self, { term: 1, leader: "a" });
+    const result = await checkSteps(initial, [elect], ({ term }) => term === 2, { unordered: ["votes"] });
+    expect(result.verdict).toBe("held");
+  });
+
+  test("does not pass if an unordered field shares its Set", async () => {
+    const share = (self: Loose) => {
+      self.members = new Set("ab");
+      self.waiting = self.members;
+    };
+    const steps = [share, (self: Loose) => void self.waiting.delete("a")];
+    const initial = () => ({ members: new Set(), waiting: new Set() });
+    const result = await checkSteps(initial, steps, ({ members }) => members.size === 1, { unordered: ["waiting"] });
+    expect(result.warnings).toContainEqual(expect.stringContaining("one object in both members and waiting"));
+  });
+
+  test("keeps the order that it returns after a change to its draft", async () => {
+    const reverse = (self: Loose) => ({ ...self, keys: new Set("cba") });
+    const initial = () => ({ keys: new Set("abc") });
+    expect((await checkSteps(initial, [reverse], ({ keys }) => [...keys][0] === "c")).verdict).toBe("violated");
+  });
 });
 
 test("a search that order has multiplied names the field", async () => {

@@ -79,7 +79,7 @@ export function resolveNextState(
   if (exchanged.some((each) => isDeepStrictEqual(each, copy))) return drafted;
   const hasMutated = drafted !== before;
   // An object that equals the drafted state can change only the order of its entries.
-  if (isDeepStrictEqual(drafted, copy)) return hasMutated || isIdentical(drafted, copy) ? drafted : copy;
+  if (isDeepStrictEqual(drafted, copy)) return isIdentical(drafted, copy) ? drafted : copy;
   const fields = Array.isArray(copy) ? [] : listDefinedKeys(before as Record<string, Value>);
   const missing = fields.filter((field) => !Object.hasOwn(copy, field));
   // An object that has none of the state's fields is not meant as a state.
