@@ -52,7 +52,8 @@ export function linearizability<State, Call, Result>(
     },
     observeCrash: (seen, { isBlank }, client) => (isBlank ? markForgotten(seen, client) : seen),
   };
-  return { observers: { history }, properties: over(selectHistory<Call, Result>, [linearizable(object, limits)]) };
+  const invariant = Object.assign(linearizable(object, limits), { isViolationPermanent: true } as const);
+  return { observers: { history }, properties: over(selectHistory<Call, Result>, [invariant]) };
 }
 
 function selectHistory<Call, Result>({ observed }: { readonly observed: { readonly history: History<Call, Result> } }) {

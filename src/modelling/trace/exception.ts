@@ -27,7 +27,7 @@ import { createCutOffError } from "../define/fault-free-tally.ts";
 import { isViewMutationError } from "../define/host.ts";
 import { pickParameterFields } from "../define/instances.ts";
 import { type Checkable, requireProperty } from "../define/model.ts";
-import type { ParameterAssignment } from "../define/parameters.ts";
+import type { ParameterAssignment, ParameterValues } from "../define/parameters.ts";
 import { always, isEvaluable, isLiveness, isRecovery, type Property, step } from "../define/property.ts";
 import type { System } from "../define/system.ts";
 import { findFreezingHint } from "../values/frozen-drafts.ts";
@@ -60,6 +60,8 @@ export interface RandomRunOrigin {
 
 interface RunBeforeException extends Omit<EventSequence, "loop">, Pick<Replay, "retimed"> {
   readonly random?: RandomRunOrigin | undefined;
+  /** The parameter values of a random run, if its seed and number give others. */
+  readonly drawn?: ParameterValues | undefined;
   /** Set if the method that found the run does not find shortest runs. Every random run counts as such. */
   readonly mayHaveDetours?: boolean;
 }

@@ -8,9 +8,9 @@ import { SEED } from "../../check/random-runs.ts";
 import { instantiateDraw, pickParameterFields } from "../../modelling/define/instances.ts";
 import { type Checkable, prepareForCheck } from "../../modelling/define/model.ts";
 import type { ParameterValues } from "../../modelling/define/parameters.ts";
-import { attachTrace } from "../../modelling/trace/exception.ts";
+import { attachTrace, ThrownAfter } from "../../modelling/trace/exception.ts";
 import { ChunkSequence } from "../../random/simulate/chunks.ts";
-import { DrawSequence } from "../../random/simulate/draws/sequence.ts";
+import { DrawSequence, drawInstance } from "../../random/simulate/draws/sequence.ts";
 import { RandomRunner, type RunnerFailure } from "../../random/simulate/runner.ts";
 import { replaySchedule } from "../../random/walk/resolve-schedule.ts";
 import { reproduceViolation } from "../../search/analysis/counterexample.ts";
@@ -49,9 +49,17 @@ export function playChunk(
   maxWork = Number.POSITIVE_INFINITY,
 ): ChunkResult {
   const instance = prepareForCheck(instantiateDraw(model, chunk.drawn), []);
+  const getInstance = (drawn: ParameterValues | undefined) => (drawn ? instantiateDraw(model, drawn) : instance);
   const isOfDraw = chunk.drawn !== undefined;
   try {
-    const runner = new RandomRunner(instance, { seed: SEED, depth: model.depth, audit: "none", isOfDraw, isOver });
+    const runner = new RandomRunner(instance, {
+      seed: SEED,
+      depth: model.depth,
+      audit: "none",
+      isOfDraw,
+      drawInstance: (random) => drawInstance(model, random),
+      isOver,
+    });
     let runs = 0;
     while (runs < chunk.runs && runner.work < maxWork && runner.failures.length === 0) {
       // "left" means that `isOver` has stopped the run before its end.
@@ -59,9 +67,9 @@ export function playChunk(
       runs++;
     }
     const [failure] = runner.failures;
-    return { runs, work: runner.work, counterexample: failure && confirmFailure(instance, failure) };
+    return { runs, work: runner.work, counterexample: failure && confirmFailure(getInstance(failure.drawn), failure) };
   } catch (thrown) {
-    throw attachTrace(instance, thrown);
+    throw attachTrace(getInstance(thrown instanceof ThrownAfter ? thrown.after.drawn : undefined), thrown);
   }
 }
 

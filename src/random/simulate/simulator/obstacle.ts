@@ -16,18 +16,16 @@ import type { RandomWalk } from "../../walk/walk.ts";
 export function findSimulatorObstacle(system: System<unknown>): string | undefined {
   const { components, initial } = system;
   if (!hasNodes(system)) return "it needs an actorSystem with nodes";
-  if (system.assumptions !== undefined) return "it does not support `time`";
   if (system.requests !== undefined) return "it does not support sequential code";
   const actors = getCompiledActors(system);
   if (actors === undefined)
     return "it needs a built-in network, a system whose steps have not been replaced, and this version of Synod";
   const nonRecordNode = actors.steps.find(({ node }) => !initial.every((values) => isRecord(values[node.local])));
   if (nonRecordNode !== undefined) return `the state of ${nonRecordNode.node.identity.address} is not a plain object`;
-  // The other internal components that can occur here list cut links or ended connections, and must start empty.
   const isIntact = ({ internal }: (typeof components)[number], at: number) =>
-    internal === undefined ||
-    internal === "disk" ||
+    (internal !== "cut links" && internal !== "connections") ||
     initial.every((values) => sameValue([...(values[at] as Iterable<unknown>)], []));
+  if (system.assumptions !== undefined && system.isContinued) return "it cannot start with running clocks";
   return components.every(isIntact) ? undefined : "it cannot start with cut links or ended connections";
 }
 

@@ -8,7 +8,7 @@ import { sameValue } from "../../../modelling/values/value.ts";
 import { applyStep, type WalkStep } from "../../walk/step.ts";
 import type { RandomWalk, StepPlace } from "../../walk/walk.ts";
 import type { CheckedWalk } from "../checking/checked-walk.ts";
-import type { LiveStepOutcome, SimulatorHistory } from "./history.ts";
+import { type LiveStepOutcome, listEventsInOrder, type SimulatorHistory } from "./history.ts";
 
 export interface HistoryReplayHooks {
   /** Returns whether to take a step, given its position in the history. */
@@ -28,10 +28,12 @@ export function replayHistory<State>(
 ): void {
   let isOver = false;
   checked.start(history.initial);
-  for (const [at, event] of history.events.entries()) {
+  for (const [at, event] of listEventsInOrder(history)) {
     if (checked.end !== undefined) break;
     beforeStep?.();
-    const place = findClosestStep(checked.walk, event, history.outcomes.get(at));
+    const find = (wanted: Event) => findClosestStep(checked.walk, wanted, history.outcomes.get(at));
+    // With `time`, every other restart of a timer gives it another event.
+    const place = find(event) ?? (event.kind === "timeout" ? find({ ...event, turn: 1 }) : undefined);
     if (place === undefined) continue;
     if (mayTake?.(place[2], at) === false) break;
     checked.take(...place);

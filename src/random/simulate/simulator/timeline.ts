@@ -9,10 +9,10 @@
  * missing is lost if the budget allows that, and otherwise stays in flight.
  */
 
-import type { Address } from "../../../modelling/define/event.ts";
 import type { NodeFault } from "../../../modelling/define/event-kinds.ts";
 import type { Random } from "../../walk/random.ts";
 import { Agenda, type AgendaEntry } from "./agenda.ts";
+import type { FaultFreePhase, StepChooser } from "./chooser.ts";
 import {
   drawConditions,
   drawTreatment,
@@ -27,16 +27,6 @@ import { type LiveNode, LiveTrigger } from "./live-node.ts";
 import type { LiveStepCause, LiveSystem } from "./live-system.ts";
 import { Packet } from "./packets.ts";
 import { NetworkSides } from "./sides.ts";
-
-/** How the fault-free phase goes. */
-export interface FaultFreePhase {
-  /** The nodes that take no more steps. */
-  readonly down: readonly Address[];
-  /** Whether the messages of the faulty phase never arrive. */
-  readonly dropsMessages: boolean;
-  /** The number of timeouts after which timers stop. */
-  readonly within: number;
-}
 
 /** What the timeline knows about a node. */
 interface TimelineNodeState {
@@ -86,7 +76,7 @@ interface ScheduledCrash {
 /** "partition" and "heal" begin and end a real partition, and "calm" marks the end of the faulty phase. */
 type TimelineEvent = LiveStepCause | ScheduledCrash | "disturbance" | "partition" | "heal" | "calm";
 
-export class SimulatorTimeline {
+export class SimulatorTimeline implements StepChooser {
   readonly conditions: RunConditions;
   private readonly live: LiveSystem<unknown>;
   private readonly random: Random;
@@ -118,6 +108,7 @@ export class SimulatorTimeline {
     this.live = live;
     this.random = random;
     this.conditions = drawConditions(random, live, timeouts);
+    live.history.conditions = this.conditions;
     this.sides = new NetworkSides(live.nodes, this.conditions, random);
     this.hasFewTimeouts = hasFewTimeouts(timeouts);
     this.reserve = this.hasFewTimeouts || !Number.isFinite(timeouts) ? -1 : RESERVED_SHARE * timeouts;
@@ -133,16 +124,14 @@ export class SimulatorTimeline {
     else if (!random.oneIn(3)) this.sides.cutOffMinority();
   }
 
-  /** The time since the faults have ended, in timeouts. */
-  get faultFreeDuration(): number {
-    return (this.agenda.now - this.faultFreeSince) / TIMEOUT;
+  get hasSettled(): boolean {
+    return this.agenda.now - this.faultFreeSince > TIMEOUT;
   }
 
-  private get isPastDeadline(): boolean {
-    return this.agenda.now > this.deadline;
+  get awaitsTimers(): boolean {
+    return this.agenda.now <= this.deadline && this.live.getRemainingBudget("timeout") > 0;
   }
 
-  /** Takes a step. Returns false instead when the faulty phase is over or, after `endFaults`, when the run is. */
   step(): boolean {
     const { agenda, live } = this;
     if (this.phase !== "calm" && live.getRemainingBudget("timeout") < this.reserve) return false;
@@ -159,7 +148,6 @@ export class SimulatorTimeline {
     }
   }
 
-  /** Begins the fault-free phase. */
   endFaults({ down, dropsMessages, within }: FaultFreePhase): void {
     const { live, agenda } = this;
     this.phase = "calm";
@@ -304,7 +292,7 @@ export class SimulatorTimeline {
   }
 
   private mayTimeOut({ node }: LiveTrigger, isForced: boolean): boolean {
-    if (!this.live.allows("timeout", node) || this.isPastDeadline) return false;
+    if (!this.live.allows("timeout", node) || !this.awaitsTimers) return false;
     // A small timeout budget is mostly saved for forced leader changes and for the fault-free phase.
     return isForced || !this.hasFewTimeouts || this.phase === "calm" || this.random.oneIn(ONE_IN.unforcedTimeout);
   }

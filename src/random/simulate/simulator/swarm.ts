@@ -1,0 +1,66 @@
+/**
+ * Draws the rates of a run that uniform.ts chooses, as in swarm testing (Groce et al., 2012). One bug needs calls that
+ * overlap and another needs a quiet cluster, so the rates differ by orders of magnitude, and each kind of misfortune is
+ * absent from many runs. A value that is repeated in a list is more likely to be picked.
+ */
+
+import type { Random } from "../../walk/random.ts";
+
+export interface SwarmRates {
+  /** The most steps of the faulty phase. */
+  readonly length: number;
+  /** The weights of firing a timer and of taking an action, where delivering a message has 1. */
+  readonly timer: number;
+  readonly action: number;
+  /** What a rare step adds to the chance that a timer fires next. */
+  readonly timerAfterRareStep: number;
+  /** The chances of faults in a step. A crash, a pause or a partition has its full chance only after a rare step. */
+  readonly crash: number;
+  readonly loss: number;
+  readonly duplication: number;
+  readonly healing: number;
+  /** The chance that a type of message is never duplicated, which leaves the budget to the others. */
+  readonly unduplicated: number;
+  /** The chance that a broadcast reaches only a bare majority. */
+  readonly bareMajority: number;
+  /** The chance that a message of a rare step is late. */
+  readonly lateness: number;
+  /** The chances, in each period of the run, that a timer or an action is switched off, and that a node is cut off. */
+  readonly switchedOff: number;
+  readonly isolation: number;
+}
+
+export function drawSwarmRates(random: Random): SwarmRates {
+  return {
+    length: random.oneIn(20) ? 2000 : 400,
+    timer: random.pick([0.003, 0.02, 0.12]),
+    action: random.pick([0.003, 0.03, 0.15, 0.6]),
+    timerAfterRareStep: random.pick([0, 0.15]),
+    crash: random.pick([0, 0.04, 0.04, 0.15]),
+    loss: random.pick([0, 0, 0.02]),
+    duplication: random.pick([0.02, 0.08]),
+    healing: random.pick([0.003, 0.03]),
+    unduplicated: random.pick([0, 0.75]),
+    bareMajority: random.pick([0, 0.5, 1]),
+    lateness: random.pick([0, 0.15]),
+    switchedOff: random.pick([0, 0, 0, 0, 0.3, 0.6]),
+    isolation: random.pick([0, 0, 0, 0.6]),
+  };
+}
+
+/** The rates of the fault-free phase. It is short, and mostly lets the remaining calls show what the faults have done. */
+export const FAULT_FREE_RATES: SwarmRates = {
+  length: 60,
+  timer: 0.05,
+  action: 0.3,
+  timerAfterRareStep: 0,
+  crash: 0,
+  loss: 0,
+  duplication: 0,
+  healing: 1,
+  unduplicated: 0,
+  bareMajority: 0,
+  lateness: 0,
+  switchedOff: 0,
+  isolation: 0,
+};
