@@ -153,7 +153,7 @@ function toConfigurationRow({ name, about, expect, full, simulateOnly, runs }: L
   const remarks = compact(
     expect && `must violate ${expect.violates}`,
     full && "only with --full",
-    simulateOnly && (runs === undefined ? SIMULATE_ONLY : pluralise(runs, "random run")),
+    simulateOnly && (runs === undefined ? SIMULATE_ONLY : `at least ${pluralise(runs, "random run")}`),
   );
   return [name, remarks.length === 0 ? about : `${about} (${remarks.join("; ")})`];
 }

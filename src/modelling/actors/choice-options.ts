@@ -13,8 +13,10 @@ import { createDefinitionError, SynodError } from "../../errors.ts";
 import { detached } from "../values/purity/return-values.ts";
 import { canonicalText, createRootPath, describeKind, type ValuePath } from "../values/value.ts";
 
-/** The limit on the outcomes of one event. */
+/** The limit on the outcomes of one event, where all of them are needed. A random run needs only one. */
 export const MAX_OUTCOMES = 10_000;
+/** The limit on the options of one choice. */
+const MAX_OPTIONS = 1_000_000;
 
 /** Below this number of options, sorting in every run costs less than caching the order. */
 const MIN_CACHED_OPTIONS = 16;
@@ -86,7 +88,20 @@ export function pickOption<T>(
 const createOptionPath = (what: string) => createRootPath(`${what}: option`);
 const serialiseOption = (option: unknown, path: ValuePath) => canonicalText(detached(option), path);
 
+/** The rankings of long arrays of primitives. Such an array is usually a constant, from which every step chooses. */
+const rankings = new WeakMap<readonly unknown[], OptionRanking>();
+
 function rankOptions(what: string, options: readonly unknown[]): OptionRanking {
+  if (options.length < MIN_CACHED_OPTIONS) return sortOptions(what, options);
+  const known = rankings.get(options);
+  const isInPlace = ({ option, position }: RankedOption) => typeof option !== "object" && options[position] === option;
+  if (known?.length === options.length && known.every(isInPlace)) return known;
+  const ranking = sortOptions(what, options);
+  rankings.set(options, ranking);
+  return ranking;
+}
+
+function sortOptions(what: string, options: readonly unknown[]): OptionRanking {
   const path = createOptionPath(what);
   const ranking = Array.from(options, (option, position) => ({
     option,
@@ -117,9 +132,9 @@ export function toOptionArray<T>(what: string, given: Iterable<T>): readonly T[]
   if (!Array.isArray(given))
     for (const option of given) {
       options.push(option);
-      if (options.length > MAX_OUTCOMES) break;
+      if (options.length > MAX_OPTIONS) break;
     }
-  if (options.length > MAX_OUTCOMES) throw createOutcomeLimitError(what);
+  if (options.length > MAX_OPTIONS) throw createOutcomeLimitError(what);
   if (options.length > 0) return options;
   throw createDefinitionError(
     `${what} chooses from no options`,

@@ -293,9 +293,10 @@ export function runChoicePaths<Result extends { readonly requests?: EnvironmentR
       const { count, taken } = choices[at] as HandlerChoice;
       const before = choices.slice(0, at).map(({ index }) => index);
       const rankings = choices.slice(0, at + 1).map(({ ranking }) => ranking);
-      for (let other = 1; other < count; other++) paths.push({ optionIndices: [...before, other], rankings });
       // The limit does not apply to the choices of `call.choose`, which have no `taken`.
-      if (taken !== undefined && paths.length > MAX_OUTCOMES) throw createOutcomeLimitError(what);
+      const needed = isEnough === undefined ? paths.length + count - 1 : results.length;
+      if (taken !== undefined && needed > MAX_OUTCOMES) throw createOutcomeLimitError(what);
+      for (let other = 1; other < count; other++) paths.push({ optionIndices: [...before, other], rankings });
     }
   }
   return results;

@@ -13,7 +13,6 @@ import { type Cache, SingleEntryCache } from "../../base/memo.ts";
 import { isFault } from "../define/event-kinds.ts";
 import { drawOptionIndex, type OutcomeSelection, type WantedOutcomes } from "../define/outcome-selection.ts";
 import { canonicalText, sameValue, type Value } from "../values/value.ts";
-import { MAX_OUTCOMES } from "./choice-options.ts";
 import { type ChoicePath, type HandlerChoice, runChoicePaths } from "./environment.ts";
 import type { EventResult } from "./results.ts";
 
@@ -113,10 +112,8 @@ export class HandlerOutcomes {
     const result = occurrence.prepare().run({ optionIndices: [], pick: createPicker(wanted) });
     const choices = getChoices(result);
     selection.counts = listOptionCounts(result);
-    // One run is not enough in two cases. Only all runs show whether the limit on outcomes is really exceeded. And if
-    // options are equal but distinct objects, each may lead to another outcome under the same event.
-    const mayExceedLimit = multiplyAll(selection.counts) > MAX_OUTCOMES;
-    if (mayExceedLimit || choices.some(({ copies }) => copies === undefined))
+    // If options are equal but distinct objects, each may lead to another outcome under the same event.
+    if (choices.some(({ copies }) => copies === undefined))
       return this.computeAll(occurrence).filter(({ event }) => sameValue(event.chose, result.event.chose));
     // A seed is passed only for an event that is known to have an effect, so even an idle outcome of it is a step.
     if ("seed" in wanted) return [this.toStutteringStep(occurrence.local, result)];

@@ -11,7 +11,7 @@ import type { LiveNode } from "./live-node.ts";
 /** One step in this many is sampled. */
 const SAMPLE_INTERVAL = 8;
 /** A run counts as revisiting after this many samples in a row without a new state. */
-const KNOWN_SAMPLES = 8;
+const KNOWN_SAMPLES = 6;
 
 export class RevisitDetector {
   private readonly seen = new Set<number>();

@@ -12,8 +12,6 @@ export interface SwarmRates {
   /** The weights of firing a timer and of taking an action, where delivering a message has 1. */
   readonly timer: number;
   readonly action: number;
-  /** What a rare step adds to the chance that a timer fires next. */
-  readonly timerAfterRareStep: number;
   /** The chances of faults in a step. A crash, a pause or a partition has its full chance only after a rare step. */
   readonly crash: number;
   readonly loss: number;
@@ -25,35 +23,34 @@ export interface SwarmRates {
   readonly bareMajority: number;
   /** The chance that a message of a rare step is late. */
   readonly lateness: number;
-  /** The chances, in each period of the run, that a timer or an action is switched off, and that a node is cut off. */
-  readonly switchedOff: number;
+  /** The chance that a rare step begins a period in which a node is cut off. */
   readonly isolation: number;
+  /** The chance that a timer or an action is switched off for a period. */
+  readonly switchedOff: number;
 }
 
 export function drawSwarmRates(random: Random): SwarmRates {
   return {
-    length: random.oneIn(20) ? 2000 : 400,
+    length: random.oneIn(20) ? 2000 : 250,
     timer: random.pick([0.003, 0.02, 0.12]),
-    action: random.pick([0.003, 0.03, 0.15, 0.6]),
-    timerAfterRareStep: random.pick([0, 0.15]),
-    crash: random.pick([0, 0.04, 0.04, 0.15]),
+    action: random.pick([0.003, 0.04, 0.2, 0.6, 0.6]),
+    crash: random.pick([0, 0.04, 0.1, 0.25]),
     loss: random.pick([0, 0, 0.02]),
     duplication: random.pick([0.02, 0.08]),
     healing: random.pick([0.003, 0.03]),
     unduplicated: random.pick([0, 0.75]),
     bareMajority: random.pick([0, 0.5, 1]),
     lateness: random.pick([0, 0.15]),
-    switchedOff: random.pick([0, 0, 0, 0, 0.3, 0.6]),
-    isolation: random.pick([0, 0, 0, 0.6]),
+    switchedOff: random.pick([0, 0, 0, 0, 0, 0, 0.25, 0.5]),
+    isolation: random.pick([0, 0, 0.03, 0.15]),
   };
 }
 
 /** The rates of the fault-free phase. It is short, and mostly lets the remaining calls show what the faults have done. */
 export const FAULT_FREE_RATES: SwarmRates = {
-  length: 60,
+  length: 40,
   timer: 0.05,
   action: 0.3,
-  timerAfterRareStep: 0,
   crash: 0,
   loss: 0,
   duplication: 0,

@@ -20,7 +20,7 @@ import { drawSwarmRates, FAULT_FREE_RATES, type SwarmRates } from "./swarm.ts";
 const PERIOD_LENGTH = 60;
 const LATE_INTERVAL = 20;
 /** The faulty phase ends once this many periods have ended for lack of new states. */
-const MAX_IDLE_PERIODS = 3;
+const MAX_IDLE_PERIODS = 2;
 /** A period also ends after this many draws in a row that were no step. */
 const MAX_TRIES = 30;
 
@@ -34,6 +34,8 @@ const NODE_FAULTS = ["restart", "destroy", "pause", "partition"] as const;
 export class UniformChooser implements StepChooser {
   readonly hasSettled = false;
   readonly awaitsTimers = false;
+  /** The sum of the rarities of all steps. */
+  novelty = 0;
   private readonly live: LiveSystem<unknown>;
   private readonly random: Random;
   private rates: SwarmRates;
@@ -60,6 +62,7 @@ export class UniformChooser implements StepChooser {
   /** The latest step of a node, and one over the number of steps of its kind so far. */
   private last: LiveStepCause | undefined;
   private rarity = 0;
+  private victim: LiveNode | undefined;
   private readonly stepCounts = new Map<number | undefined, number>();
 
   /** `live` must be at the start of a run. */
@@ -105,10 +108,8 @@ export class UniformChooser implements StepChooser {
     const { random, rates } = this;
     for (const { route } of this.triggers)
       this.weights.set(route.reducer, random.chance(rates.switchedOff) ? 0 : random.pick(TRIGGER_WEIGHTS));
-    const isolated = random.chance(rates.isolation) ? random.pick(this.live.nodes) : undefined;
-    const direction = random.pick(["out", "in", "both"]);
-    this.muted = direction === "in" ? undefined : isolated;
-    this.deafened = direction === "out" ? undefined : isolated;
+    this.muted = undefined;
+    this.deafened = undefined;
     if (random.oneIn(3)) this.pending.push(...this.held.splice(0));
   }
 
@@ -168,11 +169,10 @@ export class UniformChooser implements StepChooser {
       if (trigger.isTimer) timers += this.getWeight(trigger);
       else actions += this.getWeight(trigger);
     if (live.getRemainingBudget("timeout") === 0) timers = 0;
-    const timerRate = rates.timer + this.rarity * rates.timerAfterRareStep;
     const delivery = Math.min(1, pending.length);
     const action = rates.action * Math.min(1, actions);
-    const timer = timerRate * Math.min(1, timers);
-    const time = live.clocks === undefined ? 0 : timerRate;
+    const timer = rates.timer * Math.min(1, timers);
+    const time = live.clocks === undefined ? 0 : rates.timer;
     const lot = random.fraction() * (delivery + action + timer + time);
     if (lot < delivery) return this.deliver(random.remove(pending));
     if (lot < delivery + action) return this.fire(false, actions);
@@ -234,6 +234,7 @@ export class UniformChooser implements StepChooser {
     const count = (stepCounts.get(live.stepKind) ?? 0) + 1;
     stepCounts.set(live.stepKind, count);
     this.rarity = (activity.isSilent ? SILENT_RARITY : 1) / count;
+    this.novelty += this.rarity;
     this.last = cause;
     if (cause instanceof Packet && this.mayDuplicate(cause)) this.delivered.push(cause);
     return true;
@@ -243,10 +244,20 @@ export class UniformChooser implements StepChooser {
 
   private tryFault(): boolean {
     const { live, random, rates, pending } = this;
+    if (random.chance(rates.isolation * this.rarity)) this.isolate();
     if (random.chance(rates.crash * this.rarity)) return this.disturb();
     if (this.delivered.length > 0 && random.chance(rates.duplication)) return this.duplicate();
     if (pending.length > 0 && random.chance(rates.loss)) return this.injectFault("lose", random.pick(pending));
     return live.isPartitioned && random.chance(rates.healing) && live.heal();
+  }
+
+  /** Holds back the messages from a node, to it, or both, for the rest of the period. That needs no budget. */
+  private isolate(): void {
+    if (this.muted !== undefined || this.deafened !== undefined) return;
+    const node = this.drawVictim(this.live.nodes);
+    const direction = this.random.pick(["from", "to", "both"]);
+    this.muted = direction === "to" ? undefined : node;
+    this.deafened = direction === "from" ? undefined : node;
   }
 
   private injectFault(kind: "lose" | "duplicate", packet: Packet): boolean {
@@ -283,19 +294,21 @@ export class UniformChooser implements StepChooser {
       if (possible.length > 0) live.partition(random.pick(possible));
       return possible.length > 0;
     }
-    const node = this.drawVictim(live.nodes.filter((each) => live.allows(kind, each) && this.isRunning(each)));
-    if (node === undefined) return false;
+    const candidates = live.nodes.filter((each) => live.allows(kind, each) && this.isRunning(each));
+    if (candidates.length === 0) return false;
+    const node = this.drawVictim(candidates);
     if (kind === "pause") return live.pause(node);
-    const isInSync = kind === "restart" && node.steps.disk !== undefined && random.oneIn(3);
+    const isInSync = kind === "restart" && node.steps.disk !== undefined && random.oneIn(2);
     if (isInSync) this.crashesInSync = node;
     return !isInSync && live.crash(kind, node);
   }
 
-  /** Prefers the node that has just acted, and then the sender of the message that it has got. */
-  private drawVictim(candidates: readonly LiveNode[]): LiveNode | undefined {
+  /** Prefers the node that has just acted, the sender of the message that it has got, and the previous victim. */
+  private drawVictim(candidates: readonly LiveNode[]): LiveNode {
     const { random, last } = this;
-    const aim = random.pick([last?.node, last?.node, last instanceof Packet ? last.sender : last?.node, undefined]);
-    if (aim !== undefined && candidates.includes(aim)) return aim;
-    return candidates.length === 0 ? undefined : random.pick(candidates);
+    const sender = last instanceof Packet ? last.sender : last?.node;
+    const aim = random.pick([last?.node, last?.node, sender, this.victim, undefined]);
+    this.victim = aim !== undefined && candidates.includes(aim) ? aim : random.pick(candidates);
+    return this.victim;
   }
 }
