@@ -10,7 +10,8 @@ import { type Checkable, prepareForCheck } from "../../modelling/define/model.ts
 import type { ParameterValues } from "../../modelling/define/parameters.ts";
 import { attachTrace, ThrownAfter } from "../../modelling/trace/exception.ts";
 import { ChunkSequence } from "../../random/simulate/chunks.ts";
-import { DrawSequence, drawInstance } from "../../random/simulate/draws/sequence.ts";
+import { drawFurtherInstance } from "../../random/simulate/draws/further-draws.ts";
+import { DrawSequence } from "../../random/simulate/draws/sequence.ts";
 import { RandomRunner, type RunnerFailure } from "../../random/simulate/runner.ts";
 import { replaySchedule } from "../../random/walk/resolve-schedule.ts";
 import { reproduceViolation } from "../../search/analysis/counterexample.ts";
@@ -57,7 +58,7 @@ export function playChunk(
       depth: model.depth,
       audit: "none",
       isOfDraw,
-      drawInstance: (random) => drawInstance(model, random),
+      drawInstance: (random) => drawFurtherInstance(model, random),
       isOver,
     });
     let runs = 0;

@@ -100,10 +100,6 @@ export class ParameterUrn {
   }
 }
 
-/** Returns an instance with random values. Throws if the model rejects them. */
-export const drawInstance = (model: Checkable, random: Random): Checkable =>
-  instantiateDraw(model, new ParameterUrn(model.draws!, random).draw());
-
 const SAMPLED_DRAWS = 32;
 
 /** Returns the instances of some draws, which are always the same. There are none if the model draws nothing. */

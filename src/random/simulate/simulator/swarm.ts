@@ -30,19 +30,21 @@ export interface SwarmRates {
 }
 
 export function drawSwarmRates(random: Random): SwarmRates {
+  // In a quiet run, each call ends before the next begins. Only missing messages can then go wrong.
+  const isQuiet = random.oneIn(5);
   return {
     length: random.oneIn(20) ? 2000 : 250,
-    timer: random.pick([0.003, 0.02, 0.12]),
-    action: random.pick([0.003, 0.04, 0.2, 0.6, 0.6]),
-    crash: random.pick([0, 0.04, 0.1, 0.25]),
+    timer: isQuiet ? 0.02 : random.pick([0.003, 0.003, 0.02, 0.12]),
+    action: isQuiet ? 0.002 : random.pick([0.04, 0.2, 0.2, 0.6]),
+    crash: random.pick([0, 0.04, 0.1, 0.1, 0.25]),
     loss: random.pick([0, 0, 0.02]),
     duplication: random.pick([0.02, 0.08]),
     healing: random.pick([0.003, 0.03]),
     unduplicated: random.pick([0, 0.75]),
-    bareMajority: random.pick([0, 0.5, 1]),
+    bareMajority: isQuiet ? 1 : random.pick([0, 0.5, 1]),
     lateness: random.pick([0, 0.15]),
     switchedOff: random.pick([0, 0, 0, 0, 0, 0, 0.25, 0.5]),
-    isolation: random.pick([0, 0, 0.03, 0.15]),
+    isolation: random.pick([0, 0, 0, 0.03, 0.1]),
   };
 }
 

@@ -5,7 +5,7 @@
  *
  * Most steps are heartbeats and retries, so faults are aimed at the moment after a *rare step*: one whose kind
  * (rarity.ts) the run has seldom taken. A run consists of *periods*, each with its own weights for the timers and
- * actions, and perhaps with a node that is cut off.
+ * actions, and a node may be cut off until its end.
  */
 
 import type { Address } from "../../../modelling/define/event.ts";
@@ -34,8 +34,6 @@ const NODE_FAULTS = ["restart", "destroy", "pause", "partition"] as const;
 export class UniformChooser implements StepChooser {
   readonly hasSettled = false;
   readonly awaitsTimers = false;
-  /** The sum of the rarities of all steps. */
-  novelty = 0;
   private readonly live: LiveSystem<unknown>;
   private readonly random: Random;
   private rates: SwarmRates;
@@ -234,7 +232,6 @@ export class UniformChooser implements StepChooser {
     const count = (stepCounts.get(live.stepKind) ?? 0) + 1;
     stepCounts.set(live.stepKind, count);
     this.rarity = (activity.isSilent ? SILENT_RARITY : 1) / count;
-    this.novelty += this.rarity;
     this.last = cause;
     if (cause instanceof Packet && this.mayDuplicate(cause)) this.delivered.push(cause);
     return true;
