@@ -149,11 +149,14 @@ function groupParameters({ parameters }: Model): ListingSections {
   return Object.fromEntries(sections);
 }
 
+/** Each of the declared `runs` is a batch, whose size depends on the model (random/simulate/plan.ts). */
+const describeDeclaredRuns = (runs: number) => `\`runs: ${runs}\`, each of which makes up to hundreds of random runs`;
+
 function toConfigurationRow({ name, about, expect, full, simulateOnly, runs }: ListedConfiguration): ListingRow {
   const remarks = compact(
     expect && `must violate ${expect.violates}`,
     full && "only with --full",
-    simulateOnly && (runs === undefined ? SIMULATE_ONLY : `at least ${pluralise(runs, "random run")}`),
+    simulateOnly && (runs === undefined ? SIMULATE_ONLY : describeDeclaredRuns(runs)),
   );
   return [name, remarks.length === 0 ? about : `${about} (${remarks.join("; ")})`];
 }

@@ -36,8 +36,8 @@ export interface Configuration<P extends Parameters = Parameters> {
   /** Returns whether a combination may be drawn. It gets the values of all parameters. */
   where?(values: Values<P>): boolean;
   /**
-   * The number of random runs that `synod check` makes instead of a search. Each comes with a batch of runs in the
-   * simulator, of up to about 10,000 steps. It implies `simulateOnly`.
+   * The number of batches of random runs that `synod check` makes instead of a search. A batch has up to about 30,000
+   * steps, which is usually a hundred runs or more, and draws the parameters several times. It implies `simulateOnly`.
    *
    * Only the limits on time and memory apply to these runs. `--engine` skips such a configuration, or
    * search it if it is named. It is also searched if `--set` fixes all of its drawn parameters.

@@ -16,6 +16,8 @@ import type { ShrinkCoroutine } from "./shorter-run.ts";
 /** The number of steps after which the search ends if it has not led to a shorter run, and in any case. */
 const MAX_STEPS_WITHOUT_GAIN = 45_000;
 const MAX_STEPS = 200_000;
+/** A longer run is hard to read, and has many variations. Both limits are then so many times as high. */
+const LONG_RUN = { length: 24, factor: 4 };
 /** The limits on the work of hosted objects, whose steps are slow: since the last improvement, and in all. */
 const OBJECT_WORK_LIMITS = { patience: 0.8 * SECOND, most: 2 * SECOND };
 /**
@@ -55,9 +57,12 @@ export function* searchVariations(runs: CandidateRunner, original: CandidateRun)
     const { stepsTried, objectWork } = runs;
     return () => runs.stepsTried < stepsTried + steps && runs.objectWork < objectWork + work;
   };
-  const startPatience = ({ steps }: CandidateRun) =>
-    startLimit(Math.min(MAX_STEPS_WITHOUT_GAIN, PATIENCE_FACTOR * steps.length ** 2), OBJECT_WORK_LIMITS.patience);
-  const hasWorkLeft = startLimit(MAX_STEPS, OBJECT_WORK_LIMITS.most);
+  const getFactor = ({ steps }: CandidateRun) => (steps.length > LONG_RUN.length ? LONG_RUN.factor : 1);
+  const startPatience = (run: CandidateRun) => {
+    const steps = Math.min(getFactor(run) * MAX_STEPS_WITHOUT_GAIN, PATIENCE_FACTOR * run.steps.length ** 2);
+    return startLimit(steps, OBJECT_WORK_LIMITS.patience);
+  };
+  const hasWorkLeft = startLimit(getFactor(original) * MAX_STEPS, OBJECT_WORK_LIMITS.most);
   let hasPatience = startPatience(original);
   let best = original;
   // The failing run that the next edits start from. It may be slightly longer than the best.

@@ -24,7 +24,8 @@ export function getSimilarityKey(event: Event): string {
 
 /** Returns how much two events of the same kind differ. */
 export function computeEventDistance(one: Event, other: Event): number {
-  const choiceDistance = computeValueDistance(one.chose, other.chose);
+  // Each choice counts separately, so that an option with another serial number is closer than one of another kind.
+  const choiceDistance = computeValueDistance({ ...one.chose }, { ...other.chose });
   if ("message" in one && "message" in other) return choiceDistance + computeValueDistance(one.message, other.message);
   if (one.kind === "partition" && other.kind === "partition") {
     const [these, those] = [new Set(listCutLinks(one).map(String)), new Set(listCutLinks(other).map(String))];

@@ -86,7 +86,7 @@ test("a sync keeps the rows as they were when it was called", () => {
 /** Returns the state of a store after each of 100 writes, and the counted work of the last 90. */
 function writeOften(size: number, write: Handler) {
   const live = new LiveSystem(stores(size, write).fresh("uncached"));
-  live.start(new Random(1), false);
+  live.start(new Random(1), "usual");
   const node = live.nodes[0] as (typeof live.nodes)[0];
   const route = node.getRoute(node, "write");
   const states: Store[] = [];

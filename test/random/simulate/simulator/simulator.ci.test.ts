@@ -73,7 +73,7 @@ test("of equal messages on two connections, the younger one is duplicated", () =
   const faults = { restart: { times: 1, disconnects: true }, duplication: 1 };
   const system = actorSystem({ nodes: { peer: [node, node] }, network: fifo(), faults });
   const live = new LiveSystem(system.fresh("uncached"));
-  live.start(new Random(1), true);
+  live.start(new Random(1), "careful");
   const sender = live.nodes[0] as LiveNode;
   const tell = sender.triggers[0] as LiveTrigger;
   live.take(tell);
