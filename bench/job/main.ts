@@ -1,5 +1,5 @@
 /** Runs the jobs of the starters on projects with subtle bugs. See bench/README.md. */
-import { cpSync, readFileSync } from "node:fs";
+import { cpSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { blindPaxosMistakes, blindRaftMistakes } from "../../test/edits/blind-mistakes.ts";
 import { membersMistakes } from "../../test/edits/members-mistakes.ts";
@@ -19,6 +19,7 @@ import { digits } from "../lib/units.ts";
 import { checkMutants } from "./mutants.ts";
 import { newProject } from "./project.ts";
 import { measureSpeed } from "./speed.ts";
+import { BLIND_BUGS, KNOWN_BUGS, type StrangersBug } from "./strangers.ts";
 
 interface Job {
   readonly project: string;
@@ -39,6 +40,16 @@ async function membersJob(folder: string): Promise<Job> {
   const project = await newProject("raft", folder);
   cpSync(join(ROOT, "test/properties/logs"), join(project, "logs"), { recursive: true });
   return { project, protocol: "logs", commands: ["synod check logs/members.ts --strict --bail"] };
+}
+
+function toStrangersRow({ name, target, changes }: StrangersBug): Row {
+  async function jobIn(folder: string): Promise<Job> {
+    const project = await newProject("raft", folder);
+    cpSync(join(import.meta.dirname, "protocols"), join(project, "protocols"), { recursive: true });
+    rmSync(join(project, "protocols/tsconfig.json"));
+    return { project, protocol: "protocols", commands: [`synod check ${target} --bail`] };
+  }
+  return { name, changes, origin: "planted", jobIn };
 }
 
 /** Runs the commands up to the first that fails. */
@@ -156,7 +167,19 @@ await main(
     raft: measuring(OF_RAFT),
     quick: measuringQuick([...BLIND, ...OF_PAXOS, ...OF_RAFT]),
     members: measuring(ported(membersJob, membersMistakes)),
+    scratch: measuring(KNOWN_BUGS.map(toStrangersRow)),
+    "scratch-blind": measuring(BLIND_BUGS.map(toStrangersRow)),
     mutants: checkMutants,
   },
-  { speed: ["runs"], blind: OF_BUGS, paxos: OF_BUGS, raft: OF_BUGS, quick: ["row"], members: OF_BUGS, mutants: [] },
+  {
+    speed: ["runs"],
+    blind: OF_BUGS,
+    paxos: OF_BUGS,
+    raft: OF_BUGS,
+    quick: ["row"],
+    members: OF_BUGS,
+    scratch: OF_BUGS,
+    "scratch-blind": OF_BUGS,
+    mutants: [],
+  },
 );

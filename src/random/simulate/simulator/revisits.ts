@@ -1,9 +1,10 @@
 /**
  * Notices when a run of the simulator only revisits its states, as when nodes poll each other or send heartbeats. It
- * hashes the state of the node that has acted, in a sample of the steps.
+ * hashes the state of the node that has acted, and the message that it has got, in a sample of the steps.
  */
 
 import { combineHash } from "../../../base/hash.ts";
+import type { Message } from "../../../modelling/define/event.ts";
 import { hashValue } from "../../../modelling/values/hash.ts";
 import type { Random } from "../../walk/random.ts";
 import type { LiveNode } from "./live-node.ts";
@@ -27,10 +28,10 @@ export class RevisitDetector {
   }
 
   /** Call it after each step of a node. */
-  noteStep({ number, state }: LiveNode): void {
+  noteStep({ number, state }: LiveNode, message: Message | undefined): void {
     if (!this.random.oneIn(SAMPLE_INTERVAL)) return;
     const { size } = this.seen;
-    this.seen.add(combineHash(number, hashValue(state)));
+    this.seen.add(combineHash(combineHash(number, hashValue(state)), hashValue(message)));
     this.knownInARow = this.seen.size > size ? 0 : this.knownInARow + 1;
   }
 

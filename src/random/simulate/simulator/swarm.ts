@@ -48,7 +48,7 @@ export function drawSwarmRates(random: Random): SwarmRates {
   };
 }
 
-/** The rates of the fault-free phase. It is short, and mostly lets the remaining calls show what the faults have done. */
+/** The rates of the fault-free phase. It is short, and lets the remaining calls show what the faults have done. */
 export const FAULT_FREE_RATES: SwarmRates = {
   length: 40,
   timer: 0.05,
