@@ -69,12 +69,4 @@ export const correctModelFaults: readonly CaughtByTest[] = [
     test: "test/base/rewrite/ineffective-checks.ci.test.ts",
     name: "correct properties get none",
   },
-  {
-    what: "logModel said that nothing covers the crashes of an object node",
-    file: "properties/log-model/system.ts",
-    right: "canAnyCrash(nodes, allFaults)",
-    wrong: 'system.actions.includes("server: restart")',
-    test: "test/properties/log-model.ci.test.ts",
-    name: "crashes count as covered",
-  },
 ];

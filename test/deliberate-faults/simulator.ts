@@ -111,8 +111,8 @@ export const simulatorFaults: readonly CaughtByTest[] = [
   {
     what: "no simulated run was checked to its end, so a deadlock in every run passed",
     file: "src/random/simulate/plan.ts",
-    right: "if (simulator === undefined) return;",
-    wrong: "if (run >= 0) return;",
+    right: "yield* planRepeats(run, inputs, simulator);",
+    wrong: "",
     test: "test/random/simulate/simulator/whole-runs.ci.test.ts",
     name: "finds a late deadlock",
   },

@@ -15,7 +15,7 @@ import { definitionOf } from "./faulty-systems.ts";
 import { about, type Plan } from "./subjects.ts";
 
 /** Returns the kinds of the events that were taken, and the names of the properties that were violated. */
-export function compareSimulated<State>(subject: WalkSubject<State>, seed: number, { runs = 24, depth = 40 } = {}) {
+export function compareSimulated<State>(subject: WalkSubject<State>, seed: number, { runs = 32, depth = 40 } = {}) {
   const { system } = subject;
   const properties = subject.properties
     .filter(isEvaluable)
@@ -30,6 +30,7 @@ export function compareSimulated<State>(subject: WalkSubject<State>, seed: numbe
     const safety = properties.filter(({ name }) => !seen.has(name));
     const plan = {
       depth,
+      isLight: number % 4 >= 2,
       carefulSteps: isCareful ? depth : 0,
       observedSteps: depth,
       safety,

@@ -57,6 +57,18 @@ test("crashes count as covered if an object node can be saved, and if the budget
   expect(leavesOut(saved, ofClient)).toContain("crashes");
 });
 
+test("servers that can crash get a search with crashes and lemmas, at the sizes of the first search", () => {
+  const lemmas = { epoch: () => 0, leads: () => false, entries: () => [], committed: () => 0, matched: () => 0, logEpoch: () => 0 };
+  const configurations = [{ name: "", about: "two servers", set: { servers: 2, timeouts: 3 } }];
+  const { parameters, properties } = logModel({ ...BASE, lemmas, configurations }).configured("crashes");
+  expect(parameters).toMatchObject({ servers: 2, timeouts: 2, restarts: 2, thorough: false });
+  expect(properties.map(({ name }) => name)).toContain("epochs-never-decrease");
+
+  const fragile = defineNode({ name: "server", initial: () => ({}), on: { request() {} } });
+  const names = logModel({ ...BASE, server: () => fragile as never }).configurations.map(({ name }) => name);
+  expect(names).toEqual(["", "drawn", "long"]);
+});
+
 test("termination is checked with any minority down", async () => {
   expect(await violatedIn(logModel(BASE)({ thorough: true }))).toEqual(["termination"]);
   const unchanged = logModel({ ...BASE, termination: { down: undefined as never } });
@@ -156,10 +168,10 @@ test("a user's parameters, configurations and properties are kept, with their ty
       return nodes.server.some(({ log }) => log.length > 1) ? violation("too long") : undefined;
     }),
   ]);
-  expect(model.configurations.map(({ name }) => name)).toEqual(["", "drawn", "long", "two", "random"]);
+  expect(model.configurations.map(({ name }) => name)).toEqual(["", "crashes", "drawn", "long", "two", "random"]);
   expect(model.configured("random").parameters.thorough).toBe(true);
   expect(model.configured("long").parameters).toMatchObject({ servers: 7, losses: 0, thorough: true });
-  expect(model.configurations[2]?.draw).toEqual({ repeats: [false, true], losses: [0] });
+  expect(model.configurations[3]?.draw).toEqual({ repeats: [false, true], losses: [0] });
   expect(await violatedIn(model.configured("two"))).toEqual(["short"]);
 });
 

@@ -4,6 +4,7 @@ import {
   actorSystem,
   always,
   bag,
+  check,
   conforms,
   defineNode,
   eventually,
@@ -170,7 +171,9 @@ test("an option that throws is reported with a shrunk trace, although earlier st
   );
 });
 
-test("a random run still refuses too many outcomes", async () => {
-  const { model } = dial((self, _, { choose }) => add(self, choose(new Array(5000).keys())));
-  await expect(simulate(model, { seed: 1, runs: 1 })).rejects.toThrow("more than 10,000 outcomes");
+test("a random run draws one of more outcomes than a search can list", async () => {
+  const amounts = Array.from({ length: 50_000 }, (_, at) => at);
+  const { model } = dial((self, _, { choose }) => add(self, choose(amounts)));
+  expect(await simulate(model, { seed: 1, runs: 1, depth: 5 })).toMatchObject({ verdict: "no-failure" });
+  await expect(check(model, { engine: "explicit" })).rejects.toThrow("more than 10,000 outcomes");
 });

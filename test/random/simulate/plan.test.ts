@@ -1,7 +1,7 @@
 // Which choosers each run gets.
 
 import { expect, test } from "vitest";
-import { type PlanInputs, planRun } from "../../../src/random/simulate/plan.ts";
+import { type PlanInputs, planRun, type RandomRunStage } from "../../../src/random/simulate/plan.ts";
 
 const simulator = { meanLength: 200, hasCandidate: (kind: string) => kind === "longest", hasGivenUp: false };
 const LARGE_DRAW: PlanInputs = {
@@ -10,68 +10,84 @@ const LARGE_DRAW: PlanInputs = {
   hasRunProperties: false,
   hasObjects: false,
   assumesViews: true,
-  hasTriedInitialStates: true,
+  lemmas: 0,
   effort: { length: 20, steps: 60 },
   stepsSinceBatch: 100,
   simulator,
 };
 
-const kindsOf = (run: number, inputs: PlanInputs) =>
-  [...planRun(run, inputs)].flatMap(({ kind }) => (kind === "witnesses" ? [] : kind)).join(" ");
+function nameStage(stage: RandomRunStage): string[] {
+  if (stage.kind === "batch") return [stage.isLight ? "light" : "full"];
+  if (stage.kind === "further draws") return ["draws"];
+  return stage.kind === "witnesses" || stage.kind === "initial states" ? [] : [stage.kind];
+}
 
+const kindsOf = (run: number, inputs: PlanInputs) => [...planRun(run, inputs)].flatMap(nameStage).join(" ");
+const withoutCandidates = { ...simulator, hasCandidate: () => false };
+
+// A star stands for the batches of a draw.
 test.each<[string, Partial<PlanInputs>, string]>([
-  ["a large draw", {}, "batch repeat, batch, batch, batch guided"],
+  ["a large draw", {}, "* repeat, *, *, * guided"],
+  ["a large draw with many lemmas", { lemmas: 20 }, "* repeat, *, *, * guided"],
   [
     "a large draw with liveness",
     { hasRunProperties: true },
-    "batch uniform repeat, batch repeat, batch paced repeat, batch guided repeat",
+    "* uniform repeat, * repeat, * paced repeat, * guided repeat",
   ],
   [
     "a large draw whose simulator has given up",
     { simulator: { ...simulator, hasGivenUp: true } },
-    "batch repeat, batch repeat, batch repeat, batch guided repeat",
+    "* repeat, * repeat, * repeat, * guided repeat",
   ],
-  [
-    "a small draw",
-    { simulator: { ...simulator, meanLength: 10 } },
-    "batch uniform repeat, batch guided, batch paced, batch guided",
-  ],
+  ["a small draw", { simulator: { ...simulator, meanLength: 10 } }, "* uniform repeat, * guided, * paced, * guided"],
   [
     "a large draw whose simulated runs miss a goal",
     { hasRunProperties: true, simulator: { ...simulator, hasCandidate: () => true } },
-    "batch uniform repeat repeat, batch repeat, batch paced repeat, batch guided repeat",
+    "* uniform repeat repeat, * repeat, * paced repeat, * guided repeat",
   ],
-  ["declared runs", { runs: "declared" }, "batch uniform repeat, batch guided, batch paced, batch guided"],
+  [
+    "declared runs",
+    { runs: "declared" },
+    "full light uniform repeat, full light guided, full light paced, full light guided",
+  ],
   ["a model that the simulator cannot run", { simulator: undefined }, "uniform, guided, paced, guided"],
   [
     "short runs that are not declared",
-    { runs: "open-ended", simulator: { ...simulator, hasCandidate: () => false } },
+    { runs: "open-ended", simulator: withoutCandidates },
     "uniform, guided, paced, guided",
+  ],
+  [
+    "longer runs that are not declared",
+    { runs: "open-ended", simulator: withoutCandidates, effort: { length: 50, steps: 50 } },
+    "uniform light, guided light, paced light, guided light",
   ],
   [
     "long runs that are not declared",
     { runs: "open-ended", effort: { length: 300, steps: 300 } },
-    "uniform batch repeat, guided batch, paced batch, guided batch",
+    "uniform full light repeat, guided full light, paced full light, guided full light",
   ],
   [
     "runs with objects that are not declared",
     { runs: "open-ended", hasObjects: true },
-    "batch uniform repeat, batch guided, batch, batch uniform",
+    "full uniform repeat, full guided, full, full uniform",
   ],
-  ["a draw with objects", { hasObjects: true }, "batch uniform repeat, batch, batch, batch guided"],
+  ["a draw with objects", { hasObjects: true }, "full uniform repeat, full, full, full guided"],
   [
     "a draw with objects and liveness properties",
     { hasObjects: true, hasRunProperties: true },
-    "batch uniform uniform repeat, batch repeat, batch paced repeat, batch guided repeat",
+    "full uniform uniform repeat, full repeat, full paced repeat, full guided repeat",
   ],
-  ["the simulator by name", { strategy: "simulator" }, "batch repeat, batch repeat, batch repeat, batch repeat"],
-  [
-    "another chooser by name",
-    { strategy: "guided", simulator: { ...simulator, hasCandidate: () => false } },
-    "guided, guided, guided, guided",
-  ],
+  ["the simulator by name", { strategy: "simulator" }, "* repeat, * repeat, * repeat, * repeat"],
+  ["another chooser by name", { strategy: "guided" }, "guided, guided, guided, guided"],
 ])("the first four runs of %s", (_, inputs, expected) => {
-  expect([0, 1, 2, 3].map((run) => kindsOf(run, { ...LARGE_DRAW, ...inputs })).join(", ")).toBe(expected);
+  const runs = [0, 1, 2, 3].map((run) => kindsOf(run, { ...LARGE_DRAW, ...inputs }));
+  expect(runs.join(", ")).toBe(expected.replaceAll("*", "full light draws"));
+});
+
+test("one lemma leaves most of the light runs", () => {
+  const workOf = (lemmas: number) =>
+    [...planRun(1, { ...LARGE_DRAW, lemmas })].find((stage) => stage.kind === "further draws")?.work ?? 0;
+  expect(workOf(1) / workOf(0)).toBeGreaterThan(0.8);
 });
 
 test("a draw with objects has a campaign in every sixteenth run", () => {

@@ -225,6 +225,14 @@ test.each(Object.entries(firstOf))("rejects a property that reads the first entr
   }
 });
 
+test("rejects a property that reads the first entry in a variable of a transition system", async () => {
+  const system = transitionSystem({ initial: [{ names: new Set(["a", "b"]) }], actions: [] });
+  const isSorted = always<{ names: ReadonlySet<string> }>("p", ({ names }) => [...names][0] === "a");
+  await expect(check({ name: "names", parameters: {}, system, properties: [isSorted] })).rejects.toMatchObject({
+    code: "SYN013",
+  });
+});
+
 test("rejects a transition system action that takes the first entry of a Map", async () => {
   const add = (name: string): Action<Choosing> => ({
     name: "add",

@@ -11,6 +11,7 @@ import {
   simulate,
   sometimes,
   step,
+  transitionSystem,
   violation,
 } from "synod";
 import { expect, test } from "vitest";
@@ -121,9 +122,11 @@ test("Paxos takes the same steps", () => {
 });
 
 test("a model that cannot use it is told why", async () => {
-  const system = actorSystem({ nodes: { counter: [counter(() => {})] }, network: fifo(), time: { delay: 1 } });
+  const system = transitionSystem({ initial: [{ count: 0 }], actions: [] });
   const result = await simulate({ ...modelOf(system), runs: 2 }, { seed: 1 });
-  expect(describeLostShortcuts(result)).toEqual(["far fewer runs without the simulator: it does not support `time`"]);
+  expect(describeLostShortcuts(result)).toEqual([
+    "far fewer runs without the simulator: it needs an actorSystem with nodes",
+  ]);
 });
 
 type Counter = { count: number; parts: { first: number[]; second: number[] } };
