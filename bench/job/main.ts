@@ -85,7 +85,7 @@ async function outcomeOf(job: Job, seed: number): Promise<Outcome> {
   return { seconds, isCaught: false, text: "missed" };
 }
 
-type Row = Bug & { readonly origin: string; readonly jobIn: (folder: string) => Promise<Job> };
+type Row = Pick<Bug, "name" | "changes"> & { readonly origin: string; readonly jobIn: (folder: string) => Promise<Job> };
 
 const paxosJob = (folder: string) => starterJob("paxos", folder);
 const raftJob = (folder: string) => starterJob("raft", folder);

@@ -287,6 +287,7 @@ export function runChoicePaths<Result extends { readonly requests?: EnvironmentR
     const result = run(path);
     results.push(result);
     if (isEnough?.(result)) break;
+    if (isEnough !== undefined && results.length > MAX_OUTCOMES) throw createOutcomeLimitError(what);
     const choices = result.requests?.choices ?? [];
     // Beyond its path, the run has taken option 0 in each choice. Add a path for every other option there.
     for (let at = path.optionIndices.length; at < choices.length; at++) {
@@ -294,9 +295,11 @@ export function runChoicePaths<Result extends { readonly requests?: EnvironmentR
       const before = choices.slice(0, at).map(({ index }) => index);
       const rankings = choices.slice(0, at + 1).map(({ ranking }) => ranking);
       // The limit does not apply to the choices of `call.choose`, which have no `taken`.
-      const needed = isEnough === undefined ? paths.length + count - 1 : results.length;
-      if (taken !== undefined && needed > MAX_OUTCOMES) throw createOutcomeLimitError(what);
-      for (let other = 1; other < count; other++) paths.push({ optionIndices: [...before, other], rankings });
+      const limit = taken === undefined ? Number.POSITIVE_INFINITY : MAX_OUTCOMES;
+      if (isEnough === undefined && paths.length + count - 1 > limit) throw createOutcomeLimitError(what);
+      // With `isEnough`, only so many paths will be run, so a few times as many are enough to draw from.
+      const end = paths.length > 10 * limit ? 0 : Math.min(count, limit + 1);
+      for (let other = 1; other < end; other++) paths.push({ optionIndices: [...before, other], rankings });
     }
   }
   return results;

@@ -107,6 +107,7 @@ function mergeSameNamed<State>(sameNamed: readonly Property<State>[]): readonly 
 
 /** A state invariant or a step property. */
 interface MergeableInvariant<Views extends readonly unknown[]> {
+  readonly isViolationPermanent?: true | undefined;
   readonly simulateOnly?: boolean;
   check(...views: Views): Finding;
   readonly each?: { count(view: Views[0]): number; check(member: number, ...views: Views): Finding } | undefined;
@@ -136,5 +137,8 @@ function conjoin<Views extends readonly [unknown, ...unknown[]], I extends Merge
     },
   };
   const simulateOnly = invariants.every((invariant) => invariant.simulateOnly);
-  return [{ ...first, simulateOnly, check: createAllMembersCheck(each), each, parts: invariants }];
+  // The last state of a run decides only if it does for every part.
+  const isPermanent = invariants.every((invariant) => invariant.isViolationPermanent);
+  const common = { ...first, ...(!isPermanent && { isViolationPermanent: undefined }) };
+  return [{ ...common, simulateOnly, check: createAllMembersCheck(each), each, parts: invariants }];
 }

@@ -2,6 +2,7 @@
  * Draws the parameters for the light runs between the planned draws (sequence.ts). A bug seldom needs many nodes, and
  * each further one makes it less likely that a fault hits the right one. But it may need all the calls and faults that
  * it can get. So a numeric parameter gets the lower of two random values if it adds nodes, and otherwise the higher.
+ * Other bugs need a low value, so some draws have no such preference.
  */
 
 import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
@@ -15,6 +16,7 @@ import { ParameterUrn } from "./sequence.ts";
 
 /** After this many combinations that `where` rejects, any allowed one will do. */
 const MAX_TRIES = 50;
+const UNBIASED_ONE_IN = 5;
 
 const nodeParameters = new WeakMap<DrawDomain, readonly string[]>();
 
@@ -27,7 +29,7 @@ export function drawFurtherInstance(model: Checkable, random: Random): Checkable
     if (typeof one !== "number" || typeof other !== "number") return one;
     return addingNodes.includes(name) ? Math.min(one, other) : Math.max(one, other);
   };
-  for (let tries = 0; tries < MAX_TRIES; tries++) {
+  for (let tries = random.oneIn(UNBIASED_ONE_IN) ? 0 : MAX_TRIES; tries > 0; tries--) {
     const combination = pickCombination(domain.values, pickValue);
     if (domain.allows(combination)) return instantiateDraw(model, combination);
   }

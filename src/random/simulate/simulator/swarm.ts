@@ -19,6 +19,8 @@ export interface SwarmRates {
   readonly healing: number;
   /** The chance that a type of message is never duplicated, which leaves the budget to the others. */
   readonly unduplicated: number;
+  /** Whether a duplicate must change its receiver. The others matter too, since they may be answered or passed on. */
+  readonly aimsDuplicates: boolean;
   /** The chance that a broadcast reaches only a bare majority. */
   readonly bareMajority: number;
   /** The chance that a message of a rare step is late. */
@@ -41,6 +43,7 @@ export function drawSwarmRates(random: Random): SwarmRates {
     duplication: random.pick([0.02, 0.08]),
     healing: random.pick([0.003, 0.03]),
     unduplicated: random.pick([0, 0.75]),
+    aimsDuplicates: !random.oneIn(4),
     bareMajority: isQuiet ? 1 : random.pick([0, 0.5, 1]),
     lateness: random.pick([0, 0.15]),
     switchedOff: random.pick([0, 0, 0, 0, 0, 0, 0.25, 0.5]),
@@ -58,6 +61,7 @@ export const FAULT_FREE_RATES: SwarmRates = {
   duplication: 0,
   healing: 1,
   unduplicated: 0,
+  aimsDuplicates: false,
   bareMajority: 0,
   lateness: 0,
   switchedOff: 0,

@@ -268,14 +268,15 @@ export class UniformChooser implements StepChooser {
   }
 
   /**
-   * Most duplicates are ignored, and the budget is small. So this tries an old message on its receiver, and duplicates
-   * it in retrospect if it would now have an effect. On a FIFO link, a copy can only follow its original.
+   * Most duplicates are ignored, and the budget is small. So most runs try an old message on its receiver, and
+   * duplicate it in retrospect only if it would now change that. On a FIFO link, a copy can only follow its original.
    */
   private duplicate(): boolean {
     const { live, random, pending } = this;
     if (live.network.kind === "fifo") return pending.length > 0 && this.injectFault("duplicate", random.pick(pending));
     const original = random.pick(this.delivered);
-    if (!this.isRunning(original.node)) return false;
+    if (!this.isRunning(original.node) || live.getRemainingBudget("duplicate") === 0) return false;
+    if (this.rates.aimsDuplicates && !live.wouldChangeReceiver(original)) return false;
     this.forced = live.duplicateInRetrospect(original);
     return this.forced !== undefined;
   }

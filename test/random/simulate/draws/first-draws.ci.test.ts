@@ -3,16 +3,15 @@ import { actorSystem, always, bag, defineModel, defineNode, integer, shrink, sim
 import { expect, test } from "vitest";
 import { tallies } from "../../../fixtures/tallies.ts";
 
-test.each([1, 8])("each of the first %i runs has several draws and a batch in the simulator", async (runs) => {
+test.each([1, 8])("each of the first %i runs has its own draw and a batch in the simulator", async (runs) => {
   const result = await simulate(tallies.configured("drawn"), { seed: 1, runs });
-  expect(result.runs).toBe(runs);
-  expect(result.draws?.count).toBeGreaterThan(4 * runs);
+  expect(result).toMatchObject({ runs, draws: { count: runs } });
   expect(result.inPlace?.runs).toBeGreaterThanOrEqual(8 * runs);
 });
 
-test("a chosen strategy gets no such batch, and one draw for each run", async () => {
-  const { inPlace, draws } = await simulate(tallies.configured("drawn"), { seed: 1, runs: 8, strategy: "uniform" });
-  expect([inPlace, draws?.count]).toEqual([undefined, 8]);
+test("a chosen strategy gets no such batch", async () => {
+  const { inPlace } = await simulate(tallies.configured("drawn"), { seed: 1, runs: 8, strategy: "uniform" });
+  expect(inPlace).toBeUndefined();
 });
 
 type Local = { isDone: boolean };

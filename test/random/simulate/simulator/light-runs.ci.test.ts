@@ -19,14 +19,11 @@ const nodeWith = (initial: object, more: object) =>
   defineNode<Loose, Loose, Loose>({ name: "node", initial: () => structuredClone(initial), on: {}, ...more });
 const never = (isBad: (nodes: Loose) => boolean) => always<Loose>("good", ({ nodes }) => !isBad(nodes));
 
+const IN_PLACE = { seed: 1, runs: 8, strategy: "in-place" };
+
 /** Only the simulator may find the failure, and the walk must confirm it. */
 async function simulateInPlace(system: Loose, property: Loose, options: SimulateOptions = {}) {
-  const result = await simulate(modelOf<Loose>(system, property), {
-    seed: 1,
-    runs: 8,
-    strategy: "in-place",
-    ...options,
-  });
+  const result = await simulate(modelOf<Loose>(system, property), { ...IN_PLACE, ...options });
   expect(result.inPlace?.unconfirmed).toBeUndefined();
   return result;
 }
@@ -65,10 +62,49 @@ test("the one duplicate of the budget arrives in the one state in which it matte
   const nodes = { pinger: [pinger], counter: [counter] };
   const system = actorSystem({ nodes, network: bag(), faults: { duplication: 1 } });
   const isConfused = never(({ counter }) => counter[0].isConfused);
-  const result = await simulateInPlace(system, isConfused, { runs: 80 });
+  const result = await simulateInPlace(system, isConfused, { runs: 10 });
   // The ping is duplicated after two round trips, long before the run has decided that.
   expect(listKinds(result)?.indexOf("duplicate")).toBe(4);
   expect(result.failures[0]?.conditions).toBeUndefined();
+});
+
+describe("with time, where only the simulator has many runs, a late duplicate", () => {
+  /** The server gets one request, and answers it with its version, which a timer raises after 100. */
+  function systemWith(onRepeat: () => void) {
+    const client = nodeWith(
+      { answers: [] },
+      {
+        start: (_: Loose, { send }: Loose) => send("server 0", { type: "get" }),
+        on: { got: (self: Loose, { version }: Loose) => void self.answers.push(version) },
+      },
+    );
+    const raise = {
+      after: 100,
+      enabled: ({ version, hasAnswered }: Loose) => hasAnswered && version === 0,
+      run: (self: Loose) => void self.version++,
+    };
+    function get(self: Loose, _: Loose, { from, send }: Loose) {
+      if (self.version > 0) onRepeat();
+      self.hasAnswered = true;
+      send(from, { type: "got", version: self.version });
+    }
+    const server = nodeWith({ version: 0, hasAnswered: false }, { timers: { raise }, on: { get } });
+    const faults = { duplication: { times: 1, messages: ["get"] } };
+    return actorSystem({ nodes: { client: [client], server: [server] }, network: bag(), time: {}, faults });
+  }
+  const isOld = never(({ client }) => client[0].answers.includes(1));
+
+  test("may do nothing but get an answer", async () => {
+    const system = systemWith(() => {});
+    expect((await simulateInPlace(system, isOld, { runs: 20 })).verdict).toBe("violated");
+  });
+
+  test("may throw", async () => {
+    const system = systemWith(() => {
+      throw new Error("a repeated request");
+    });
+    await expect(simulateInPlace(system, isOld, { runs: 20 })).rejects.toThrow("a repeated request");
+  });
 });
 
 test("a run in which the nodes only poll ends long before the depth limit", async () => {
@@ -104,12 +140,18 @@ test("a stale read in the middle of a history is found, although only its end is
     const value = `${id === 6 ? 3 : id - 1}`;
     record({ type: "returned", id, result: isPut ? { kind: "done" } : { kind: "got", value } });
   }
-  const client = nodeWith({ calls: 0 }, { actions: { call: { enabled: ({ calls }: Loose) => calls < 10, run } } });
-  const system = actorSystem({ nodes: { client: [client] }, network: bag(), observers });
+  const clientWith = (most: number) =>
+    nodeWith({ calls: 0 }, { actions: { call: { enabled: ({ calls }: Loose) => calls < most, run } } });
+  const system = actorSystem({ nodes: { client: [clientWith(10)] }, network: bag(), observers });
   const result = await simulateInPlace(system, properties[0]);
   expect(listKinds(result)).toHaveLength(6);
   // A run that is repeated with every check would show the violation too.
   expect(result.inPlace?.repeated).toBeUndefined();
+
+  const isBrief = always<Loose>("linearizable", ({ nodes }) => nodes.client[0].calls !== 2);
+  const shortSystem = actorSystem({ nodes: { client: [clientWith(4)] }, network: bag(), observers });
+  const both = await simulate(modelOf<Loose>(shortSystem, ...properties, isBrief), IN_PLACE);
+  expect([both.verdict, both.inPlace?.repeated]).toEqual(["violated", undefined]);
 });
 
 describe("with time", () => {
@@ -150,7 +192,7 @@ describe("with time", () => {
     ["a pause", leaseWith(pausing), "violated"],
     ["a pause, after which the holder reads its clock", leaseWith(pausing, true), "no-failure"],
   ])("the simulator runs %s", async (_, system, verdict) => {
-    const result = await simulateInPlace(system, isFresh, { runs: 400 });
+    const result = await simulateInPlace(system, isFresh, { runs: 20 });
     expect([result.verdict, result.withoutSimulator]).toEqual([verdict, undefined]);
   });
 
@@ -169,7 +211,7 @@ describe("with time", () => {
     const waiter = nodeWith({ phase: "waiting" }, { timers: { giveUp }, on: { hello } });
     const system = actorSystem({ nodes: { sender: [sender], waiter: [waiter] }, network: bag(), time: { delay } });
     const isLonely = never(({ waiter }) => waiter[0].phase === "lonely");
-    expect((await simulateInPlace(system, isLonely, { runs: 100 })).verdict).toBe(verdict);
+    expect((await simulateInPlace(system, isLonely, { runs: 5 })).verdict).toBe(verdict);
   });
 });
 
@@ -195,15 +237,23 @@ describe("a further draw", () => {
 
   test.each(SEEDS)("reports a violation with its own parameters, with seed %i", async (seed) => {
     const model = modelWith((self) => void Object.assign(self, { isBad: true }));
-    const { failures } = await simulate(model, { seed });
+    const { failures } = await simulate(model, { seed, runs: 5 });
     expect(failures[0]?.counterexample.parameters?.size).toBeGreaterThanOrEqual(90);
+  });
+
+  test("does not count as tried, since it has no witnesses, liveness or warnings", async () => {
+    const { draws } = await simulate(
+      modelWith(() => {}),
+      { seed: 1 },
+    );
+    expect(draws?.count).toBe(1);
   });
 
   test.each(SEEDS)("reports an exception with its own parameters, with seed %i", async (seed) => {
     const model = modelWith(() => {
       throw new Error("too large");
     });
-    const { run } = await simulate(model, { seed }).catch((thrown) => thrown);
+    const { run } = await simulate(model, { seed, runs: 5 }).catch((thrown) => thrown);
     expect(run.steps).toHaveLength(1);
     expect(run.parameters.size).toBeGreaterThanOrEqual(90);
   });
