@@ -34,7 +34,7 @@ test("each configuration records how far it has checked each property", async ()
     { name: "within-limit", of: "property", status: "decided" },
     { name: "even", of: "property", status: "skipped", reason: "does-not-apply" },
   ]);
-  expect(runs[0]).toEqual({ name: "natural", of: "property", status: "checked", runs: 36, sampledRuns: 0 });
+  expect(runs[0]).toEqual({ name: "natural", of: "property", status: "checked", runs: 68, sampledRuns: 0 });
 });
 
 test("a property that every configuration skips is an error, unless the model accepts that", async () => {

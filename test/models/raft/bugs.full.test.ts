@@ -27,7 +27,7 @@ function checkWith(changes: readonly Edit[], ...options: string[]) {
 
 test("the unchanged server passes", () => {
   const { status, stdout } = checkWith([]);
-  expect([status, passesIn(stdout)]).toEqual([0, { searched: 1, random: 3 }]);
+  expect([status, passesIn(stdout)]).toEqual([0, { searched: 2, random: 3 }]);
 });
 
 test("a server that sends one entry in each message passes", () => {

@@ -9,6 +9,14 @@ export default logModel({
   without: ["gc-safety"],
   isQuorum: (self, voters) => isQuorum(self, (member) => voters.includes(member)),
   roundTrips: "majority",
+  configurations: [
+    {
+      name: "changes",
+      about: "Four servers, whose changes of members compete.",
+      from: "drawn",
+      set: { servers: 4, clients: 1, timeouts: 300, restarts: 0 },
+    },
+  ],
   lemmas: {
     epoch: ({ term }) => term,
     leads: ({ role }) => role === "leader",

@@ -52,7 +52,7 @@ test("a seed gives the same runs with each strategy", async () => {
   expect(counts).toMatchInlineSnapshot(`
     {
       "guided": "4441 steps, 3006 states",
-      "in-place": "6143 steps, 194 states",
+      "in-place": "47722 steps, 206 states",
       "paced": "129 steps, 113 states",
       "portfolio": "301 steps, 258 states",
       "uniform": "133 steps, 117 states",
@@ -62,28 +62,29 @@ test("a seed gives the same runs with each strategy", async () => {
 
 test("a seed gives the same report of a pass", async () => {
   expect(await printed("key.ts", "--set serves=first --runs 20 --coverage")).toMatchInlineSnapshot(`
-    "✓ key  no failure in 21 runs  with serves=first returns=true
+    "✓ key  no failure in 102 runs  with serves=first returns=true
         Random runs: they can find bugs, but prove nothing
-        seed 1, 19,261 steps
-        13 of 21 runs cut off after up to 4,000 steps
+        seed 1, 48,532 steps
         ✓ the-first-gets-in
-          goal reached after 9 steps (median), 12 (90%), 18 at most; 5 still pending
+          goal reached after 9 steps (median), 11 (90%), 33 at most; 5 still pending
           when the run ended
         not checked: the-first-can-get-in (\`possible\` needs a search)
 
-        coverage: 8,350 new states per 1,000 runs at the end
-        ask     guest 3.10k, porter 3.41k
-        return  guest 2.78k, porter 2.90k
-        take    guest 3.07k
+        coverage: 8,700 new states per 1,000 runs at the end
+        ask     guest 6.00k, porter 6.31k
+        return  guest 5.65k, porter 5.76k
+        take    guest 5.95k
 
-    PASS  no violation in 21 random runs   seed 1, 0.00 s
+    PASS  no violation in 102 random runs   seed 1, 0.00 s
     "
   `);
 });
 
 test("a seed gives the same report of a failure", async () => {
   expect(await printed("lock.ts", "--set clients=3 --set bug=double-grant")).toMatchInlineSnapshot(`
-    "✗ mutual-exclusion  lock  violated after 6 steps, down from 11
+    "lock: mutual-exclusion is violated: client 1 and client 2 hold the lock
+        looking for a shorter trace; Ctrl-C ends that and shows the best one
+    ✗ mutual-exclusion  lock  violated after 6 steps, down from 11
         random run 1 with seed 1; no shorter trace exists; with clients=3 bug=double-grant
 
        #  from → to            event, and its effect on the receiver
