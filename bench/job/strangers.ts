@@ -59,7 +59,7 @@ export const KNOWN_BUGS: readonly StrangersBug[] = [
   { name: "isr stale-join", target: "protocols/isr.ts/drawn", changes: [] },
 ];
 
-/** These were frozen before any run, and were first run after the last change to the random runs. */
+/** These were frozen before any run, and were first run after the last change to the drawn runs. */
 export const BLIND_BUGS: readonly StrangersBug[] = [
   ...selectBugs("shards", ["reinstalls", "drops-any-copy", "forgets-version", "thaws-on-restart", "keeps-sessions"]),
   ...selectBugs("percolator", ["no-tombstone", "merges-rollbacks", "unlocks-any", "newest-write-only", "commits-any"]),

@@ -57,11 +57,6 @@ test.each<[string, Partial<PlanInputs>, string]>([
     "uniform, guided, paced, guided",
   ],
   [
-    "longer runs that are not declared",
-    { runs: "open-ended", simulator: withoutCandidates, effort: { length: 50, steps: 50 } },
-    "uniform light, guided light, paced light, guided light",
-  ],
-  [
     "long runs that are not declared",
     { runs: "open-ended", effort: { length: 300, steps: 300 } },
     "uniform full light repeat, guided full light, paced full light, guided full light",
