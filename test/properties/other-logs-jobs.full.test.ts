@@ -14,7 +14,7 @@ test("the search of Mencius is too large, and says how to shrink it", () => {
   expect(stopped).toMatchObject({ status: 3, text: expect.stringContaining("shrink it with") });
 });
 
-test("the guided runs of the job find the lost operation in the state transfer of Viewstamped Replication", () => {
+test("the random runs of the job find the lost operation in the state transfer of Viewstamped Replication", () => {
   const found = checkEdited("vr-state-transfer.ts", [], "--shrink-time", "0", "--verbose");
-  expect(found).toMatchObject({ status: 1, text: expect.stringContaining("strategy guided") });
+  expect(found).toMatchObject({ status: 1, text: expect.stringMatching(/vr-state-transfer\/(drawn|long) +violated/) });
 });

@@ -7,7 +7,7 @@ import { fixServicesProject, restoreProject, STARTERS, upgradeProject } from "./
 const COUNTS = {
   lock: { searches: 2, random: 0, tests: 1 },
   paxos: { searches: 8, random: 2, tests: 6 },
-  raft: { searches: 1, random: 3, tests: 2 },
+  raft: { searches: 2, random: 3, tests: 2 },
   replication: { searches: 3, random: 1, tests: 1 },
   services: { searches: 1, random: 0, tests: 1 },
 } as const;

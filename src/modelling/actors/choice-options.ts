@@ -16,7 +16,7 @@ import { canonicalText, createRootPath, describeKind, type ValuePath } from "../
 /** The limit on the outcomes of one event, where all of them are needed. A random run needs only one. */
 export const MAX_OUTCOMES = 10_000;
 /** The limit on the options of one choice. */
-export const MAX_OPTIONS = 1_000_000;
+const MAX_OPTIONS = 1_000_000;
 
 /** Below this number of options, sorting in every run costs less than caching the order. */
 const MIN_CACHED_OPTIONS = 16;
