@@ -85,7 +85,10 @@ async function outcomeOf(job: Job, seed: number): Promise<Outcome> {
   return { seconds, isCaught: false, text: "missed" };
 }
 
-type Row = Pick<Bug, "name" | "changes"> & { readonly origin: string; readonly jobIn: (folder: string) => Promise<Job> };
+type Row = Pick<Bug, "name" | "changes"> & {
+  readonly origin: string;
+  readonly jobIn: (folder: string) => Promise<Job>;
+};
 
 const paxosJob = (folder: string) => starterJob("paxos", folder);
 const raftJob = (folder: string) => starterJob("raft", folder);

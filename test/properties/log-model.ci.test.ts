@@ -58,7 +58,14 @@ test("crashes count as covered if an object node can be saved, and if the budget
 });
 
 test("servers that can crash get a search with crashes and lemmas, at the sizes of the first search", () => {
-  const lemmas = { epoch: () => 0, leads: () => false, entries: () => [], committed: () => 0, matched: () => 0, logEpoch: () => 0 };
+  const lemmas = {
+    epoch: () => 0,
+    leads: () => false,
+    entries: () => [],
+    committed: () => 0,
+    matched: () => 0,
+    logEpoch: () => 0,
+  };
   const configurations = [{ name: "", about: "two servers", set: { servers: 2, timeouts: 3 } }];
   const { parameters, properties } = logModel({ ...BASE, lemmas, configurations }).configured("crashes");
   expect(parameters).toMatchObject({ servers: 2, timeouts: 2, restarts: 2, thorough: false });
