@@ -75,10 +75,10 @@ test("the limit on simulated runs grows when it cuts one off", () => {
 });
 
 test("a given depth cuts simulated runs off, and the report says so", async () => {
-  const result = await simulate(modelOf(rally(500), below(500)), { seed: 1, runs: 2, depth: 300 });
+  const result = await simulate(modelOf(rally(500), below(500)), { seed: 1, runs: 2, depth: 200 });
   expect(result.failures).toEqual([]);
   expect(describeCutOffRuns(result, { ...FILE_LAYOUT, verbose: true })).toMatch(
-    /^(\d+) of \1 runs cut off after 300 steps \(--depth\)/,
+    /^(\d+) of \1 runs cut off after 200 steps \(--depth\)/,
   );
 });
 
