@@ -1,8 +1,10 @@
 // The whole job of `logModel` passes protocols other than plain Raft.
 
+import { simulate } from "synod";
 import { expect, test } from "vitest";
 import { passesIn } from "../support/passes.ts";
 import { checkEdited } from "./logs/project.ts";
+import stateTransfer from "./logs/vr-state-transfer.ts";
 
 test.each(["vr.ts", "zab.ts", "chain.ts", "members.ts"])("%s passes", (model) => {
   const { status, stdout } = checkEdited(model);
@@ -17,4 +19,9 @@ test("the search of Mencius is too large, and says how to shrink it", () => {
 test("the random runs of the job find the lost operation in the state transfer of Viewstamped Replication", () => {
   const found = checkEdited("vr-state-transfer.ts", [], "--shrink-time", "0", "--verbose");
   expect(found).toMatchObject({ status: 1, text: expect.stringMatching(/vr-state-transfer\/(drawn|long) +violated/) });
+});
+
+test("guided runs alone find that lost operation too", async () => {
+  const { failures } = await simulate(stateTransfer.configured("drawn"), { seed: 1, strategy: "guided" });
+  expect(failures).toMatchObject([{ strategy: "guided" }]);
 });

@@ -1,6 +1,6 @@
 /**
  * Draws the rates of a run that uniform.ts chooses, as in swarm testing (Groce et al., 2012). One bug needs calls that
- * overlap and another needs a quiet cluster, so the rates differ by orders of magnitude, and each kind of misfortune is
+ * overlap and another needs a quiet cluster, so the rates differ by orders of magnitude, and each kind of fault is
  * absent from many runs. A value that is repeated in a list is more likely to be picked.
  */
 
