@@ -80,17 +80,18 @@ function lintRuns(checked: CheckedWalk<unknown>): LikelyMistake[] {
   // Where the model and its properties are defined. `markMisspelt` looks there for the names that warnings mention.
   const sites = [definedAt, ...evaluator.properties.map(({ property }) => property.definedAt)];
   const marked = markMisspelt(ofAudit ?? [], sites);
-  if (!walk.hasStarted) return marked;
-  const sampled = checked.collectSamples();
   const undecided = evaluator.properties.filter(({ isDecided }) => !isDecided);
+  const timeStops = [...undecided, ...liveness.monitors]
+    .flatMap(({ property }) => listUnacceptedTimeStops(system, property))
+    .map((bound) => createWarning("bound-stops-time", [bound], `the bound ${bound} can stop time for all nodes`));
+  if (!walk.hasStarted) return dedupeMistakes([...marked, ...timeStops]);
+  const sampled = checked.collectSamples();
   const mistakes = dedupeMistakes([
     ...marked,
     ...inspectProperties(sampled, { system, definedAt }).suspects,
     ...warnAboutWithheldViolations(undecided),
     ...undecided.flatMap(({ continuations }) => [...continuations.warnings.values()]),
-    ...[...undecided, ...liveness.monitors]
-      .flatMap(({ property }) => listUnacceptedTimeStops(system, property))
-      .map((bound) => createWarning("bound-stops-time", [bound], `the bound ${bound} can stop time for all nodes`)),
+    ...timeStops,
   ]);
   const hasFailed = evaluator.properties.some(({ property, isDecided }) => isDecided && property.kind !== "sometimes");
   if (audited === undefined || checked.isSparse || hasFailed) return mistakes;

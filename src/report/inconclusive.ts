@@ -24,6 +24,12 @@ import { isLeftToMerge } from "../verdict/ledger.ts";
 import type { CutOffRun, PropertyResult } from "../verdict/result.ts";
 import { compact, FILE_LAYOUT, spellOption, type TextLayout, toPrintable } from "./parts/layout.ts";
 
+/** Returns the bounds at which time has stopped. Random runs do not record them, so theirs are those in `time.upTo`. */
+export const listTimeStops = (result: ConfigurationResult): readonly string[] =>
+  result.method === "runs"
+    ? (result.basis?.timeBounds ?? [])
+    : listNames(result.bounds.filter(({ stopsTime }) => stopsTime));
+
 /** Says where a bound of the model has cut off the run that leaves a property undecided. */
 export function describeCutOff({ bounds, steps, ends, goalHolds }: CutOffRun): string {
   const where = `at the bound ${toPrintable(bounds.join(", "))}`;
@@ -140,7 +146,7 @@ function explainDisabledActions(vacuous: VacuousInconclusive, result: Configurat
   // Asynchronous work that a handler leaves unfinished is dropped, and might have enabled the actions.
   if (hasDeferredWorkWarning(result))
     return [{ message: [...problems, "the deferred work may be the cause"].join("; ") }];
-  const stops = result.method === "runs" ? [] : listNames(result.bounds.filter(({ stopsTime }) => stopsTime));
+  const stops = listTimeStops(result);
   if (stops.length > 0) {
     const cause = `time stops at the bound ${stops.join(" or ")}, maybe before that is due`;
     return [{ message: [...problems, cause, GIVE_UP_ADVICE].join("; ") }];

@@ -117,7 +117,7 @@ function describeConditions(passes: readonly ConfigurationResult[], verbose: boo
             !hasSearch && describeDraws(result),
             ...(verbose ? describeUntriedValues(result) : [describeNeverDrawn(result)]),
           ]
-        : [isReductionLimited(result) && describeReduction(result), formatAssumptions(result)];
+        : [isReductionLimited(result) && describeReduction(result)];
     // If only some configurations leave a property out, the table of properties says what covers it.
     const unchecked = (result.unchecked ?? []).filter(
       ({ name, reason }) => verbose || reason === "needs-search" || !checked.includes(name),
@@ -126,6 +126,7 @@ function describeConditions(passes: readonly ConfigurationResult[], verbose: boo
     const unexercised = listUnexercised(result).filter((each) => verbose || !isExercisedBy(ledgers, each));
     const texts = compact(
       ...methodTexts,
+      formatAssumptions(result),
       ...describeStateAssumptions(result),
       ...describeUnchecked(unchecked),
       describeUnexercised(unexercised),

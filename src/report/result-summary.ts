@@ -18,7 +18,7 @@ import { type CheckResult, type Growth, isFromDiagrams } from "../search/analysi
 import { describeEmpty } from "../search/analysis/unexercised.ts";
 import { isLeftToMerge, UNEXERCISED } from "../verdict/ledger.ts";
 import type { Counterexample, PropertyResult, WitnessResult } from "../verdict/result.ts";
-import { describeCutOff } from "./inconclusive.ts";
+import { describeCutOff, listTimeStops } from "./inconclusive.ts";
 import { RESULT_MARKS } from "./page/check-page-data.ts";
 import { compact, toPrintable } from "./parts/layout.ts";
 import { formatRunLength } from "./parts/trace-text.ts";
@@ -70,11 +70,13 @@ export function formatStates({ distinct, exactDistinct }: CheckResult): string {
 /** Formats the number of zones (states with a range of clock values). It is empty for a model without time. */
 export const formatZones = ({ zones }: CheckResult): string => (zones === undefined ? "" : pluralise(zones, "zone"));
 
-/** States the timing assumptions under which a model held. Returns an empty string for any other result. */
+/** States the timing assumptions of a pass. Returns an empty string for any other result. */
 export function formatAssumptions(result: ConfigurationResult): string {
-  if (result.method === "runs" || result.verdict !== "held" || result.assumptions === undefined) return "";
+  const stops = listTimeStops(result).join(" or ");
+  const extent = stops && `covers runs only until time stops at the bound ${stops}`;
+  if (result.method === "runs") return result.verdict === "no-failure" ? toPrintable(extent) : "";
+  if (result.verdict !== "held" || result.assumptions === undefined) return "";
   const { drift, delay, pause } = result.assumptions;
-  const stoppingBounds = listNames(result.bounds.filter(({ stopsTime }) => stopsTime));
   const formatLimit = (what: string, limit: number | undefined) =>
     limit === undefined ? `${what} of any length` : `${what} up to ${limit}`;
   // Rounding removes the error of the multiplication.
@@ -86,7 +88,7 @@ export function formatAssumptions(result: ConfigurationResult): string {
   ];
   const recoveries = listNames(result.properties.filter(({ isRecovery }) => isRecovery));
   const caveats = compact(
-    stoppingBounds.length > 0 && `; covers runs only until time stops at the bound ${stoppingBounds.join(" or ")}`,
+    extent && `; ${extent}`,
     recoveries.length > 0 &&
       `; but once the faults stop, messages take no time in the check of ${recoveries.join(" and ")}`,
   );

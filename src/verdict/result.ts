@@ -179,6 +179,8 @@ export interface VerdictBasis {
   readonly companions?: readonly string[] | undefined;
   /** The names under `idle` that no action has. They may explain a vacuous result. */
   readonly unknownIdle?: readonly string[] | undefined;
+  /** The bounds at which the model lets time stop. */
+  readonly timeBounds?: readonly string[] | undefined;
   /** The steps that the configuration must run itself. */
   readonly exercises?: readonly string[] | undefined;
   /** The steps that it has run, and those that it leaves to the other configurations (steps.ts). */

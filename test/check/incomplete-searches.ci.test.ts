@@ -202,6 +202,62 @@ describe("a bound on a timer", () => {
   test("causes a warning in a simulation", async () => {
     expect((await simulate(retrying({}), RUNS)).warnings).toContainEqual(expect.stringContaining("retries"));
   });
+
+  describe("that only fast runs reach", () => {
+    /** The walk repeats the longest fast run, in which the node counts instead of arming its timer. */
+    const arming = (time: Time, { mayGoOn = false } = {}) => {
+      const node = defineNode<{ mode: "new" | "armed" | "counting"; count: number }, never>({
+        name: "node",
+        initial: () => ({ mode: "new", count: 0 }),
+        on: {},
+        actions: {
+          begin: {
+            enabled: ({ mode }) => mode === "new",
+            run: (self, { choose }) => ({ ...self, mode: choose([1, 2, 3, 4]) === 1 ? "armed" : "counting" }),
+          },
+          count: {
+            enabled: ({ mode, count }) => mode === "counting" && count < 20,
+            run: (self) => ({ ...self, count: self.count + 1 }),
+          },
+        },
+        timers: {
+          retry: {
+            after: 100,
+            enabled: ({ mode }) => mode === "armed",
+            run: (self, { choose, reached }) =>
+              mayGoOn && choose([true, false]) ? { ...self, mode: "counting" } : reached("retries"),
+          },
+        },
+      });
+      const system = actorSystem({ nodes: { node: [node] }, network: bag(), time, bounds: { retries: 0 } });
+      return modelOf(
+        system,
+        always("small", ({ nodes }) => nodes.node.every(({ count }) => count <= 20)),
+      );
+    };
+    const FAST_RUNS = { seed: 1, runs: 8, strategy: "in-place" } as const;
+    const stopsTime = expect.stringContaining("the bound retries can stop time");
+
+    test("causes the warning too", async () => {
+      const result = await simulate({ ...arming({}), idle: ["node: retry"] }, FAST_RUNS);
+      expect(result).toMatchObject({ verdict: "inconclusive", warnings: [stopsTime] });
+    });
+
+    test("causes none if the handler could have chosen otherwise", async () => {
+      expect(await simulate(arming({}, { mayGoOn: true }), FAST_RUNS)).toMatchObject({ verdict: "no-failure" });
+    });
+  });
+
+  test("is named by random runs, in a pass and instead of advising `idle`", async () => {
+    const model = retrying({ upTo: ["retries"] });
+    const vacuous = textOf(await simulate(model, RUNS)).replace(/\s+/g, " ");
+    expect(vacuous).toContain("never enabled: lease: ends; time stops at the bound retries");
+    expect(vacuous).not.toContain("idle");
+    const acceptWarnings = { "constant-field: lasts": "time stops before the lease ends" };
+    const pass = await simulate({ ...model, idle: ["lease: ends"], acceptWarnings }, RUNS);
+    expect(pass.verdict).toBe("no-failure");
+    expect(textOf(pass)).toContain("covers runs only until time stops at the bound retries");
+  });
 });
 
 describe("endsOnlyWhen", () => {
