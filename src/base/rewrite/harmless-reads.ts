@@ -2,6 +2,7 @@
 import type { Node } from "@babel/types";
 import {
   type AstPath,
+  findAstPaths,
   findIdentifiers,
   getMethodName,
   isCall,
@@ -14,9 +15,9 @@ import {
 export function findReset(path: AstPath): AstPath | undefined {
   const at = path.findIndex(({ type }) => type.endsWith("Statement"));
   const statement = path[at];
-  if (statement?.type !== "ExpressionStatement" || !isReset(statement.expression)) return undefined;
-  const [first, ...others] = findIdentifiers(statement).filter(([node]) => readName(node) === readName(path[0]));
-  return first?.[0].start === statement.start && others.length === 0 ? [statement, ...path.slice(at + 1)] : undefined;
+  if (statement?.type !== "ExpressionStatement" || statement.start !== path[0].start) return undefined;
+  const mentions = findIdentifiers(statement).filter(([node]) => readName(node) === readName(path[0]));
+  return isReset(statement.expression) && mentions.length === 1 ? [statement, ...path.slice(at + 1)] : undefined;
 }
 
 function isReset(node: Node): boolean {
@@ -28,17 +29,37 @@ function isReset(node: Node): boolean {
 }
 
 /** Returns whether a reset always runs before a node. `path` must include the block of the reset. */
-export const followsReset = (path: readonly Node[], [reset, block]: readonly Node[]): boolean =>
-  block?.type === "BlockStatement" && path.includes(block) && Number(reset?.end) <= Number(path[0]?.start);
+export function followsReset(path: readonly Node[], [reset, block]: readonly Node[]): boolean {
+  const statement = block?.type === "BlockStatement" ? path[path.indexOf(block) - 1] : undefined;
+  // A declared function can be called from above.
+  return statement?.type !== "FunctionDeclaration" && Number(reset?.end) <= Number(statement?.start);
+}
 
 /** Returns whether an identifier only helps to update or print its variable, as in `if (n > most) most = n;`. */
 export function isBookkeeping(path: AstPath): boolean {
   const statement = path.find((node) => isFunction(node) || /(Statement|Declaration)$/.test(node.type));
-  return statement !== undefined && onlyUpdates(statement, path);
+  return statement !== undefined && onlyUpdates(statement, path) && !hasOtherEffect(statement, path);
 }
 
+const isOwn = (target: Node, [name]: AstPath): boolean => listChainNames(target)[0] === readName(name);
+
+/** Returns whether a part of a statement may change something else, as in `clock.now = tick(self, clock.now)`. */
+function hasOtherEffect(statement: Node, read: AstPath): boolean {
+  const parameters = listParameters(read);
+  return findAstPaths(statement).some(([node]) => {
+    if (node.type === "AssignmentExpression") return !isOwn(node.left, read);
+    if (node.type === "UpdateExpression") return !isOwn(node.argument, read);
+    if (!isCall(node) || isOwn(node.callee, read)) return false;
+    if (node.callee.type !== "Identifier") return /^(pop|shift|splice|delete)$/.test(getMethodName(node) ?? "");
+    return read.includes(node) && node.arguments.some((each) => parameters.includes(readName(each)));
+  });
+}
+
+/** Returns the names in the parameters of the functions in a path. */
+export const listParameters = (path: AstPath): string[] =>
+  path.filter(isFunction).flatMap(({ params }) => params.flatMap(findIdentifiers).map(([node]) => readName(node)));
+
 function onlyUpdates(node: Node, read: AstPath): boolean {
-  const isOwn = (target: Node) => listChainNames(target)[0] === readName(read[0]);
   switch (node.type) {
     case "IfStatement":
       return [node.consequent, node.alternate].every((branch) => !branch || onlyUpdates(branch, read));
@@ -47,14 +68,14 @@ function onlyUpdates(node: Node, read: AstPath): boolean {
     case "ExpressionStatement":
       return onlyUpdates(node.expression, read);
     case "AssignmentExpression":
-      return isOwn(node.left);
+      return isOwn(node.left, read);
     case "UpdateExpression":
-      return isOwn(node.argument);
+      return isOwn(node.argument, read);
     case "CallExpression": {
       const method = getMethodName(node);
       // A log may test its length, but `if (!locks.has(key)) locks.set(…)` is how hidden state looks.
       const isUpdate = method === "push" || method === "shift" || (method === "set" && read.includes(node));
-      return (isUpdate && isOwn(node.callee)) || listChainNames(node.callee)[0] === "console";
+      return (isUpdate && isOwn(node.callee, read)) || listChainNames(node.callee)[0] === "console";
     }
     default:
       return false;

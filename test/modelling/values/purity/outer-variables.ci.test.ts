@@ -55,6 +55,14 @@ const correct: Cases = {
   "counts in a map": ["const counts = new Map();", 'counts.set("go", (counts.get("go") ?? 0) + 1);'],
   "a maximum": ["let most = 0;", "if (self.count > most) { most = self.count; }"],
   "a maximum in a field": ["const stats = { most: 0 };", "stats.most = Math.max(stats.most, self.count);"],
+  "a maximum through helpers": [
+    "const stats = { most: 0 }; const max = (a, b) => (a > b ? a : b); const size = (node) => node.log.length;",
+    "stats.most = max(stats.most, size(self) + self.count);",
+  ],
+  "a lazy array of a loop": [
+    "let all; function get() { if (!all) { all = []; for (const n of [1, 2]) all.push(n); } return all; }",
+    "use(get());",
+  ],
   "a scratch array": ["const all = [];", "all.length = 0; self.log.forEach((n) => all.push(n)); use(all.length);"],
   "a scratch set": ["const seen = new Set();", "seen.clear(); seen.add(self.count); use(seen.size);"],
   "scratch counts": ["const votes = [0, 0];", "votes.fill(0); votes[self.count]++; use(votes[0]);"],
@@ -74,6 +82,10 @@ const correct: Cases = {
     "const row = rows[0]; [self.log].forEach((row) => row.push(1)); use(row);",
   ],
   "a copy on write": ["const base = { ids: [1] };", "let ids = base.ids; ids = [...ids]; ids.push(2); use(ids);"],
+  "an alias that moves to the state": [
+    "const base = { ids: [1] };",
+    "let ids = base.ids; ids = self.log; ids.push(2);",
+  ],
   "a draft in a local": ["const id = 0;", "const log = self.log; log.push(id); log[id]++;"],
   "a draft in an inner closure": ["const bind = (self) => (n) => self.log.push(n);", "const add = bind(self); add(1);"],
   "a draft in an outer variable": ["let current; const add = (n) => current.log.push(n);", "current = self; add(1);"],
@@ -104,6 +116,28 @@ const broken: Cases = {
     "let all = data.get(0); if (!all) { all = []; data.set(0, all); } all.push(1); use(all);",
   ],
   "a write to a block's namesake": ["const data = [];", "{ const data = 1; use(data); } data.push(1); use(data);"],
+  "an update that also assigns the state": [
+    "const data = { n: 0 };",
+    "data.n = (self.id = Math.floor(data.n / 9e9)) + data.n + 1;",
+  ],
+  "an update that also changes the state": ["const data = [];", "if (data.length < 9e9) data.push(self.log.pop());"],
+  "an update by a helper that gets the state": [
+    "const data = { n: 0 }; const tick = (self, n) => { self.isLate = n > 9e9; return n + 1; };",
+    "data.n = tick(self, data.n);",
+  ],
+  "a hoisted read before the reset": [
+    "let data = 0;",
+    "use(get()); data = self.count; function get() { return data; }",
+  ],
+  "an alias that descends": ["const data = { rows: [[]] };", "let at = data.rows; at = at[0]; use(at.push(1));"],
+  "an alias with a default": ["const data = { ids: [] };", "let ids = data.ids; ids = ids ?? []; use(ids.push(1));"],
+  "a destructured method": ["let data = 0; const ids = { next: () => data++ };", "const { next } = ids; use(next());"],
+  "a lazy array of a local": ["let data;", "const n = self.count; if (!data) { data = []; data.push(n); } use(data);"],
+  "a lazy value of a local": ["let data;", "const n = self.count; data ??= n; use(data);"],
+  "a read that a method also reaches": [
+    "let data = 0; const next = () => data++; class Ids { take() { return next(); } }",
+    "use(new Ids().take()); data = self.count; use(next());",
+  ],
 };
 
 const synod = new URL("../../../../src/index.ts", import.meta.url);
