@@ -51,7 +51,7 @@ const INTERNAL_ADVICE: Readonly<Record<NonNullable<Component["internal"]>, strin
 };
 const NO_DELAY = "remove `delay` unless a property depends on it: it gives each message in flight a clock";
 const WITH_DELAY =
-  "if the real network has a longest delay, set `time.delay` to it; later messages are then not checked";
+  "if the real network has a longest delay, set `time.delay` to it; slower messages are then not checked";
 const FEWER_EVENTS = "use fewer nodes or smaller parameters, so that the nodes record fewer distinct events";
 
 /** The advice for nodes that wrap an object. The user can neither store less in them nor change their messages. */

@@ -101,7 +101,7 @@ test("suggests a `delay` for endless heartbeats, with which the search ends", as
   });
   const search = (time: Time) => searched(actorSystem({ nodes: { node: [node] }, network: bag(), time }));
   expect((await search({})).growth?.advice[0]).toBe(
-    "if the real network has a longest delay, set `time.delay` to it; later messages are then not checked",
+    "if the real network has a longest delay, set `time.delay` to it; slower messages are then not checked",
   );
   expect((await search({ delay: 50 })).inconclusive?.kind).not.toBe("limit");
 });
