@@ -35,6 +35,28 @@ test("a revision is said to fail too if an earlier trace fails there", async () 
   expect(stdout).toContain("HEAD fails too (small in counter), so it may also be wrong");
 });
 
+test("an earlier trace counts even if it is overwritten after the revision has been loaded", async () => {
+  const model = `
+import { always, defineModel, integer, transitionSystem } from "synod";
+${IMPORT}
+const small = always("small", ({ n }) => n <= 3);
+const up = (most) => ({ name: "up", reads: ["n"], next: ({ n }) => (n < most ? { n: next(n, most) } : undefined) });
+export const counter = defineModel({
+  name: "counter",
+  about: "counts",
+  parameters: { most: integer({ about: "the end", default: 1, min: 1, max: 3 }) },
+  configurations: [{ name: "", about: "short" }, { name: "long", about: "long", set: { most: 3 } }],
+  build: ({ most }) => ({ system: transitionSystem({ initial: { n: 0 }, actions: [up(most)] }), properties: [small] }),
+});`;
+  const { write, commit, synod } = gitProject({ "counter.js": model, "next.js": WRONG });
+  commit();
+  await synod(CHECK);
+  // The first configuration throws, which loads the revision but looks at no trace.
+  write({ "next.js": "export const next = (n, most) => (most === 1 ? n.a.b : n === 1 ? 9 : n + 1);\n" });
+  const { stdout } = await synod([...CHECK, "--workers", "1"]);
+  expect(stdout).toContain("HEAD fails too (small in counter/long)");
+});
+
 test("a lock file is named if it has changed, and not if it was only touched", async () => {
   const { folder, write, commit, synod } = gitProject({ "counter.js": MODEL, "next.js": WRONG, "yarn.lock": "1" });
   const hash = commit();
