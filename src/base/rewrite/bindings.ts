@@ -220,6 +220,15 @@ export function isDeclaration([node, parent, ...ancestors]: AstPath): boolean {
   }
 }
 
+/** Returns the code in which a declaration is visible. */
+export function findBlock([name, ...ancestors]: AstPath): Node | undefined {
+  const isHoisted = ancestors.find((node) => node.type === "VariableDeclaration")?.kind === "var";
+  return ancestors.find((node) => {
+    if (isFunction(node)) return !(node.type === "FunctionDeclaration" && node.id === name);
+    return node.type === "Program" || (!isHoisted && /^(Block|For.*|Switch)Statement$/.test(node.type));
+  });
+}
+
 /** Returns whether an identifier uses a variable, as opposed to declaring one or naming a field. */
 export function isReference(path: AstPath): boolean {
   const [node, parent] = path;

@@ -15,7 +15,7 @@ import {
   readName,
   unwrapExpression,
 } from "./ast-path.ts";
-import { isDeclaration, isReference } from "./bindings.ts";
+import { findBlock, isDeclaration, isReference } from "./bindings.ts";
 
 /** Returns whether the value of an entry uses an input that none of its keys do. `store` is the code that stores it. */
 export function hasIncompleteKey(store: AstPath, keys: readonly Node[], value: Node): boolean {
@@ -23,10 +23,12 @@ export function hasIncompleteKey(store: AstPath, keys: readonly Node[], value: N
   const isName = ({ type }: Node) => type === "Identifier" || type === "ThisExpression";
   const names = findAstPaths(functions.at(-1), isName);
   const listReads = (code: Node) => names.filter((path) => path.includes(code) && isReference(path));
-  /** Returns the declarations of a name in the innermost of the functions that has any. */
-  const resolve = ([name]: AstPath): AstPath[] => {
-    const all = names.filter((path) => readName(path[0]) === readName(name) && isDeclaration(path));
-    return functions.map((fn) => all.filter((path) => path.find(isFunction) === fn)).find(({ length }) => length) ?? [];
+  /** Returns the declarations that a name refers to, if they belong to one of the functions. */
+  const resolve = (read: AstPath): AstPath[] => {
+    const all = names.filter((path) => readName(path[0]) === readName(read[0]) && isDeclaration(path));
+    const byBlock = Map.groupBy(all, findBlock);
+    const block = read.find((node) => byBlock.has(node));
+    return (byBlock.get(block) ?? []).filter((path) => functions.some((fn) => fn === path.find(isFunction)));
   };
   const listSourceReads = (declaration: AstPath) => listSources(declaration, names).flatMap(listReads);
 

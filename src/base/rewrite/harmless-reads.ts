@@ -30,9 +30,13 @@ function isReset(node: Node): boolean {
 
 /** Returns whether a reset always runs before a node. `path` must include the block of the reset. */
 export function followsReset(path: readonly Node[], [reset, block]: readonly Node[]): boolean {
-  const statement = block?.type === "BlockStatement" ? path[path.indexOf(block) - 1] : undefined;
-  // A declared function can be called from above.
-  return statement?.type !== "FunctionDeclaration" && Number(reset?.end) <= Number(statement?.start);
+  if (block?.type !== "BlockStatement") return false;
+  const statement = path[path.indexOf(block) - 1];
+  const isAfter = (node: Node | undefined) => Number(reset?.end) <= Number(node?.start);
+  if (statement?.type !== "FunctionDeclaration") return isAfter(statement);
+  // A declared function can be called from above, perhaps through another one.
+  const hoisted = block.body.flatMap((each) => (each.type === "FunctionDeclaration" && each.id?.name) || []);
+  return findIdentifiers(block).every(([node]) => isAfter(node) || !hoisted.includes(readName(node)));
 }
 
 /** Returns whether an identifier only helps to update or print its variable, as in `if (n > most) most = n;`. */

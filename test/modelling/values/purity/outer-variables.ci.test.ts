@@ -63,6 +63,20 @@ const correct: Cases = {
     "let all; function get() { if (!all) { all = []; for (const n of [1, 2]) all.push(n); } return all; }",
     "use(get());",
   ],
+  "a lazy table whose locals have namesakes": [
+    `let table; function digest(bytes) {
+       if (!table) { table = []; for (let i = 0; i < 4; i++) { const c = 3 * i; table[i] = c; } }
+       let c = 0; for (let i = 0; i < bytes.length; i++) c = table[(c + bytes[i]) % 4]; return c; }`,
+    "use(digest([self.count]));",
+  ],
+  "a lazy value whose callback shadows a local": [
+    "let all;",
+    "const n = self.count; all ??= [1, 2].map((n) => 2 * n); use(all[n]);",
+  ],
+  "a scratch array of an inner function": [
+    "let path;",
+    "path = []; function visit(n) { path.push(n); if (path.length < 3) visit(n + 1); } visit(0); use(path);",
+  ],
   "a scratch array": ["const all = [];", "all.length = 0; self.log.forEach((n) => all.push(n)); use(all.length);"],
   "a scratch set": ["const seen = new Set();", "seen.clear(); seen.add(self.count); use(seen.size);"],
   "scratch counts": ["const votes = [0, 0];", "votes.fill(0); votes[self.count]++; use(votes[0]);"],
@@ -128,6 +142,10 @@ const broken: Cases = {
   "a hoisted read before the reset": [
     "let data = 0;",
     "use(get()); data = self.count; function get() { return data; }",
+  ],
+  "a hoisted read through another function": [
+    "let data = 0;",
+    "use(ask()); data = self.count; function get() { return data; } function ask() { return get(); }",
   ],
   "an alias that descends": ["const data = { rows: [[]] };", "let at = data.rows; at = at[0]; use(at.push(1));"],
   "an alias with a default": ["const data = { ids: [] };", "let ids = data.ids; ids = ids ?? []; use(ids.push(1));"],
