@@ -17,7 +17,6 @@ import { areStoredSourcesWatched } from "../modelling/values/purity/ambient.ts";
 import { SOURCES } from "../modelling/values/purity/sources.ts";
 import type { CheckedWalk } from "../random/simulate/checking/checked-walk.ts";
 import type { RunLinter } from "../random/simulate/recorder.ts";
-import { listUnacceptedTimeStops } from "../search/analysis/false-passes.ts";
 import type { EngineFindings, SearchFindings } from "../search/analysis/findings.ts";
 import { reviseResult } from "../search/analysis/revise-result.ts";
 import type { PropertyEvaluator } from "../search/engine/evaluation/evaluator.ts";
@@ -69,7 +68,7 @@ const isUnrefuted = ({ status, saysNothing }: PropertyResult): boolean =>
 
 /** Returns the likely mistakes that some random runs and their audit have revealed. */
 function lintRuns(checked: CheckedWalk<unknown>): LikelyMistake[] {
-  const { audit, walk, evaluator, liveness, definedAt } = checked;
+  const { audit, walk, evaluator, definedAt } = checked;
   if (audit === undefined) return [];
   const { system } = walk;
   const audited = audit.hasSampled ? audit.search : undefined;
@@ -80,18 +79,14 @@ function lintRuns(checked: CheckedWalk<unknown>): LikelyMistake[] {
   // Where the model and its properties are defined. `markMisspelt` looks there for the names that warnings mention.
   const sites = [definedAt, ...evaluator.properties.map(({ property }) => property.definedAt)];
   const marked = markMisspelt(ofAudit ?? [], sites);
-  const undecided = evaluator.properties.filter(({ isDecided }) => !isDecided);
-  const timeStops = [...undecided, ...liveness.monitors]
-    .flatMap(({ property }) => listUnacceptedTimeStops(system, property))
-    .map((bound) => createWarning("bound-stops-time", [bound], `the bound ${bound} can stop time for all nodes`));
-  if (!walk.hasStarted) return dedupeMistakes([...marked, ...timeStops]);
+  if (!walk.hasStarted) return marked;
   const sampled = checked.collectSamples();
+  const undecided = evaluator.properties.filter(({ isDecided }) => !isDecided);
   const mistakes = dedupeMistakes([
     ...marked,
     ...inspectProperties(sampled, { system, definedAt }).suspects,
     ...warnAboutWithheldViolations(undecided),
     ...undecided.flatMap(({ continuations }) => [...continuations.warnings.values()]),
-    ...timeStops,
   ]);
   const hasFailed = evaluator.properties.some(({ property, isDecided }) => isDecided && property.kind !== "sometimes");
   if (audited === undefined || checked.isSparse || hasFailed) return mistakes;

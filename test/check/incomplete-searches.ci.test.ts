@@ -7,9 +7,11 @@ import {
   bag,
   type Change,
   check,
+  defineModel,
   defineNode,
   endsOnlyWhen,
   fifo,
+  integer,
   leadsTo,
   type Property,
   refines,
@@ -26,6 +28,8 @@ import { formatWarning } from "../../src/base/warning.ts";
 import { IN_DOUBT } from "../support/doubts.ts";
 import "synod/vitest";
 import { describe, expect, test } from "vitest";
+import { RandomRunner } from "../../src/random/simulate/runner.ts";
+import { createJunitReport } from "../../src/report/junit.ts";
 import { FILE_LAYOUT } from "../../src/report/parts/layout.ts";
 import { renderResult } from "../../src/report/text.ts";
 
@@ -205,7 +209,7 @@ describe("a bound on a timer", () => {
 
   describe("that only fast runs reach", () => {
     /** The walk repeats the longest fast run, in which the node counts instead of arming its timer. */
-    const arming = (time: Time, { mayGoOn = false } = {}) => {
+    const arming = (time: Time, { mayGoOn = [] as boolean[] } = {}) => {
       const node = defineNode<{ mode: "new" | "armed" | "counting"; count: number }, never>({
         name: "node",
         initial: () => ({ mode: "new", count: 0 }),
@@ -225,7 +229,7 @@ describe("a bound on a timer", () => {
             after: 100,
             enabled: ({ mode }) => mode === "armed",
             run: (self, { choose, reached }) =>
-              mayGoOn && choose([true, false]) ? { ...self, mode: "counting" } : reached("retries"),
+              mayGoOn.length > 0 && choose(mayGoOn) ? { ...self, mode: "counting" } : reached("retries"),
           },
         },
       });
@@ -244,7 +248,69 @@ describe("a bound on a timer", () => {
     });
 
     test("causes none if the handler could have chosen otherwise", async () => {
-      expect(await simulate(arming({}, { mayGoOn: true }), FAST_RUNS)).toMatchObject({ verdict: "no-failure" });
+      const model = arming({}, { mayGoOn: [true, false] });
+      expect(await simulate(model, FAST_RUNS)).toMatchObject({ verdict: "no-failure" });
+    });
+
+    test("causes it if every option reaches the bound", async () => {
+      const model = { ...arming({}, { mayGoOn: [false, false] }), idle: ["node: retry"] };
+      expect(await simulate(model, FAST_RUNS)).toMatchObject({ verdict: "inconclusive", warnings: [stopsTime] });
+    });
+  });
+
+  describe("that few runs reach", () => {
+    const rolling = (sides: number, stopsAt: number) => {
+      const node = defineNode<{ rolled: number }, never>({
+        name: "node",
+        initial: () => ({ rolled: -1 }),
+        on: {},
+        timers: {
+          roll: {
+            after: 100,
+            enabled: ({ rolled }) => rolled < 0 || rolled === stopsAt,
+            run: ({ rolled }, { choose, reached }) =>
+              rolled < 0 ? { rolled: choose([...Array(sides).keys()]) } : reached("retries"),
+          },
+        },
+      });
+      const system = actorSystem({ nodes: { node: [node] }, network: bag(), time: {}, bounds: { retries: 0 } });
+      return modelOf(
+        system,
+        always("small", ({ nodes }) => nodes.node.every(({ rolled }) => rolled < sides)),
+      );
+    };
+    const STOPS_TIME = ["the bound retries can stop time for all nodes"];
+
+    test("causes the warning after the first round too", async () => {
+      const warningsAfter = async (runs: number) =>
+        (await simulate(rolling(500, 7), { seed: 1, runs, strategy: "uniform" })).warnings;
+      expect(await warningsAfter(256)).toEqual([]);
+      expect(await warningsAfter(2048)).toEqual(STOPS_TIME);
+    });
+
+    test("causes it once, whichever draws of the parameters reach it", async () => {
+      const simulateDraws = (isStopping: (size: number) => boolean) => {
+        const model = defineModel({
+          name: "sizes",
+          about: "stops time for some sizes",
+          parameters: { size: integer({ about: "the size", default: 0, min: 0, max: 200 }) },
+          configurations: [{ name: "drawn", about: "all sizes", runs: 4, draw: { size: { min: 0, max: 200 } } }],
+          build: ({ size }) => {
+            const { system, properties } = rolling(2, isStopping(size) ? 1 : 2);
+            return { system, properties };
+          },
+        });
+        return simulate(model.configured("drawn"), { seed: 1, runs: 4 });
+      };
+      expect((await simulateDraws((size) => size % 10 === 5)).warnings).toEqual(STOPS_TIME);
+      expect((await simulateDraws(() => true)).warnings).toEqual(STOPS_TIME);
+    });
+
+    test("is remembered when the runs free their memory", () => {
+      const runner = new RandomRunner(rolling(1, 0), { strategy: "uniform" });
+      runner.play(0);
+      runner.checked.clearCaches();
+      expect(runner.checked.walk.system.stoppingTime?.()).toEqual(new Set(["retries"]));
     });
   });
 
@@ -256,7 +322,11 @@ describe("a bound on a timer", () => {
     const acceptWarnings = { "constant-field: lasts": "time stops before the lease ends" };
     const pass = await simulate({ ...model, idle: ["lease: ends"], acceptWarnings }, RUNS);
     expect(pass.verdict).toBe("no-failure");
-    expect(textOf(pass)).toContain("covers runs only until time stops at the bound retries");
+    const extent = "covers runs only until time stops at the bound retries";
+    expect(textOf(pass)).toContain(extent);
+    const outcomes = [{ name: "model", result: pass, failures: [], retried: [] }];
+    const run = { tool: "synod", exitCode: 0, seconds: 0, outcomes, left: [], error: undefined };
+    expect(createJunitReport(run).files?.["check.junit.xml"]).toContain(extent);
   });
 });
 

@@ -148,6 +148,7 @@ export class RandomWalk<State> implements WalkPosition {
     const tables = new WalkTables(this.system.fresh("uncached"), this.exercised, this.tables.audit);
     tables.reactions = this.reactions;
     tables.updates = this.tables.updates;
+    for (const bound of this.system.stoppingTime?.() ?? []) tables.system.stoppingTime?.().add(bound);
     this.tables = tables;
     this.groups = createGroupSteps(tables);
     this.hadStoppedProbes = this.hasStoppedProbes;

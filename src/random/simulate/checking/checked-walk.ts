@@ -8,9 +8,10 @@
  */
 
 import { performance } from "node:perf_hooks";
+import { dedupe } from "../../../base/lists.ts";
 import { LoopAbandoned, runWithPolling } from "../../../base/long-work.ts";
 import { tryOrUndefined } from "../../../base/try-or-undefined.ts";
-import type { Warning } from "../../../base/warning.ts";
+import { createWarning, type Warning } from "../../../base/warning.ts";
 import { listDeferredWork } from "../../../modelling/define/deferred-reports.ts";
 import { ALL_MEMBERS } from "../../../modelling/define/evaluate.ts";
 import type { Checkable } from "../../../modelling/define/model.ts";
@@ -22,6 +23,7 @@ import {
 } from "../../../modelling/define/property.ts";
 import type { StoppedTimer } from "../../../modelling/define/system.ts";
 import type { DeferredWork } from "../../../modelling/values/deferred/deferred-work.ts";
+import { listUnacceptedTimeStops } from "../../../search/analysis/false-passes.ts";
 import type { SampledProperty } from "../../../search/analysis/findings.ts";
 import { type AuditRate, WalkAudit } from "../../walk/audit.ts";
 import { WalkEvaluator, type WalkPropertyStatus } from "../../walk/evaluator.ts";
@@ -332,6 +334,19 @@ export class CheckedWalk<State> {
   warnOfLeftMessages(): readonly Warning[] {
     const checksProgress = this.liveness.monitors.length + this.evaluator.recoveries.length > 0;
     return this.walk.system.warnOfLeftMessages?.(checksProgress) ?? [];
+  }
+
+  /** Returns a warning for each bound that has stopped time, and so may have hidden a violation from the runs so far. */
+  warnOfTimeStops(): Warning[] {
+    const open = this.evaluator.properties.filter(
+      ({ property, isDecided }) => !isDecided && property.kind !== "sometimes",
+    );
+    const bounds = [...open, ...this.liveness.monitors].flatMap(({ property }) =>
+      listUnacceptedTimeStops(this.walk.system, property),
+    );
+    return dedupe(bounds).map((bound) =>
+      createWarning("bound-stops-time", [bound], `the bound ${bound} can stop time for all nodes`),
+    );
   }
 
   /** Returns the witnesses and the unviolated properties, each with the last state and some earlier evaluations. */
