@@ -336,7 +336,7 @@ export class CheckedWalk<State> {
     return this.walk.system.warnOfLeftMessages?.(checksProgress) ?? [];
   }
 
-  /** Returns a warning for each bound that has stopped time, and so may have hidden a violation from the runs so far. */
+  /** Returns a warning for each bound that has stopped time, which may have hidden a violation. */
   warnOfTimeStops(): Warning[] {
     const open = this.evaluator.properties.filter(
       ({ property, isDecided }) => !isDecided && property.kind !== "sometimes",
