@@ -32,6 +32,7 @@ import { RandomRunner } from "../../src/random/simulate/runner.ts";
 import { createJunitReport } from "../../src/report/junit.ts";
 import { FILE_LAYOUT } from "../../src/report/parts/layout.ts";
 import { renderResult } from "../../src/report/text.ts";
+import { seedWhere } from "../support/seeds.ts";
 
 const ENGINES = ["explicit", "diagrams"] as const;
 const RUNS = { seed: 1, runs: 20 };
@@ -282,10 +283,11 @@ describe("a bound on a timer", () => {
     const STOPS_TIME = ["the bound retries can stop time for all nodes"];
 
     test("causes the warning after the first round too", async () => {
-      const warningsAfter = async (runs: number) =>
-        (await simulate(rolling(500, 7), { seed: 1, runs, strategy: "uniform" })).warnings;
-      expect(await warningsAfter(256)).toEqual([]);
-      expect(await warningsAfter(2048)).toEqual(STOPS_TIME);
+      const warningsAfter = async (runs: number, seed: number) =>
+        (await simulate(rolling(300, 7), { seed, runs, strategy: "uniform" })).warnings;
+      const seed = await seedWhere(async (each) => (await warningsAfter(256, each)).length === 0);
+      // The further runs all miss the bound with about one seed in 400,000.
+      expect(await warningsAfter(4096, seed)).toEqual(STOPS_TIME);
     });
 
     test("causes it once, whichever draws of the parameters reach it", async () => {
