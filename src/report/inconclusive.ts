@@ -27,7 +27,7 @@ import { compact, FILE_LAYOUT, spellOption, type TextLayout, toPrintable } from 
 /** Returns the bounds at which time has stopped. Random runs do not record them, so theirs are those in `time.upTo`. */
 export const listTimeStops = (result: ConfigurationResult): readonly string[] =>
   result.method === "runs"
-    ? (result.basis?.timeBounds ?? [])
+    ? (result.assumptions?.upTo ?? [])
     : listNames(result.bounds.filter(({ stopsTime }) => stopsTime));
 
 /** Says where a bound of the model has cut off the run that leaves a property undecided. */

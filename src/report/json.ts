@@ -77,6 +77,7 @@ function toResultJson(outcome: AnyOutcome): object {
   return {
     ...pickFields(result, ["name", "parameters", "verdict", "inconclusive", "expected", "asExpected", "startsFrom"]),
     ...(result.method === "search" ? toSearchJson(result, failures) : toSimulationJson(result, failures)),
+    assumptions: result.assumptions,
     ...pickFields(result, ["leavesOut", "unchecked", "unordered", "assumedViews", "faked", "idle", "notIdle"]),
     warnings: result.warnings.length > 0 ? result.warnings : undefined,
     ...pickFields(result, ["namedWarnings", "acceptedWarnings", "engine", "memory"]),
@@ -93,7 +94,7 @@ function toSearchJson(result: CheckResult, failures: readonly ReportedFailure[])
     properties: properties.map((each) => ({ ...toPropertyJson(each, failures), status: each.status })),
     witnesses: witnesses.map((each) => pickFields(each, ["name", "about", "reached", "steps"])),
     stages: stages.length > 0 ? stages : undefined,
-    ...pickFields(result, ["bounds", "assumptions"]),
+    bounds: result.bounds,
     timings: { seconds, statesPerSecond: Math.round(rate) },
   };
 }

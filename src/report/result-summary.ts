@@ -72,10 +72,8 @@ export const formatZones = ({ zones }: CheckResult): string => (zones === undefi
 
 /** States the timing assumptions of a pass. Returns an empty string for any other result. */
 export function formatAssumptions(result: ConfigurationResult): string {
-  const stops = listTimeStops(result).join(" or ");
-  const extent = stops && `covers runs only until time stops at the bound ${stops}`;
-  if (result.method === "runs") return result.verdict === "no-failure" ? toPrintable(extent) : "";
-  if (result.verdict !== "held" || result.assumptions === undefined) return "";
+  const hasPassed = result.verdict === "held" || result.verdict === "no-failure";
+  if (!hasPassed || result.assumptions === undefined) return "";
   const { drift, delay, pause } = result.assumptions;
   const formatLimit = (what: string, limit: number | undefined) =>
     limit === undefined ? `${what} of any length` : `${what} up to ${limit}`;
@@ -87,8 +85,9 @@ export function formatAssumptions(result: ConfigurationResult): string {
     pause === 0 ? "no pauses" : formatLimit("pauses", pause),
   ];
   const recoveries = listNames(result.properties.filter(({ isRecovery }) => isRecovery));
+  const stops = listTimeStops(result).join(" or ");
   const caveats = compact(
-    extent && `; ${extent}`,
+    stops && `; covers runs only until time stops at the bound ${stops}`,
     recoveries.length > 0 &&
       `; but once the faults stop, messages take no time in the check of ${recoveries.join(" and ")}`,
   );

@@ -7,7 +7,7 @@ import type { Evidence, PropertyRole } from "../modelling/define/evidence.ts";
 import type { StateAssumptions } from "../modelling/define/host.ts";
 import type { JobPart } from "../modelling/define/job-part.ts";
 import type { ParameterAssignment } from "../modelling/define/parameters.ts";
-import type { StoppedTimer } from "../modelling/define/system.ts";
+import type { StoppedTimer, TimingAssumptions } from "../modelling/define/system.ts";
 import type { SeenFacts, TentativeWarning } from "../modelling/define/tentative-warnings.ts";
 import type { PropertySkip, UncheckedProperty } from "../modelling/define/unchecked.ts";
 import type { Replay } from "../modelling/trace/replay.ts";
@@ -179,8 +179,6 @@ export interface VerdictBasis {
   readonly companions?: readonly string[] | undefined;
   /** The names under `idle` that no action has. They may explain a vacuous result. */
   readonly unknownIdle?: readonly string[] | undefined;
-  /** The bounds at which the model lets time stop. */
-  readonly timeBounds?: readonly string[] | undefined;
   /** The steps that the configuration must run itself. */
   readonly exercises?: readonly string[] | undefined;
   /** The steps that it has run, and those that it leaves to the other configurations (steps.ts). */
@@ -216,6 +214,8 @@ export interface CommonResult extends ParameterAssignment, ResultWarnings, State
   readonly asExpected: boolean;
   /** What the model says that its bounds do not cover. With drawn parameters, it has said so in every draw. */
   readonly leavesOut?: readonly string[];
+  /** For a system with time, the limits on drift, delays and pauses. With drawn parameters, the highest of any draw. */
+  readonly assumptions?: TimingAssumptions;
   /** The properties on which the verdict says nothing. They are not among `properties`. */
   readonly unchecked?: readonly UncheckedProperty[];
   /** What the verdict of a job needs to know about the model. It is not a stable part of the API. */

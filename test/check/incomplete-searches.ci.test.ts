@@ -308,6 +308,14 @@ describe("a bound on a timer", () => {
       expect((await simulateDraws(() => true)).warnings).toEqual(STOPS_TIME);
     });
 
+    test("causes none for a witness, which is only unreached", async () => {
+      const model = { ...rolling(1, 0), properties: [sometimes("rolls a six", () => false)] };
+      expect(await simulate(model, { seed: 1, runs: 4 })).toMatchObject({
+        inconclusive: { kind: "vacuous" },
+        warnings: expect.not.arrayContaining(STOPS_TIME),
+      });
+    });
+
     test("is remembered when the runs free their memory", () => {
       const runner = new RandomRunner(rolling(1, 0), { strategy: "uniform" });
       runner.play(0);
@@ -329,6 +337,45 @@ describe("a bound on a timer", () => {
     const outcomes = [{ name: "model", result: pass, failures: [], retried: [] }];
     const run = { tool: "synod", exitCode: 0, seconds: 0, outcomes, left: [], error: undefined };
     expect(createJunitReport(run).files?.["check.junit.xml"]).toContain(extent);
+  });
+});
+
+describe("a pass of random runs with drawn timing assumptions", () => {
+  const simulateDraws = (times: readonly Time[]) => {
+    const node = defineNode<{ hasRung: boolean }, never>({
+      name: "node",
+      initial: () => ({ hasRung: false }),
+      on: {},
+      timers: { ring: { after: 100, enabled: ({ hasRung }) => !hasRung, run: () => ({ hasRung: true }) } },
+    });
+    const range = { min: 0, max: times.length - 1 };
+    const model = defineModel({
+      name: "alarm",
+      about: "has other assumptions in each draw",
+      parameters: { nth: integer({ about: "the index of the assumptions", default: 0, ...range }) },
+      configurations: [{ name: "drawn", about: "all assumptions", runs: 256, draw: { nth: range } }],
+      build: ({ nth }) => {
+        const system = actorSystem({ nodes: { node: [node] }, network: bag(), time: times[nth] ?? {} });
+        const { properties } = modelOf(
+          system,
+          sometimes("rings", ({ nodes }) => nodes.node.some(({ hasRung }) => hasRung)),
+        );
+        return { system, properties };
+      },
+    });
+    return simulate(model.configured("drawn"), { seed: 1, runs: 256 });
+  };
+
+  test("states the highest limits of any draw", async () => {
+    const result = await simulateDraws([
+      { drift: 0.02, delay: 5 },
+      { drift: 0.01, delay: 30, upTo: ["retries"] },
+    ]);
+    expect(result.assumptions).toEqual({ drift: 0.02, delay: 30, pause: 0, upTo: ["retries"] });
+  });
+
+  test("states no limit that some draw lacks", async () => {
+    expect((await simulateDraws([{ delay: 5 }, {}])).assumptions).toEqual({ drift: 0, pause: 0 });
   });
 });
 

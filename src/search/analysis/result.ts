@@ -1,7 +1,6 @@
 /** The result of a search. It adds the statistics of the search to what every result has (verdict/result.ts). */
 
 import { listNames } from "../../base/lists.ts";
-import type { TimingAssumptions } from "../../modelling/define/system.ts";
 import type { CommonResult } from "../../verdict/result.ts";
 import type { SearchStatistics } from "../engine/limits.ts";
 import type { ReductionResult } from "../engine/reduce/reduction.ts";
@@ -138,8 +137,6 @@ export interface CheckResult extends CommonResult, SearchStatistics {
   /** Every stage except the last. Their states are included in the totals. */
   readonly stages: readonly StageResult[];
   readonly bounds: readonly BoundResult[];
-  /** For a system with time, the limits on drift, delays and pauses within which it was searched. */
-  readonly assumptions?: TimingAssumptions;
   /**
    * Step coverage by phase, which is empty for staged searches and for systems without nodes. This field and the next
    * two are missing from results produced by earlier versions.

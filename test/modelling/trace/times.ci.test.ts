@@ -150,6 +150,15 @@ describe("a result", () => {
     expect(read("reports/check.html")).toContain('"zones":5');
   });
 
+  test("of random runs has its assumptions too, also after a merge", async () => {
+    const simulate = ["simulate", `${LEASE}/safe`, "--seed", "1", "--runs", "512"];
+    expect((await synod(...simulate)).stdout).toContain(ASSUMES);
+    for (const shard of ["1/2", "2/2"]) await synod(...simulate, "--shard", shard);
+    const merge = ["merge", "reports/simulate-shard-1-of-2.json", "reports/simulate-shard-2-of-2.json"];
+    expect((await synod(...merge)).stdout).toContain(ASSUMES);
+    expect((await documentOf(...merge)).models[0].assumptions).toEqual({ drift: 0.01, delay: 20, pause: 0 });
+  });
+
   test("explains the state limit and why there is no reduction", async () => {
     const text = flat((await synod("check", `${LEASE}/safe`, "--max-states", "3", "--reduce")).stdout);
     expect(text).toContain("(--max-states), which counts zones");

@@ -133,6 +133,7 @@ export function buildSimulationResult(
     properties,
     witnesses,
     ...(leavesOut.length > 0 && { leavesOut }),
+    ...(outline.assumptions && { assumptions: outline.assumptions }),
     ...(unchecked.length > 0 && { unchecked }),
     basis: {
       ...outline.basis,
@@ -331,12 +332,13 @@ export function mergeShardResults(parts: readonly [SimulationResult, ...Simulati
     ...each,
     definedAt: () => each.definedAt,
   });
-  const inventories = parts.map(({ properties, witnesses, rounds, runs, basis, unchecked = [], leavesOut = [] }) => ({
-    properties: properties.map(makeSiteLazy),
-    witnesses: witnesses.map(makeSiteLazy),
-    actions: rounds.actions,
-    skips: basis?.skips ?? unchecked,
-    leavesOut: runs > 0 ? leavesOut : undefined,
+  const inventories = parts.map((part) => ({
+    properties: part.properties.map(makeSiteLazy),
+    witnesses: part.witnesses.map(makeSiteLazy),
+    actions: part.rounds.actions,
+    skips: part.basis?.skips ?? part.unchecked ?? [],
+    leavesOut: part.runs > 0 ? (part.leavesOut ?? []) : undefined,
+    assumptions: part.assumptions,
   }));
   const refuted = dedupe(parts.flatMap(({ rounds }) => rounds.refuted ?? []));
   const { basis, warnings } = mergeTentativeWarnings(parts, refuted);

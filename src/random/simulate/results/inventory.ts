@@ -9,6 +9,7 @@ import { omitUndefined } from "../../../base/records.ts";
 import type { LazyCallStack } from "../../../base/site.ts";
 import type { Checkable } from "../../../modelling/define/model.ts";
 import { getRecoveryFields, isEvaluable, isWitness, type Property } from "../../../modelling/define/property.ts";
+import type { TimingAssumptions } from "../../../modelling/define/system.ts";
 import { listSkips, type PropertySkip } from "../../../modelling/define/unchecked.ts";
 import type { PropertyResult } from "../../../verdict/result.ts";
 import { isIdle } from "../../../verdict/steps.ts";
@@ -26,6 +27,8 @@ export interface SimulationInventory {
   readonly skips: readonly PropertySkip[];
   /** What the configuration says that it does not cover, such as "crashes". It is undefined before the first draw. */
   readonly leavesOut: readonly string[] | undefined;
+  /** It is undefined without `time`, and before the first draw. */
+  readonly assumptions: TimingAssumptions | undefined;
 }
 
 /** Returns whether no single run can decide a property, as with `possible`. */
@@ -48,6 +51,7 @@ export function buildInventory<State>(model: Checkable<State>): SimulationInvent
       .map((name) => ({ name, isIdle: isIdle(name, idle) })),
     skips: [...listSkips(model), ...properties.filter(needsSearch).map(toNeedsSearchSkip)],
     leavesOut: model.leavesOut?.map(String) ?? [],
+    assumptions: system.assumptions,
   };
 }
 
@@ -63,7 +67,8 @@ export function buildInitialInventory<State>(model: Checkable<State>): Simulatio
   if (model.draws === undefined) return buildInventory(model);
   const actions = (model.exercises ?? []).map((name) => ({ name, isIdle: false }));
   const properties = (model.draws.required ?? []) as readonly Property<State>[];
-  return mergeInventories([{ ...buildInventory({ ...model, properties }), actions, leavesOut: undefined }]);
+  const required = buildInventory({ ...model, properties });
+  return mergeInventories([{ ...required, actions, leavesOut: undefined, assumptions: undefined }]);
 }
 
 /** Adds the source locations of those properties that a model has. */
@@ -105,6 +110,21 @@ export function mergeInventories(all: readonly SimulationInventory[]): Simulatio
     actions: dedupeByName(actions).map(({ name }) => ({ name, isIdle: !required.has(name) })),
     skips: listCommonSkips(all),
     leavesOut: omissions[0]?.filter((each) => omissions.every((list) => list.includes(each))),
+    assumptions: mergeAssumptions(all.flatMap(({ assumptions }) => assumptions ?? [])),
+  };
+}
+
+/** Returns the highest limits of any draw, and all the bounds at which one lets time stop. */
+function mergeAssumptions(all: readonly TimingAssumptions[]): TimingAssumptions | undefined {
+  if (all.length === 0) return undefined;
+  const findHighest = (limit: "drift" | "delay" | "pause") => Math.max(...all.map((each) => each[limit] ?? Infinity));
+  const [delay, pause] = [findHighest("delay"), findHighest("pause")];
+  const upTo = dedupe(all.flatMap((each) => each.upTo ?? [])).sort();
+  return {
+    drift: findHighest("drift"),
+    ...(Number.isFinite(delay) && { delay }),
+    ...(Number.isFinite(pause) && { pause }),
+    ...(upTo.length > 0 && { upTo }),
   };
 }
 
