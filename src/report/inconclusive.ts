@@ -18,17 +18,22 @@ import { hasDeferredWorkWarning, listLabelledWarnings } from "../modelling/defin
 import { NEVER_WAITED } from "../modelling/define/fault-free-tally.ts";
 import { formatDidYouMean } from "../modelling/define/names.ts";
 import { ROUND_LENGTH } from "../random/simulate/runner.ts";
+import { describeTimeStops, GIVE_UP_ADVICE } from "../search/analysis/false-passes.ts";
 import { type CheckResult, listSampled } from "../search/analysis/result.ts";
 import { describeEmpty } from "../search/analysis/unexercised.ts";
 import { isLeftToMerge } from "../verdict/ledger.ts";
 import type { CutOffRun, PropertyResult } from "../verdict/result.ts";
 import { compact, FILE_LAYOUT, spellOption, type TextLayout, toPrintable } from "./parts/layout.ts";
 
-/** Returns the bounds at which time has stopped. Random runs do not record them, so theirs are those in `time.upTo`. */
-export const listTimeStops = (result: ConfigurationResult): readonly string[] =>
-  result.method === "runs"
-    ? (result.assumptions?.upTo ?? [])
-    : listNames(result.bounds.filter(({ stopsTime }) => stopsTime));
+/**
+ * Returns the bounds at which time has stopped. Random runs record only those that they warn about, so all the bounds
+ * in `time.upTo` count too.
+ */
+export function listTimeStops(result: ConfigurationResult): readonly string[] {
+  if (result.method === "search") return listNames(result.bounds.filter(({ stopsTime }) => stopsTime));
+  const warnings = (result.namedWarnings ?? []).filter(({ name }) => name === "bound-stops-time");
+  return dedupe([...(result.assumptions?.upTo ?? []), ...warnings.flatMap(({ subject }) => subject ?? [])]);
+}
 
 /** Says where a bound of the model has cut off the run that leaves a property undecided. */
 export function describeCutOff({ bounds, steps, ends, goalHolds }: CutOffRun): string {
@@ -86,8 +91,6 @@ function formatCutOffAdvice({ kind, persistence, cutOff }: PropertyResult): stri
 const SAMPLING_ADVICE =
   "`simulateOnly: true` in its options confines it to random runs, which needs a configuration with `runs`";
 
-const GIVE_UP_ADVICE = "let the node give up instead, as with `enabled` on its timer";
-
 /** Explains why the property `name` is undecided. The most specific reason wins. */
 function explainUndecided(
   result: ConfigurationResult,
@@ -99,11 +102,7 @@ function explainUndecided(
   const property = findByName(result.properties, name);
   if (property?.undecided !== undefined) return toPrintable(property.undecided);
   const stops = dedupe(result.properties.flatMap((each) => each.timeStoppedAt ?? []));
-  if (stops.length > 0)
-    return toPrintable(
-      `the bound ${stops.join(" and ")} cuts off a step that has a deadline, which can stop time for all nodes; ${GIVE_UP_ADVICE}, or check only the runs until then with time: { upTo: ${JSON.stringify(stops)} }`,
-      600,
-    );
+  if (stops.length > 0) return toPrintable(describeTimeStops(stops), 600);
   if (listSampled(result).includes(name))
     return `only sampled, since there are too many states for a fault-free run from each; ${SAMPLING_ADVICE}; to search them all anyway, use ${spellOption("--engine explicit", layout)}`;
   return property?.cutOff === undefined ? UNDECIDED_REASONS[kind] : formatCutOffAdvice(property);

@@ -27,6 +27,8 @@ import {
 import { formatWarning } from "../../src/base/warning.ts";
 import { IN_DOUBT } from "../support/doubts.ts";
 import "synod/vitest";
+import * as fc from "fast-check";
+import { schedules } from "synod/fast-check";
 import { describe, expect, test } from "vitest";
 import { RandomRunner } from "../../src/random/simulate/runner.ts";
 import { createJunitReport } from "../../src/report/junit.ts";
@@ -208,6 +210,31 @@ describe("a bound on a timer", () => {
     expect((await simulate(retrying({}), RUNS)).warnings).toContainEqual(expect.stringContaining("retries"));
   });
 
+  test("is named by random runs instead of advising `idle`, even if it is not accepted", async () => {
+    const text = textOf(await simulate(retrying({}), RUNS)).replace(/\s+/g, " ");
+    expect(text).toContain("never enabled: lease: ends; time stops at the bound retries");
+    expect(text).not.toContain("idle");
+  });
+
+  describe("in `schedules` without properties", () => {
+    const assertLeaseLasts = async (time: Time) => {
+      const runs = schedules(retrying(time).system);
+      const lasts = fc.property(runs, ({ states }) => states.every(({ nodes }) => !nodes.lease[0]?.isOver));
+      await fc.assert(lasts, { seed: 1, numRuns: 10 });
+    };
+
+    test("does not let a predicate pass", async () => {
+      await expect(assertLeaseLasts({})).rejects.toMatchObject({
+        code: "SYN025",
+        message: expect.stringContaining('time: { upTo: ["retries"] }'),
+      });
+    });
+
+    test("lets it pass if the system accepts the bound", async () => {
+      await expect(assertLeaseLasts({ upTo: ["retries"] })).resolves.toBeUndefined();
+    });
+  });
+
   describe("that only fast runs reach", () => {
     /** The walk repeats the longest fast run, in which the node counts instead of arming its timer. */
     const arming = (time: Time, { mayGoOn = [] as boolean[] } = {}) => {
@@ -241,7 +268,7 @@ describe("a bound on a timer", () => {
       );
     };
     const FAST_RUNS = { seed: 1, runs: 8, strategy: "in-place" } as const;
-    const stopsTime = expect.stringContaining("the bound retries can stop time");
+    const stopsTime = expect.stringMatching(/^the bound retries .* can stop time/);
 
     test("causes the warning too", async () => {
       const result = await simulate({ ...arming({}), idle: ["node: retry"] }, FAST_RUNS);
@@ -280,7 +307,9 @@ describe("a bound on a timer", () => {
         always("small", ({ nodes }) => nodes.node.every(({ rolled }) => rolled < sides)),
       );
     };
-    const STOPS_TIME = ["the bound retries can stop time for all nodes"];
+    const STOPS_TIME = [
+      'the bound retries cuts off a step that has a deadline, which can stop time for all nodes; let the node give up instead, as with `enabled` on a timer, or check only the runs until then with time: { upTo: ["retries"] }',
+    ];
 
     test("causes the warning after the first round too", async () => {
       const warningsAfter = async (runs: number, seed: number) =>

@@ -37,6 +37,12 @@ export function listUnacceptedTimeStops(
   return exclude([...(stoppingTime?.() ?? [])], accepted).sort();
 }
 
+export const GIVE_UP_ADVICE = "let the node give up instead, as with `enabled` on a timer";
+
+/** Says that some bounds have stopped time, and what the user can do about it. */
+export const describeTimeStops = (bounds: readonly string[]): string =>
+  `the bound ${bounds.join(" and ")} cuts off a step that has a deadline, which can stop time for all nodes; ${GIVE_UP_ADVICE}, or check only the runs until then with time: { upTo: ${JSON.stringify(bounds)} }`;
+
 /**
  * Leaves a property undecided if time stopped in runs that might have violated it. A
  * `recovers` property is also undecided if its fault-free runs were cut off or never needed.

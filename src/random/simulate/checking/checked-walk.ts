@@ -23,7 +23,7 @@ import {
 } from "../../../modelling/define/property.ts";
 import type { StoppedTimer } from "../../../modelling/define/system.ts";
 import type { DeferredWork } from "../../../modelling/values/deferred/deferred-work.ts";
-import { listUnacceptedTimeStops } from "../../../search/analysis/false-passes.ts";
+import { describeTimeStops, listUnacceptedTimeStops } from "../../../search/analysis/false-passes.ts";
 import type { SampledProperty } from "../../../search/analysis/findings.ts";
 import { type AuditRate, WalkAudit } from "../../walk/audit.ts";
 import { WalkEvaluator, type WalkPropertyStatus } from "../../walk/evaluator.ts";
@@ -336,17 +336,21 @@ export class CheckedWalk<State> {
     return this.walk.system.warnOfLeftMessages?.(checksProgress) ?? [];
   }
 
-  /** Returns a warning for each bound that has stopped time, which may have hidden a violation. */
-  warnOfTimeStops(): Warning[] {
-    const open = this.evaluator.properties.filter(
+  /**
+   * Returns a warning for each bound that has stopped time, and so may have hidden a violation from the runs so far.
+   * With `hasPredicate`, the caller judges the runs too, so a bound matters even if the model has no property.
+   */
+  warnOfTimeStops({ hasPredicate = false } = {}): Warning[] {
+    const { system } = this.walk;
+    const undecided = this.evaluator.properties.filter(
       ({ property, isDecided }) => !isDecided && property.kind !== "sometimes",
     );
-    const bounds = [...open, ...this.liveness.monitors].flatMap(({ property }) =>
-      listUnacceptedTimeStops(this.walk.system, property),
-    );
-    return dedupe(bounds).map((bound) =>
-      createWarning("bound-stops-time", [bound], `the bound ${bound} can stop time for all nodes`),
-    );
+    const open = [...undecided, ...this.liveness.monitors];
+    const bounds =
+      open.length === 0 && hasPredicate
+        ? listUnacceptedTimeStops(system, undefined)
+        : open.flatMap(({ property }) => listUnacceptedTimeStops(system, property));
+    return dedupe(bounds).map((bound) => createWarning("bound-stops-time", [bound], describeTimeStops([bound])));
   }
 
   /** Returns the witnesses and the unviolated properties, each with the last state and some earlier evaluations. */
