@@ -6,10 +6,12 @@ import {
   alwaysEach,
   bag,
   type Change,
+  type Checkable,
   check,
   defineModel,
   defineNode,
   endsOnlyWhen,
+  eventually,
   fifo,
   integer,
   leadsTo,
@@ -216,22 +218,29 @@ describe("a bound on a timer", () => {
     expect(text).not.toContain("idle");
   });
 
-  describe("in `schedules` without properties", () => {
-    const assertLeaseLasts = async (time: Time) => {
-      const runs = schedules(retrying(time).system);
-      const lasts = fc.property(runs, ({ states }) => states.every(({ nodes }) => !nodes.lease[0]?.isOver));
+  describe("in `schedules`", () => {
+    type State = ReturnType<typeof retrying>["system"] extends System<infer Each> ? Each : never;
+    const assertLeaseLasts = async (model: Checkable<State> | System<State>) => {
+      const hasLasted = ({ nodes }: State) => !nodes.lease[0]?.isOver;
+      const lasts = fc.property(schedules(model), ({ states }) => states.every(hasLasted));
       await fc.assert(lasts, { seed: 1, numRuns: 10 });
     };
+    const noVerdict = { code: "SYN025", message: expect.stringContaining('time: { upTo: ["retries"] }') };
 
-    test("does not let a predicate pass", async () => {
-      await expect(assertLeaseLasts({})).rejects.toMatchObject({
-        code: "SYN025",
-        message: expect.stringContaining('time: { upTo: ["retries"] }'),
+    test("does not let the predicate pass for a bare system", async () => {
+      await expect(assertLeaseLasts(retrying({}).system)).rejects.toMatchObject(noVerdict);
+    });
+
+    test("does not let it pass if only a property accepts the bound", async () => {
+      const retries = eventually<State>("retries", ({ nodes }) => nodes.client[0]?.retries === 2, {
+        upTo: ["retries"],
       });
+      const model = { ...retrying({}), properties: [retries], idle: ["lease: ends"] };
+      await expect(assertLeaseLasts(model)).rejects.toMatchObject(noVerdict);
     });
 
     test("lets it pass if the system accepts the bound", async () => {
-      await expect(assertLeaseLasts({ upTo: ["retries"] })).resolves.toBeUndefined();
+      await expect(assertLeaseLasts(retrying({ upTo: ["retries"] }).system)).resolves.toBeUndefined();
     });
   });
 

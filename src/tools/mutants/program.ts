@@ -12,7 +12,7 @@ import { COMMON_OPTIONS, createBundleError } from "../../base/rewrite/bundler.ts
 import { createImportMeta, getCompilerOptions } from "../../base/rewrite/compiler.ts";
 import { findPreferredFile, needsCompiler } from "../../base/rewrite/resolution.ts";
 import { loadEsbuild } from "../../base/rewrite/tools.ts";
-import { isInstalled } from "../../base/site.ts";
+import { isInstalled, MUTANT_URL } from "../../base/site.ts";
 import { createNoModelsError } from "../../errors.ts";
 import { isModel, type Model } from "../../modelling/define/model.ts";
 import { isObject } from "../../modelling/values/value.ts";
@@ -85,7 +85,7 @@ export class ModelProgram {
       "$done",
       "require",
       "$createMeta",
-      `"use strict";${outputFiles[0]?.text}`,
+      `"use strict";${outputFiles[0]?.text}\n//# sourceURL=${MUTANT_URL}`,
     );
     return async (probes) => {
       let modules: object[] = [];

@@ -1,5 +1,6 @@
 // Reading a field that an envelope lacks gets a warning, however the envelope was obtained.
 import { isDeepStrictEqual } from "node:util";
+import { Ajv } from "ajv";
 import {
   actorSystem,
   always,
@@ -108,6 +109,12 @@ test.each([
   ["sender", "it has from, to and message"],
 ])("the hint for %s is: %s", async (field, hint) => {
   expect((await check(modelWith(reading(field)))).warnings).toEqual([expect.stringContaining(hint)]);
+});
+
+test("lets a library probe an envelope with code that it has generated", async () => {
+  const ajv = new Ajv().addSchema({ type: "object", properties: { trace: { type: "string" } } }, "envelope");
+  const isValid = always<State>("p", ({ network }) => network.all().every((each) => ajv.validate("envelope", each)));
+  expect(await check(modelWith(isValid))).toMatchObject({ verdict: "held", warnings: [] });
 });
 
 test("a staged search warns too", async () => {

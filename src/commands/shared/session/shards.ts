@@ -146,8 +146,9 @@ export function requireSameJob(first: AnyShard, shards: readonly AnyShard[]): vo
 /** What a simulation's result contains about its model, regardless of the runs. */
 const MODEL_ASPECTS: Readonly<Record<string, (result: SimulationResult) => unknown>> = {
   parameters: ({ parameters }) => parameters,
-  // With drawn parameters, the next three depend on the draws.
   definitions: ({ rounds }) => rounds.definition,
+  // With drawn parameters, the next four depend on the draws.
+  "timing assumptions": ({ draws, assumptions }) => !draws && assumptions,
   properties: ({ draws, properties }) => !draws && properties.map(({ name, kind }) => [name, kind]),
   witnesses: ({ draws, witnesses }) => !draws && listNames(witnesses),
   actions: ({ draws, rounds }) => !draws && rounds.actions.map(({ name, isIdle }) => [name, isIdle]),

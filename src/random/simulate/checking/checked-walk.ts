@@ -338,18 +338,15 @@ export class CheckedWalk<State> {
 
   /**
    * Returns a warning for each bound that has stopped time, and so may have hidden a violation from the runs so far.
-   * With `hasPredicate`, the caller judges the runs too, so a bound matters even if the model has no property.
+   * With `hasPredicate`, the caller judges the runs too, and only the system's `time.upTo` can accept a bound for that.
    */
   warnOfTimeStops({ hasPredicate = false } = {}): Warning[] {
     const { system } = this.walk;
     const undecided = this.evaluator.properties.filter(
       ({ property, isDecided }) => !isDecided && property.kind !== "sometimes",
     );
-    const open = [...undecided, ...this.liveness.monitors];
-    const bounds =
-      open.length === 0 && hasPredicate
-        ? listUnacceptedTimeStops(system, undefined)
-        : open.flatMap(({ property }) => listUnacceptedTimeStops(system, property));
+    const open = [...undecided, ...this.liveness.monitors].map(({ property }) => property);
+    const bounds = (hasPredicate ? [undefined] : open).flatMap((property) => listUnacceptedTimeStops(system, property));
     return dedupe(bounds).map((bound) => createWarning("bound-stops-time", [bound], describeTimeStops([bound])));
   }
 

@@ -84,6 +84,20 @@ test.each(["parameters", "properties", "witnesses", "actions", "expected violati
   },
 );
 
+test("rejects a simulation whose model had another delay in one shard", async () => {
+  const folder = mkdtempSync(join(temp, "project-"));
+  const model = join(import.meta.dirname, "../../../fixtures/edited-delay.ts");
+  for (const part of [1, 2]) {
+    vi.stubEnv("DELAY", `${part}`);
+    await run(folder, ["simulate", model, ...RUNS, "--shard", `${part}/2`]);
+  }
+  const files = ["reports/simulate-shard-1-of-2.json", "reports/simulate-shard-2-of-2.json"];
+  expect(await run(folder, ["merge", ...files])).toMatchObject({
+    code: 2,
+    stderr: expect.stringMatching(/the\s+timing\s+assumptions\s+differ/),
+  });
+});
+
 test.each([
   ["check", []],
   ["simulate", []],
